@@ -37,9 +37,6 @@
     <!-- Tests are over before it pays to compile them well. -->
     <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.short>
     <test.jvm.options>-Xmx768m</test.jvm.options>
-    <!-- A test that fails and then passes does not stop the build; it is listed as a flake, and is to be mended. -->
-    <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
-    <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
     <!-- What Error Prone holds for a bug is an error; of its advice, what tends to be one. -->
     <errorprone.options>-XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:CatchAndPrintStackTrace:WARN -Xep:ClassCanBeStatic:WARN -Xep:DefaultCharset:WARN -Xep:DoubleCheckedLocking:WARN -Xep:EmptyCatch:WARN -Xep:FallThrough:WARN -Xep:IntLongMath:WARN -Xep:MissingOverride:WARN -Xep:NarrowCalculation:WARN -Xep:NonAtomicVolatileUpdate:WARN -Xep:OperatorPrecedence:WARN -Xep:SynchronizeOnNonFinalField:WARN -Xep:UnusedMethod:WARN -Xep:UnusedVariable:WARN -Xep:WaitNotInLoop:WARN</errorprone.options>
 
