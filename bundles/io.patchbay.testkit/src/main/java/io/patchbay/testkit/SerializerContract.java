@@ -87,6 +87,43 @@ public abstract class SerializerContract {
         }
     }
 
+    /**
+     * Returns whether a message is a list of values. Formats with a message schema return false.
+     */
+    protected boolean encodesMessagesAsLists() {
+        return true;
+    }
+
+    @TestFactory
+    Stream<DynamicNode> forwardsNullContainersAsEmpty() {
+        if (!encodesMessagesAsLists()) {
+            return Stream.empty();
+        }
+        Map<String, Long> kwargs = Map.of("a", 1L);
+        return Stream.of(
+                forwardsAs(
+                        Arrays.asList(70, 1, Map.of(), null), List.of(70, 1, Map.of(), List.of())),
+                forwardsAs(
+                        Arrays.asList(70, 1, Map.of(), null, kwargs),
+                        List.of(70, 1, Map.of(), List.of(), kwargs)),
+                forwardsAs(
+                        Arrays.asList(70, 1, Map.of(), List.of("x"), null),
+                        List.of(70, 1, Map.of(), List.of("x"), Map.of())),
+                forwardsAs(
+                        Arrays.asList(70, 1, Map.of(), null, null),
+                        List.of(70, 1, Map.of(), List.of(), Map.of())));
+    }
+
+    private DynamicNode forwardsAs(List<?> received, List<?> forwarded) {
+        return dynamicTest(
+                received.toString(),
+                () -> {
+                    assertThat(encode(decode(write(received)))).isEqualTo(write(forwarded));
+                    assertThat(decode(writeWithoutSizes(received)))
+                            .isEqualTo(decode(write(forwarded)));
+                });
+    }
+
     @Test
     void hasVectorsForEveryMessage() {
         assertThat(WireVectors.FILES)

@@ -114,4 +114,9 @@ class FlatBuffersSerializerTest extends SerializerContract {
                 .isInstanceOf(ProtocolViolation.class)
                 .hasMessageContaining("more than 65536 bytes before the payload");
     }
+
+    @Override
+    protected boolean encodesMessagesAsLists() {
+        return false;
+    }
 }

@@ -9,7 +9,9 @@ import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,8 @@ final class ListCodec implements MessageCodec {
     private final Format format;
     private final ValueReader reader;
     private final ValueWriter writer;
+    private final byte[] emptyList;
+    private final byte[] emptyMap;
     private final InternTable<Uri> uris = new InternTable<>(URI_SLOTS, Uri::of);
     private final InternTable<String> strings =
             new InternTable<>(STRING_SLOTS, Function.identity());
@@ -43,6 +47,8 @@ final class ListCodec implements MessageCodec {
         this.format = format;
         this.reader = format.newReader();
         this.writer = format.newWriter();
+        this.emptyList = encodeElement(writer, List.of());
+        this.emptyMap = encodeElement(writer, Map.of());
         this.foreignReaders = foreignReaders;
     }
 
@@ -266,19 +272,69 @@ final class ListCodec implements MessageCodec {
             return Payload.EMPTY;
         }
         int start = reader.position();
-        int count = 1;
-        expect(Kind.LIST, "Arguments");
-        reader.skip();
-        if (reader.hasNext()) {
-            count = 2;
-            expect(Kind.MAP, "ArgumentsKw");
-            reader.skipDict();
-            if (reader.hasNext()) {
-                throw new ProtocolViolation("elements follow ArgumentsKw");
-            }
+        boolean hasNullArgs = skipNull(Kind.LIST, "Arguments");
+        if (!hasNullArgs) {
+            reader.skip();
         }
+        int argsEnd = reader.position();
+        if (!reader.hasNext()) {
+            Payload payload = endPayload(start, 1);
+            return hasNullArgs ? replace(payload, 0, argsEnd - start, emptyList) : payload;
+        }
+        int kwargsStart = reader.position();
+        boolean hasNullKwargs = skipNull(Kind.MAP, "ArgumentsKw");
+        if (!hasNullKwargs) {
+            reader.skipDict();
+        }
+        int kwargsEnd = reader.position();
+        if (reader.hasNext()) {
+            throw new ProtocolViolation("elements follow ArgumentsKw");
+        }
+        Payload payload = endPayload(start, 2);
+        if (hasNullKwargs) {
+            payload = replace(payload, kwargsStart - start, kwargsEnd - start, emptyMap);
+        }
+        return hasNullArgs ? replace(payload, 0, argsEnd - start, emptyList) : payload;
+    }
+
+    private Payload endPayload(int start, int count) {
         reader.end();
         return Payload.encoded(format, data, start, reader.tailEnd() - start, count);
+    }
+
+    /**
+     * Skips the next value if it is null, which some clients send for an empty list or dictionary.
+     *
+     * @return false if the value has the expected kind and is still unread
+     * @throws ProtocolViolation if the value has any other kind
+     */
+    private boolean skipNull(Kind expected, String fieldName) {
+        if (reader.peek() == Kind.NULL) {
+            reader.readNull();
+            return true;
+        }
+        expect(expected, fieldName);
+        return false;
+    }
+
+    /** Returns a copy of an encoded payload with the byte range {@code [from, to)} replaced. */
+    private Payload replace(Payload payload, int from, int to, byte[] replacement) {
+        byte[] bytes =
+                ByteBuffer.allocate(payload.length() - (to - from) + replacement.length)
+                        .put(payload.bytes(), payload.offset(), from)
+                        .put(replacement)
+                        .put(payload.bytes(), payload.offset() + to, payload.length() - to)
+                        .array();
+        return Payload.encoded(format, bytes, 0, bytes.length, payload.count());
+    }
+
+    /** Encodes a value as a list element, without the document header that some formats have. */
+    private static byte[] encodeElement(ValueWriter writer, Object value) {
+        writer.reset();
+        writer.beginList(1);
+        int start = writer.length();
+        writer.write(value);
+        return Arrays.copyOfRange(writer.buffer(), start, writer.length());
     }
 
     @Override
