@@ -153,7 +153,7 @@ public final class Router
         String calls_spread() default "cluster";
 
         @AttributeDefinition(description = "Whether request ids must be sequential: strict, loose")
-        String request_ids() default "strict";
+        String request_ids() default "loose";
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);

@@ -18,7 +18,7 @@ class CoreSettingsTest {
         var config = CoreSettings.USUAL;
 
         assertThat(config.limits().hello()).isEqualTo(Duration.ofSeconds(10));
-        assertThat(config.limits().sequentialIds()).isTrue();
+        assertThat(config.limits().sequentialIds()).isFalse();
         assertThat(config.shutdownGrace()).isEqualTo(Duration.ofSeconds(5));
     }
 
@@ -29,10 +29,10 @@ class CoreSettingsTest {
                         Map.of(
                                 "hello.timeout.ms", " 250 ",
                                 "shutdown.grace.ms", 0,
-                                "request.ids", "loose"));
+                                "request.ids", "strict"));
 
         assertThat(config.limits().hello()).isEqualTo(Duration.ofMillis(250));
-        assertThat(config.limits().sequentialIds()).isFalse();
+        assertThat(config.limits().sequentialIds()).isTrue();
         assertThat(config.shutdownGrace()).isZero();
     }
 

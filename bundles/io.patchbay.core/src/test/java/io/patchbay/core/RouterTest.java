@@ -264,10 +264,10 @@ class RouterTest {
 
     @Test
     void goodValuesTakeEffectAtOnce() {
-        router.modified(Map.of("hello.timeout.ms", "77", "request.ids", "loose"));
+        router.modified(Map.of("hello.timeout.ms", "77", "request.ids", "strict"));
 
         assertThat(router.limits().hello()).isEqualTo(Duration.ofMillis(77));
-        assertThat(router.limits().sequentialIds()).isFalse();
+        assertThat(router.limits().sequentialIds()).isTrue();
     }
 
     @Test

@@ -250,6 +250,11 @@ public final class ClientPeer implements Peer, Applicant {
             return;
         }
         context.counters().aborted(reason);
+        if (reason.equals(WampError.PROTOCOL_VIOLATION)) {
+            context.counters()
+                    .protocolViolations
+                    .log(info().remote(), Wording.of(text), loop().nanoTime());
+        }
         LOG.debug("{}: aborted with {}: {}", connection.info().remote(), reason, Wording.of(text));
         outlet.send(new Abort(Dict.of("message", Wording.of(text)), reason, Payload.EMPTY));
         finish(

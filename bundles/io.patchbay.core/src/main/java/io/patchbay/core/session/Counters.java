@@ -15,6 +15,7 @@ public final class Counters {
     public final LongAdder callsOpened = new LongAdder();
     public final LongAdder callsClosed = new LongAdder();
     public final LongAdder callsTimedOut = new LongAdder();
+    public final LongAdder lateCallPartsDropped = new LongAdder();
     public final LongAdder timeoutsPending = new LongAdder();
     public final LongAdder resultsDropped = new LongAdder();
     public final LongAdder eventsDropped = new LongAdder();
@@ -45,6 +46,8 @@ public final class Counters {
 
     public final LongAdder sessionsTooSlow = new LongAdder();
     public final LongAdder bugs = new LongAdder();
+    final ProtocolViolationLogger protocolViolations = new ProtocolViolationLogger();
+
     private final Map<Uri, LongAdder> aborted = new ConcurrentHashMap<>();
     private final Map<Uri, LongAdder> refused = new ConcurrentHashMap<>();
 
@@ -71,6 +74,10 @@ public final class Counters {
                 "patchbay_sessions_opened_total", "Sessions ever opened", sessionsOpened.sum());
         sink.gauge("patchbay_calls_pending", "Calls that wait for their answer", openCalls());
         sink.counter("patchbay_calls_total", "Calls routed to a callee", callsOpened.sum());
+        sink.counter(
+                "patchbay_late_call_parts_dropped_total",
+                "Parts of progressive calls received after the call had ended",
+                lateCallPartsDropped.sum());
         sink.counter(
                 "patchbay_events_dropped_total",
                 "Events not delivered because a subscriber was too slow or takes no such size",

@@ -25,10 +25,16 @@ import java.util.concurrent.CompletionStage;
  * now and the realm offers it. Session's loop only.
  */
 final class Requests {
+    /** Number of ended progressive calls whose late parts are recognized. */
+    private static final int MAX_ENDED_PROGRESSIVE_CALLS = 10_000;
+
     private final RouterSession session;
     private final Outlet outlet;
     private final Backlog backlog;
     private long lastRequest;
+
+    /** Created by the first progressive call. */
+    private @Nullable ProgressiveCallTracker progressiveCalls;
 
     Requests(RouterSession session, Outlet outlet) {
         this.session = session;
@@ -123,16 +129,31 @@ final class Requests {
     private void call(Message.Call message) {
         Dealer dealer = session.home().dealer();
         PendingCall pending = session.calls().get(message.request());
+        boolean isContinuation = trackProgressiveCall(message);
         if (pending != null) {
             dealer.proceed(pending, message);
-        } else if (!isLate(message)) {
+        } else if (isContinuation || isLate(message)) {
+            session.counters().lateCallPartsDropped.increment();
+        } else {
             dealer.call(session, accepted(message, message.options()));
         }
     }
 
+    /** Records the message and returns whether it continues an earlier progressive call. */
+    private boolean trackProgressiveCall(Message.Call message) {
+        if (progressiveCalls == null) {
+            if (!ProgressiveCallTracker.hasMoreParts(message)) {
+                return false;
+            }
+            progressiveCalls = new ProgressiveCallTracker();
+        }
+        return progressiveCalls.record(
+                message, (long) session.calls().size() + MAX_ENDED_PROGRESSIVE_CALLS);
+    }
+
     /**
-     * Whether it continues a call that has ended meanwhile. Specification: Advanced Profile,
-     * "Progressive Call Invocations".
+     * Returns whether sequential request IDs show that the message belongs to a call that has
+     * ended. Specification: Advanced Profile, "Progressive Call Invocations".
      */
     private boolean isLate(Message.Call message) {
         return message.request() <= lastRequest

@@ -386,4 +386,45 @@ class ProgressiveCallsTest {
         assertThat(caller.next(Message.Result.class).request()).isEqualTo(call);
         assertThat(unable.received()).isEmpty();
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"result", "error", "cancel", "no_such_procedure"})
+    void dropsLatePartsWithNonSequentialIds(String ending) {
+        kit.limits(DealerTest.anyIds(kit.limits()));
+        TestClient caller = kit.join();
+        TestClient callee = ending.equals("no_such_procedure") ? kit.join(1) : callee(1);
+        proceed(caller, 4711, PROGRESS);
+        callee.received();
+        switch (ending) {
+            case "result" -> callee.yield(1);
+            case "error" -> callee.fail(1, "com.example.failed");
+            case "cancel" -> caller.send(new Message.Cancel(4711, Dict.of("mode", "skip")));
+            default -> callee.register(PROCEDURE);
+        }
+        assertThat(caller.received()).hasSize(1);
+
+        proceed(caller, 4711, PROGRESS, "late");
+        proceed(caller, 17, Dict.EMPTY, "lower ID");
+        proceed(caller, 4711, Dict.EMPTY, "late and final");
+        proceed(caller, 4711, Dict.EMPTY, "reused ID");
+
+        assertThat(callee.received(Message.Invocation.class))
+                .extracting(invocation -> invocation.payload().args().getFirst())
+                .containsExactly("lower ID", "reused ID");
+        assertThat(caller.received()).isEmpty();
+        assertThat(kit.counters().lateCallPartsDropped.sum()).isEqualTo(2);
+    }
+
+    @Test
+    void acceptsIdOfAbandonedProgressiveCallForAnotherProcedure() {
+        kit.limits(DealerTest.anyIds(kit.limits()));
+        TestClient callee = callee(1);
+        TestClient caller = kit.join();
+        long call = caller.call("com.example.missing", PROGRESS, Payload.EMPTY);
+        caller.next(Message.Error.class);
+
+        proceed(caller, call, Dict.EMPTY);
+
+        assertThat(callee.received(Message.Invocation.class)).hasSize(1);
+    }
 }
