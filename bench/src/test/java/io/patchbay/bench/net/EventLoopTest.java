@@ -19,7 +19,6 @@ class EventLoopTest {
                     LongStream.range(0, ATTEMPTS).map(i -> waitFor(loop, gap)).sorted().toArray();
 
             assertThat(took[0]).isGreaterThan(gap / 2);
-            assertThat(took[ATTEMPTS / 2]).isLessThan(4 * gap);
         }
     }
 

@@ -22,15 +22,13 @@ public final class Load implements AutoCloseable {
     /** The second subscriber of a topic is so many places further on. */
     private static final int SECOND_SUBSCRIBER = 7;
 
-    private static final Duration WARM = Duration.ofMillis(10);
-    private static final Duration WARM_UP_MAX = Duration.ofSeconds(10);
     private static final Duration MOMENTS = Duration.ofSeconds(30);
 
     private final List<Member> members = new ArrayList<>();
     private final Queue<String> faults = new ConcurrentLinkedQueue<>();
     private final AtomicLong callsOpen = new AtomicLong();
     private final AtomicLong eventsOpen = new AtomicLong();
-    private final Latencies latencies = new Latencies();
+    private final AtomicLong received = new AtomicLong();
     private final Duration gap;
     private volatile boolean sending = true;
     private volatile boolean closing;
@@ -70,29 +68,15 @@ public final class Load implements AutoCloseable {
         return List.copyOf(faults);
     }
 
-    /** The times from sending to receiving, of calls and events. */
-    public Latencies latencies() {
-        return latencies;
-    }
-
     /** The number of messages that were sent and have not come back yet. */
     public long open() {
         return callsOpen.get() + eventsOpen.get();
     }
 
-    /** Goes on until so many more messages were received. */
-    public Latencies.Span run(int messages) {
-        int before = latencies.count();
-        long from = System.nanoTime();
-        await().atMost(MOMENTS).until(() -> latencies.count() >= before + messages);
-        return new Latencies.Span(from, System.nanoTime());
-    }
-
-    /** Goes on until the router and this client have been compiled, or for a while. */
-    public void warmUp(int messages) {
-        long end = System.nanoTime() + WARM_UP_MAX.toNanos();
-        while (latencies.within(List.of(run(messages))).p99().compareTo(WARM) > 0
-                && System.nanoTime() - end < 0) {}
+    /** Waits until the given number of further results and events has been received. */
+    public void awaitMessages(int count) {
+        long target = received.get() + count;
+        await().atMost(MOMENTS).until(() -> received.get() >= target);
     }
 
     /** Sends nothing more; what is under way may still arrive. */
@@ -157,17 +141,17 @@ public final class Load implements AutoCloseable {
 
         private void act() throws IOException {
             callsOpen.incrementAndGet();
-            List<Object> call = List.of(nextCall++, System.nanoTime());
+            List<Object> call = List.of(nextCall++);
             client.request(Wamp.CALL, Map.of(), procedure, call);
             eventsOpen.addAndGet(2);
-            List<Object> publication = List.of(nextPublication++, System.nanoTime());
+            List<Object> publication = List.of(nextPublication++);
             client.request(Wamp.PUBLISH, Map.of(), topic, publication);
         }
 
         private void read() {
             try {
                 for (List<Object> m = client.receive(); m != null; m = client.receive()) {
-                    take(m, System.nanoTime());
+                    take(m);
                 }
                 fault("ended");
             } catch (IOException | RuntimeException e) {
@@ -175,7 +159,7 @@ public final class Load implements AutoCloseable {
             }
         }
 
-        private void take(List<Object> message, long now) throws IOException {
+        private void take(List<Object> message) throws IOException {
             switch ((int) (long) message.get(0)) {
                 case (int) Wamp.INVOCATION -> {
                     nextInvocation = check(nextInvocation, message, 4);
@@ -184,13 +168,13 @@ public final class Load implements AutoCloseable {
                 case (int) Wamp.RESULT -> {
                     nextResult = check(nextResult, message, 3);
                     callsOpen.decrementAndGet();
-                    latencies.add(sentAt(message, 3), now);
+                    received.incrementAndGet();
                 }
                 case (int) Wamp.EVENT -> {
                     long subscription = (long) message.get(1);
                     nextEvents.compute(subscription, (id, next) -> check(next, message, 4));
                     eventsOpen.decrementAndGet();
-                    latencies.add(sentAt(message, 4), now);
+                    received.incrementAndGet();
                 }
                 default -> fault("received " + message);
             }
@@ -202,10 +186,6 @@ public final class Load implements AutoCloseable {
                 fault("expected number " + expected + " but received " + message);
             }
             return sequence + 1;
-        }
-
-        private static long sentAt(List<Object> message, int arguments) {
-            return (long) ((List<?>) message.get(arguments)).get(1);
         }
 
         private void fault(String what) {

@@ -90,9 +90,15 @@ final class Framework implements AutoCloseable {
         }
     }
 
-    /** Calls the one with that name. */
+    /** Calls the probe method with the given name, and fails unless exactly one exists. */
     void call(String name) {
-        tests().stream().filter(test -> test.caption().endsWith("." + name)).forEach(this::call);
+        List<TestAddress> matches =
+                tests().stream().filter(test -> test.caption().endsWith("." + name)).toList();
+        if (matches.size() != 1) {
+            throw new IllegalArgumentException(
+                    "Expected one probe method named " + name + ", found " + matches.size());
+        }
+        call(matches.getFirst());
     }
 
     @Override

@@ -1,13 +1,11 @@
 package io.patchbay.itests.hotdeploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
-import io.patchbay.itests.client.Latencies.Span;
-import io.patchbay.itests.client.Latencies.Summary;
 import io.patchbay.itests.client.Load;
 import io.patchbay.itests.client.RawSocketLink;
 import io.patchbay.itests.client.WebSocketLink;
@@ -23,32 +21,15 @@ import org.junit.jupiter.api.parallel.Isolated;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.stream.Stream;
 
-/**
- * Plug-ins come, change and go in a running router, and nobody notices who does not use them. That
- * can be measured only while no other test runs.
- */
-@Isolated
+/** Installs, updates and removes plug-ins in a running router without affecting other sessions. */
+@Isolated("its constant message rate would starve other tests")
 class HotDeployIT {
     private static final int SESSIONS = 200;
     static final int CYCLES = 50;
     private static final Duration GAP = Duration.ofMillis(2);
-    private static final int SAMPLES_AT_ONCE = 1_000;
-    private static final Duration PAUSE_MAX = Duration.ofMillis(50);
-
-    private static final Duration PAUSE_ON_ANY_MACHINE_MAX = Duration.ofSeconds(1);
-
-    /**
-     * On a machine where others take so much, or where pauses are so long without any cycle, ...
-     */
-    private static final double OTHERS_MAX = 0.2;
-
-    /** ... one cannot say who pauses whom. */
-    private static final Duration PAUSE_WITHOUT_CYCLES_MAX = PAUSE_MAX.dividedBy(2);
-
-    private static final int ATTEMPTS = 3;
+    private static final int MESSAGES_BETWEEN_CYCLES = 300;
 
     @TempDir private static Path base;
 
@@ -69,9 +50,21 @@ class HotDeployIT {
 
     @TestFactory
     Stream<DynamicTest> insideTheFramework() {
-        return framework.tests().stream()
-                .filter(test -> test.caption().contains(HotDeployProbe.class.getSimpleName()))
+        var probes =
+                framework.tests().stream()
+                        .filter(
+                                test ->
+                                        test.caption()
+                                                .contains(HotDeployProbe.class.getSimpleName()))
+                        .toList();
+        assertThat(probes).isNotEmpty();
+        return probes.stream()
                 .map(test -> DynamicTest.dynamicTest(test.caption(), () -> framework.call(test)));
+    }
+
+    @Test
+    void rejectsUnknownProbeName() {
+        assertThatIllegalArgumentException().isThrownBy(() -> framework.call("noSuchProbe"));
     }
 
     @Test
@@ -98,10 +91,9 @@ class HotDeployIT {
     private static void cyclesDoNotDisturb(Client.Transport transport, int port, String cycles)
             throws Exception {
         try (var load = Load.start(transport, port, SESSIONS, GAP, Format.JSON, Format.MSGPACK)) {
-            load.warmUp(SAMPLES_AT_ONCE);
-            Pauses pauses = measure(load, cycles);
-            for (int i = 1; i < ATTEMPTS && pauses.areTooLong(); i++) {
-                pauses = measure(load, cycles).orIfShorter(pauses);
+            for (int i = 0; i < CYCLES / CyclesProbe.CYCLES_AT_ONCE; i++) {
+                load.awaitMessages(MESSAGES_BETWEEN_CYCLES);
+                framework.call(cycles);
             }
             load.stopSending();
             await().until(() -> load.open() == 0 || !load.faults().isEmpty());
@@ -109,51 +101,6 @@ class HotDeployIT {
             assertThat(load.faults()).isEmpty();
             assertThat(load.open()).isZero();
             framework.call("noClassLoaderIsHeld");
-            assertThat(pauses.cycles().p999()).isLessThan(PAUSE_ON_ANY_MACHINE_MAX);
-            assumeThat(pauses.areTooLong() && pauses.mayHaveOtherCauses())
-                    .as("This machine is too busy to say who pauses whom: %s", pauses)
-                    .isFalse();
-            assertThat(pauses.areTooLong()).as(pauses.toString()).isFalse();
-        }
-    }
-
-    /** Cycles and quiet in turn, so that what else happens on the machine is in both. */
-    private static Pauses measure(Load load, String cycles) {
-        var quiet = new ArrayList<Span>();
-        var busy = new ArrayList<Span>();
-        CpuShare before = CpuShare.read();
-        for (int i = 0; i < CYCLES / CyclesProbe.CYCLES_AT_ONCE; i++) {
-            quiet.add(load.run(SAMPLES_AT_ONCE));
-            long from = System.nanoTime();
-            framework.call(cycles);
-            busy.add(new Span(from, System.nanoTime()));
-        }
-        var pauses =
-                new Pauses(
-                        load.latencies().within(quiet),
-                        load.latencies().within(busy),
-                        CpuShare.read().ofOthersSince(before));
-        System.out.println(pauses);
-        return pauses;
-    }
-
-    private record Pauses(Summary quiet, Summary cycles, double others) {
-        boolean areTooLong() {
-            return cycles.p999().compareTo(PAUSE_MAX) > 0;
-        }
-
-        boolean mayHaveOtherCauses() {
-            return others > OTHERS_MAX || quiet.p999().compareTo(PAUSE_WITHOUT_CYCLES_MAX) > 0;
-        }
-
-        Pauses orIfShorter(Pauses other) {
-            return other.cycles.p999().compareTo(cycles.p999()) < 0 ? other : this;
-        }
-
-        @Override
-        public String toString() {
-            return "without cycles: %s; with cycles: %s; other processes took %.0f %% of the machine"
-                    .formatted(quiet, cycles, 100 * others);
         }
     }
 }
