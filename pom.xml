@@ -20,10 +20,6 @@
   <modules>
     <module>bundles</module>
     <module>distribution</module>
-    <module>itests</module>
-    <module>itests/interop-autobahn-java</module>
-    <module>itests/brokers</module>
-    <module>itests/interop</module>
   </modules>
 
   <properties>
@@ -37,6 +33,9 @@
     <!-- Tests are over before it pays to compile them well. -->
     <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.short>
     <test.jvm.options>-Xmx768m</test.jvm.options>
+    <!-- Tests record missing prerequisites in this file, one per build; itests/summary prints it. -->
+    <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
+    <skip.report>${maven.multiModuleProjectDirectory}/target/skipped-${maven.build.timestamp}.txt</skip.report>
     <!-- What Error Prone holds for a bug is an error; of its advice, what tends to be one. -->
     <errorprone.options>-XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:CatchAndPrintStackTrace:WARN -Xep:ClassCanBeStatic:WARN -Xep:DefaultCharset:WARN -Xep:DoubleCheckedLocking:WARN -Xep:EmptyCatch:WARN -Xep:FallThrough:WARN -Xep:IntLongMath:WARN -Xep:MissingOverride:WARN -Xep:NarrowCalculation:WARN -Xep:NonAtomicVolatileUpdate:WARN -Xep:OperatorPrecedence:WARN -Xep:SynchronizeOnNonFinalField:WARN -Xep:UnusedMethod:WARN -Xep:UnusedVariable:WARN -Xep:WaitNotInLoop:WARN</errorprone.options>
 
@@ -243,6 +242,7 @@
             <argLine>@{argLine} ${test.jvm.short} ${test.jvm.options}</argLine>
             <systemPropertyVariables>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
+              <patchbay.skip.report>${skip.report}</patchbay.skip.report>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -253,6 +253,9 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <argLine>-XX:TieredStopAtLevel=1</argLine>
+            <systemPropertyVariables>
+              <patchbay.skip.report>${skip.report}</patchbay.skip.report>
+            </systemPropertyVariables>
             <environmentVariables>
               <!-- For the routers that tests start, and kill before they have tidied up. -->
               <JAVA_OPTS>-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=${project.build.directory}</JAVA_OPTS>
@@ -321,14 +324,20 @@
 
   <profiles>
     <profile>
-      <id>bench</id>
+      <!-- Modules that the distribution does not need. -->
+      <id>tests</id>
       <activation>
-        <file>
-          <exists>${basedir}/bench/pom.xml</exists>
-        </file>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
       </activation>
       <modules>
+        <module>itests</module>
+        <module>itests/interop-autobahn-java</module>
+        <module>itests/brokers</module>
+        <module>itests/interop</module>
         <module>bench</module>
+        <module>itests/summary</module>
       </modules>
     </profile>
 

@@ -13,6 +13,12 @@
   <name>Patchbay :: Test kit</name>
   <description>Contracts and doubles for the tests of bundles; not shipped</description>
 
+  <properties>
+    <!-- The main sources of this module are test code. -->
+    <maven.test.skip>false</maven.test.skip>
+    <maven.main.skip>${maven.test.skip}</maven.main.skip>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.api</artifactId></dependency>

@@ -102,10 +102,7 @@ class BrokersIT {
 
     @Test
     void theTourOfTheDocumentationGoesFromMqttToKafkaAndBack() throws Exception {
-        assumeTrue(
-                MqttBroker.mosquitto("mosquitto_sub").isPresent(),
-                "SKIPPED: Mosquitto is not installed (apt-get install mosquitto"
-                        + " mosquitto-clients)");
+        assumeTrue(MqttBroker.checkMosquitto(), "Mosquitto is not installed");
         kafka.create("events", 1);
         kafka.create("commands", 1);
         Path events = folder.resolve("events.txt");
@@ -254,10 +251,7 @@ class BrokersIT {
 
     @Test
     void theMqttConnectorComesChangesAndGoesUnderLoadAndNothingIsLost() throws Exception {
-        assumeTrue(
-                MqttBroker.mosquitto("mosquitto_sub").isPresent(),
-                "SKIPPED: Mosquitto is not installed (apt-get install mosquitto"
-                        + " mosquitto-clients)");
+        assumeTrue(MqttBroker.checkMosquitto(), "Mosquitto is not installed");
         Path output = folder.resolve("orders.txt");
         TestIdentity identity = TestIdentity.create(folder, "localhost");
         try (var mqtt =
@@ -285,7 +279,7 @@ class BrokersIT {
 
     @Test
     void whatIsRetainedAndLastWordsCrossTheBridgeBothWays() throws Exception {
-        assumeTrue(MqttBroker.mosquitto("mosquitto_sub").isPresent(), "SKIPPED: no Mosquitto");
+        assumeTrue(MqttBroker.checkMosquitto(), "Mosquitto is not installed");
         Path all = folder.resolve("all.txt");
         Path late = folder.resolve("late.txt");
         TestIdentity identity = TestIdentity.create(folder, "localhost");

@@ -3,6 +3,8 @@ package io.patchbay.itests.storm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.patchbay.itests.brokers.Prerequisite;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,11 +81,8 @@ class StormIT {
         try {
             return Hosts.make(NODES);
         } catch (IOException e) {
-            String line = "*".repeat(70);
-            System.err.printf(
-                    "%s%n** No network namespaces here: the storm is SKIPPED%n** %s%n%s%n",
-                    line, e.getMessage(), line);
-            throw new TestAbortedException("no network namespaces: " + e.getMessage(), e);
+            System.err.println("Cannot create network namespaces: " + e.getMessage());
+            throw new TestAbortedException(Prerequisite.NETWORK_NAMESPACES.reportMissing(), e);
         }
     }
 }

@@ -49,7 +49,19 @@ public final class MqttBroker implements AutoCloseable {
 
     /** Those that this machine can run. */
     public static List<Kind> kinds() {
-        return mosquitto("mosquitto").isPresent() ? List.of(Kind.values()) : List.of(Kind.ARTEMIS);
+        return checkMosquitto() ? List.of(Kind.values()) : List.of(Kind.ARTEMIS);
+    }
+
+    /**
+     * Returns whether Mosquitto and its clients are installed, and reports them as missing if not.
+     */
+    public static boolean checkMosquitto() {
+        boolean isInstalled =
+                mosquitto("mosquitto").isPresent() && mosquitto("mosquitto_sub").isPresent();
+        if (!isInstalled) {
+            Prerequisite.MOSQUITTO.reportMissing();
+        }
+        return isInstalled;
     }
 
     /** A program of Mosquitto's: {@code mosquitto}, {@code mosquitto_sub}… */

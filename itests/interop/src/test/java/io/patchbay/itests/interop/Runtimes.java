@@ -1,5 +1,7 @@
 package io.patchbay.itests.interop;
 
+import io.patchbay.itests.brokers.Prerequisite;
+
 import org.opentest4j.TestAbortedException;
 
 import java.io.IOException;
@@ -7,13 +9,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** What the libraries need on the machine. Where it is absent, their tests are skipped, loudly. */
+/** Locates the runtimes of the client libraries and reports each missing {@link Prerequisite}. */
 final class Runtimes {
-    private static final Set<String> COMPLAINTS = ConcurrentHashMap.newKeySet();
+
     private static final Path MODULES = Path.of("node_modules/.package-lock.json");
 
     private Runtimes() {}
@@ -21,7 +21,7 @@ final class Runtimes {
     /** Node, with the libraries that {@code package-lock.json} names. */
     static String node() {
         if (!succeeds(60, "node", "--version")) {
-            throw absent("Node (apt-get install nodejs npm)");
+            throw new TestAbortedException(Prerequisite.NODE.reportMissing());
         }
         installModules();
         return "node";
@@ -32,7 +32,7 @@ final class Runtimes {
             return;
         }
         if (!succeeds(60, "npm", "--version")) {
-            throw absent("npm (apt-get install npm), or node_modules by npm ci");
+            throw new TestAbortedException(Prerequisite.NODE.reportMissing());
         }
         if (!succeeds(300, "npm", "ci", "--prefer-offline")) {
             throw new IllegalStateException("npm ci failed in " + Path.of("").toAbsolutePath());
@@ -59,8 +59,7 @@ final class Runtimes {
                 return candidate;
             }
         }
-        throw absent(
-                "AutobahnPython (apt-get install python3-autobahn python3-msgpack python3-cbor2)");
+        throw new TestAbortedException(Prerequisite.AUTOBAHN_PYTHON.reportMissing());
     }
 
     /** A browser, for {@link Browser}. */
@@ -70,16 +69,7 @@ final class Runtimes {
                 return candidate;
             }
         }
-        throw absent("Chromium (apt-get install chromium)");
-    }
-
-    private static TestAbortedException absent(String what) {
-        String text = what + " is not installed: its interop tests are SKIPPED";
-        if (COMPLAINTS.add(text)) {
-            String line = "*".repeat(text.length() + 6);
-            System.err.println(line + "\n** " + text + " **\n" + line);
-        }
-        return new TestAbortedException(text);
+        throw new TestAbortedException(Prerequisite.CHROMIUM.reportMissing());
     }
 
     private static boolean succeeds(int seconds, String... command) {
