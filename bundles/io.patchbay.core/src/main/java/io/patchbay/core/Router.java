@@ -12,6 +12,7 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.serializer.Serializer;
+import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
@@ -42,6 +43,7 @@ import io.patchbay.core.session.Limits;
 import io.patchbay.core.session.LoopState;
 import io.patchbay.core.session.Loops;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
@@ -85,6 +87,7 @@ import java.util.function.Predicate;
         service = {
             RouterDoor.class,
             LocalSessions.class,
+            EventTaps.class,
             ManagementProcedures.class,
             Sessions.class,
             ChannelUser.class,
@@ -92,11 +95,12 @@ import java.util.function.Predicate;
             ReadyCheck.class,
             Runnable.class
         },
-        property = "patchbay.shutdown=drain")
+        property = {"patchbay.shutdown=drain", ReadyCheck.ROUTING})
 @Designate(ocd = Router.Config.class)
 public final class Router
         implements RouterDoor,
                 LocalSessions,
+                EventTaps,
                 ManagementProcedures,
                 Sessions,
                 MetricSource,
@@ -414,6 +418,21 @@ public final class Router
     }
 
     @Override
+    public Tap openTap(
+            Identity owner,
+            Uri realm,
+            MatchPolicy match,
+            Uri topic,
+            LocalSession.EventKeeper sink) {
+        return realms.taps().openTap(owner, realm, match, topic, sink);
+    }
+
+    @Override
+    public void closeSuspendedTaps(Identity owner) {
+        realms.taps().closeSuspendedTaps(owner);
+    }
+
+    @Override
     public Collection<ManagementProcedure> procedures() {
         return managed.procedures();
     }
@@ -459,6 +478,10 @@ public final class Router
     public void collect(Sink sink) {
         counters.collect(sink);
         loops.collect(sink);
+        sink.counter(
+                "patchbay_tap_rejected_total",
+                "Events rejected because their sink was stopped",
+                realms.taps().rejectedEvents());
         sink.gauge("patchbay_connections_served", "Connections that have a peer", peers.size());
         for (Realm realm : realms.all()) {
             String name = realm.uri().toString();

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 @Component(
         name = "io.patchbay.replication",
         immediate = true,
+        property = ReadyCheck.ROUTING,
         service = {ChannelUser.class, Expulsion.class, MetricSource.class, ReadyCheck.class})
 public final class ReplicationComponent
         implements ChannelUser, Expulsion, MetricSource, ReadyCheck {

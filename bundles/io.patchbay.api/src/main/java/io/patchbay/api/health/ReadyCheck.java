@@ -13,6 +13,12 @@ import java.util.function.Supplier;
  */
 @ConsumerType
 public interface ReadyCheck extends Supplier<Optional<String>> {
+    /**
+     * Service property of the checks that must pass before an event published on this node reaches
+     * all its destinations. Inbound bridge mappings wait for these checks at startup.
+     */
+    String ROUTING = "patchbay.ready=routing";
+
     /** What it still waits for, in words for an operator; empty when it is up. */
     Optional<String> waitingFor();
 

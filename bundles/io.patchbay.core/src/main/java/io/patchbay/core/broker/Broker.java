@@ -4,6 +4,7 @@ import io.patchbay.api.access.Action;
 import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.HistoryRule;
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession.EventKeeper;
 import io.patchbay.core.cluster.Moment;
 import io.patchbay.core.cluster.Outpost;
@@ -404,7 +405,21 @@ public final class Broker {
                 || !hasRoom(request, keepers.accepts(match, message.topic()))) {
             return null;
         }
-        var keeper = new Keeper(session, match, message.topic(), handler);
+        var keeper = new Keeper(event -> event.isFor(session), match, message.topic(), handler);
+        keepers.add(keeper);
+        return keeper;
+    }
+
+    /**
+     * Passes matching events to the handler until {@link #release}. Thread-safe.
+     *
+     * @return null if the limit on wildcard patterns is reached
+     */
+    public @Nullable Keeper tap(Identity owner, MatchPolicy match, Uri topic, EventKeeper handler) {
+        if (!keepers.accepts(match, topic)) {
+            return null;
+        }
+        var keeper = new Keeper(event -> event.isFor(owner), match, topic, handler);
         keepers.add(keeper);
         return keeper;
     }

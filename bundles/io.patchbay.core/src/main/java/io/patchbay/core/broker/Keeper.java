@@ -10,24 +10,25 @@ import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
- * A session inside the router that keeps what is published here. Whoever publishes more than is
- * being kept is not read from meanwhile. Any thread.
+ * A tap or a session inside the router that keeps what is published here. Whoever publishes more
+ * than is being kept is not read from meanwhile. Any thread.
  */
 public final class Keeper {
     private static final Logger LOG = LoggerFactory.getLogger(Keeper.class);
     private static final long PENDING_BYTES = 1L << 20;
     private static final long EVENT_BYTES = 128;
 
-    final RouterSession session;
+    final Predicate<Publication> isEligible;
     final MatchPolicy match;
     final Uri topic;
     private final EventKeeper handler;
     private final AtomicLong pending = new AtomicLong();
 
-    Keeper(RouterSession session, MatchPolicy match, Uri topic, EventKeeper handler) {
-        this.session = session;
+    Keeper(Predicate<Publication> isEligible, MatchPolicy match, Uri topic, EventKeeper handler) {
+        this.isEligible = isEligible;
         this.match = match;
         this.topic = topic;
         this.handler = handler;

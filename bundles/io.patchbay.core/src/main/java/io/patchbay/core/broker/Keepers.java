@@ -88,7 +88,7 @@ final class Keepers {
 
         void accept(Keeper[] keepers) {
             for (Keeper keeper : keepers) {
-                if (publication.isFor(keeper.session)) {
+                if (keeper.isEligible.test(publication)) {
                     kept = both(kept, keeper.keep(publication, publisher));
                 }
             }

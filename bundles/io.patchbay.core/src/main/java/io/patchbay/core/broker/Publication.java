@@ -1,5 +1,6 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.api.session.Identity;
 import io.patchbay.core.cluster.Outpost;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.Sender;
@@ -160,5 +161,10 @@ final class Publication implements Consumer<Subscription> {
     /** Whether the subscriber gets the event. */
     boolean isFor(RouterSession subscriber) {
         return audience.includes(subscriber);
+    }
+
+    /** Returns whether a receiver without a session passes the exclude and eligible lists. */
+    boolean isFor(Identity receiver) {
+        return audience.lists().isEmpty() || audience.includes(receiver);
     }
 }

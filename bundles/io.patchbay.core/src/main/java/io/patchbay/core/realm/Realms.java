@@ -24,6 +24,7 @@ public final class Realms {
     private final Neighbours neighbours = new Neighbours(realms.values());
     private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
     private final List<RealmListener> listeners = new CopyOnWriteArrayList<>();
+    private final TapRegistry taps = new TapRegistry();
     private final Archive archive;
     private volatile boolean known;
 
@@ -54,6 +55,10 @@ public final class Realms {
         return neighbours;
     }
 
+    public TapRegistry taps() {
+        return taps;
+    }
+
     public Collection<Realm> all() {
         return realms.values();
     }
@@ -74,6 +79,7 @@ public final class Realms {
         Realm before = realms.get(guard.uri());
         if (before == null) {
             var realm = new Realm(guard, neighbours, archive);
+            taps.addRealm(realm);
             realms.put(guard.uri(), realm);
             neighbours.opened(realm);
             listeners.forEach(listener -> listener.opened(guard.uri()));
@@ -86,6 +92,7 @@ public final class Realms {
         Realm gone = realms.remove(guard.uri());
         if (gone != null) {
             gone.close();
+            taps.removeRealm(gone);
             neighbours.closed(gone);
             gone.broker().remember(List.of());
             listeners.forEach(listener -> listener.closed(guard.uri()));

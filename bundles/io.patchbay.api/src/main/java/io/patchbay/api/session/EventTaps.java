@@ -1,0 +1,48 @@
+package io.patchbay.api.session;
+
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.util.Optional;
+
+/**
+ * Passes the events published on this node to sinks that must not miss any. Unlike {@link
+ * LocalSession#keep}, a tap needs no session, so it can precede its realm and outlive its bundle. A
+ * service of the core. Thread-safe.
+ */
+@ProviderType
+public interface EventTaps {
+    /**
+     * Opens a tap, which is in effect when this method returns. If the realm is created later, the
+     * tap is attached before any session can join. Taps are not subject to authorization.
+     *
+     * @param owner matched against the exclude and eligible lists of publishers
+     */
+    Tap openTap(
+            Identity owner, Uri realm, MatchPolicy match, Uri topic, LocalSession.EventKeeper sink);
+
+    /** Closes the owner's suspended taps. Call this after opening their replacements. */
+    void closeSuspendedTaps(Identity owner);
+
+    /**
+     * An open tap. A concurrent publication may still reach the sink after it is closed or
+     * suspended.
+     */
+    @ProviderType
+    interface Tap extends AutoCloseable {
+        /** Returns why the tap receives nothing: the realm is missing or rejects the topic. */
+        Optional<String> error();
+
+        /**
+         * Releases the sink but keeps the tap. Matching events are counted as rejected, and
+         * publishers that request an acknowledgement get {@code wamp.error.unavailable}.
+         */
+        void suspend();
+
+        /** Removes the tap, unless it is suspended. Idempotent. */
+        @Override
+        void close();
+    }
+}
