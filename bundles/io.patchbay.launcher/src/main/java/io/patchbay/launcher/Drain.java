@@ -9,17 +9,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 
 /**
  * Lets the router say goodbye before the framework stops: runs every {@link Runnable} service with
  * the property {@code patchbay.shutdown=drain}, all at once, and waits for them for a bounded time.
+ * Services with {@code patchbay.shutdown=sources} run first, for at most half of that time, so that
+ * their last messages still reach sessions and other nodes.
  */
 final class Drain {
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
     private static final String FILTER = "(patchbay.shutdown=drain)";
+    private static final String SOURCES_FILTER = "(patchbay.shutdown=sources)";
 
     private final BundleContext system;
     private final Duration timeout;
@@ -30,25 +35,39 @@ final class Drain {
     }
 
     void run() throws InterruptedException {
-        var running =
-                services().stream()
-                        .map(system::getService)
-                        .map(CompletableFuture::runAsync)
-                        .toArray(CompletableFuture<?>[]::new);
-        try {
-            CompletableFuture.allOf(running).get(timeout.toMillis(), MILLISECONDS);
-        } catch (TimeoutException e) {
+        long start = System.nanoTime();
+        if (!runPhase(SOURCES_FILTER, timeout.dividedBy(2))) {
+            LOG.warn("Timed out waiting for sources to stop; continuing the shutdown");
+        }
+        if (!runPhase(FILTER, timeout.minusNanos(System.nanoTime() - start))) {
             LOG.warn(
                     "peers had not finished after {} s; stopping without them",
                     timeout.toSeconds());
-        } catch (ExecutionException e) {
-            LOG.error("sessions could not be ended in order", e.getCause());
         }
     }
 
-    private java.util.Collection<ServiceReference<Runnable>> services() {
+    /** Runs the matching services concurrently and returns false on timeout. */
+    private boolean runPhase(String filter, Duration limit) throws InterruptedException {
+        Executor threads = Thread.ofPlatform().name("patchbay-drain").daemon()::start;
+        var running =
+                services(filter).stream()
+                        .map(system::getService)
+                        .filter(Objects::nonNull)
+                        .map(task -> CompletableFuture.runAsync(task, threads))
+                        .toArray(CompletableFuture<?>[]::new);
         try {
-            return system.getServiceReferences(Runnable.class, FILTER);
+            CompletableFuture.allOf(running).get(limit.toMillis(), MILLISECONDS);
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            LOG.error("sessions could not be ended in order", e.getCause());
+        }
+        return true;
+    }
+
+    private java.util.Collection<ServiceReference<Runnable>> services(String filter) {
+        try {
+            return system.getServiceReferences(Runnable.class, filter);
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }
