@@ -15,6 +15,7 @@ import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
+import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
@@ -27,6 +28,8 @@ import io.patchbay.bridge.takeover.Replicator;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -65,8 +68,10 @@ import java.util.concurrent.TimeUnit;
             MetricSource.class,
             ReadyCheck.class,
             ChannelUser.class,
-            Expulsion.class
-        })
+            Expulsion.class,
+            Runnable.class
+        },
+        property = "patchbay.shutdown=sources")
 @Designate(ocd = BridgeComponent.Config.class)
 public final class BridgeComponent
         implements ManagementProcedures,
@@ -74,6 +79,7 @@ public final class BridgeComponent
                 ReadyCheck,
                 ChannelUser,
                 Expulsion,
+                Runnable,
                 BridgeProcedures.Control {
     static final String PID = "io.patchbay.bridge";
 
@@ -94,6 +100,7 @@ public final class BridgeComponent
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(BridgeComponent.class);
+    private static final long READY_POLL_MILLIS = 50;
 
     private final ScheduledExecutorService worker =
             Executors.newSingleThreadScheduledExecutor(
@@ -105,6 +112,7 @@ public final class BridgeComponent
     private final StateEvents stateEvents = new StateEvents();
     private final Complaints complaints =
             new Complaints((mapping, cause) -> LOG.warn("Mapping {}: {}", mapping, cause));
+    private final BundleContext bundle;
     private final Path base;
     private final Specs specs;
     private final Replicator replicator;
@@ -112,6 +120,7 @@ public final class BridgeComponent
     private final BridgeProcedures procedures;
     private BridgeSettings settings;
     private WatchedFile file;
+    private volatile boolean isRoutingReady;
     private volatile @Nullable Store store;
     private Store.@Nullable Listening listening;
 
@@ -125,7 +134,9 @@ public final class BridgeComponent
     public BridgeComponent(
             BundleContext bundle,
             Map<String, Object> properties,
-            @Reference LocalSessions sessions) {
+            @Reference LocalSessions sessions,
+            @Reference EventTaps taps) {
+        this.bundle = bundle;
         this.base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
         this.settings = settings(properties, base);
         this.file = new WatchedFile(settings.file());
@@ -141,6 +152,8 @@ public final class BridgeComponent
         var around =
                 new Surroundings(
                         sessions,
+                        taps,
+                        () -> isRoutingReady,
                         formats,
                         settings.folder(),
                         specs::origin,
@@ -153,6 +166,60 @@ public final class BridgeComponent
         file.check();
         apply();
         worker.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.SECONDS);
+        worker.execute(this::enableSourcesWhenReady);
+    }
+
+    /**
+     * Lets inbound mappings publish once the stored mappings and the subscriptions on other nodes
+     * are known.
+     */
+    private void enableSourcesWhenReady() {
+        if (worker.isShutdown()) {
+            return;
+        }
+        long delayMillis = READY_POLL_MILLIS;
+        try {
+            if (routingChecksPass()) {
+                follow();
+                isRoutingReady = true;
+                return;
+            }
+        } catch (RuntimeException e) {
+            LOG.error("Failed to enable inbound mappings; retrying", e);
+            delayMillis = TimeUnit.SECONDS.toMillis(5);
+        }
+        worker.schedule(this::enableSourcesWhenReady, delayMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Looks the checks up, because a bound reference would omit a component that is activating. */
+    private boolean routingChecksPass() {
+        try {
+            return store != null
+                    && !owners.isSearching()
+                    && bundle
+                            .getServiceReferences(ReadyCheck.class, "(" + ReadyCheck.ROUTING + ")")
+                            .stream()
+                            .allMatch(this::passes);
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private boolean passes(ServiceReference<ReadyCheck> reference) {
+        ReadyCheck check = bundle.getService(reference);
+        try {
+            return check != null && check.waitingFor().isEmpty();
+        } finally {
+            bundle.ungetService(reference);
+        }
+    }
+
+    /**
+     * Stops the inbound mappings. The launcher calls this before the router closes its sessions.
+     */
+    @Override
+    public void run() {
+        bridges.stopSources();
     }
 
     private static BridgeSettings settings(Map<String, Object> properties, Path base) {
@@ -263,6 +330,7 @@ public final class BridgeComponent
 
     void removeCluster(Cluster cluster) {
         owners.disconnect(cluster);
+        bridges.awaitSourcesSettled(); // while the links to other nodes are still open
         replicator.disconnect(cluster);
     }
 
@@ -370,9 +438,12 @@ public final class BridgeComponent
         BridgeMetrics.collect(bridges, sink);
     }
 
-    /** Only mappings that say so are waited for. */
+    /** Once the mappings are loaded, only those that say so are waited for. */
     @Override
     public Optional<String> waitingFor() {
+        if (!isRoutingReady && routingChecksPass()) {
+            return Optional.of("the stored bridge mappings are being loaded");
+        }
         return bridges.mappings().stream()
                 .filter(mapping -> mapping.spec().isAwaited() && !mapping.trouble().isEmpty())
                 .map(mapping -> "mapping " + mapping.spec().name() + ": " + mapping.trouble())

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.UnaryOperator;
@@ -25,6 +26,9 @@ import java.util.stream.Stream;
 /**
  * All links and mappings that are at work on this node. Any thread may look; whoever changes
  * something may have to wait some seconds for a connector.
+ *
+ * <p>Inbound mappings (sources) may feed outbound mappings (sinks). Sources therefore stop and
+ * settle before sinks stop, and sinks start before sources.
  */
 final class Bridges implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Bridges.class);
@@ -34,6 +38,13 @@ final class Bridges implements AutoCloseable {
     private final Map<String, BridgeConnector> connectors = new HashMap<>();
     private final Map<String, LinkKeeper> links = new ConcurrentSkipListMap<>();
     private final Map<String, Mapping> mappings = new ConcurrentSkipListMap<>();
+
+    /**
+     * Taps of outbound mappings that failed to start. They reject events until the next attempt.
+     */
+    private final List<Ear> rejecting = new ArrayList<>();
+
+    private volatile boolean isStopping;
 
     Bridges(Surroundings around, UnaryOperator<Map<String, Object>> secrets) {
         this.around = around;
@@ -62,20 +73,31 @@ final class Bridges implements AutoCloseable {
 
     /** From now on these are at work, and no others. */
     synchronized void apply(Collection<LinkSpec> wantedLinks, Collection<MappingSpec> wanted) {
-        var names = new ArrayList<String>();
-        wanted.forEach(spec -> names.add(spec.name()));
-        List.copyOf(mappings.keySet()).stream()
-                .filter(name -> !names.contains(name))
-                .forEach(this::remove);
+        if (isStopping) {
+            return;
+        }
+        var byName = new HashMap<String, MappingSpec>();
+        wanted.forEach(spec -> byName.put(spec.name(), spec));
         var specs = new HashMap<String, LinkSpec>();
         wantedLinks.forEach(spec -> specs.put(spec.name(), spec));
+        List<Mapping> obsolete =
+                mappings.values().stream()
+                        .filter(mapping -> isObsolete(mapping, byName, specs))
+                        .toList();
+
+        stopChangedSources(obsolete, byName);
+        // New taps open before old ones close, because a topic may move to another mapping.
+        Map<String, PendingMapping> starting = prepare(wanted, obsolete);
+        around.taps().closeSuspendedTaps(Feed.BRIDGE);
+        closeObsolete(obsolete, byName);
+
         specs.keySet().forEach(this::link);
         links.forEach(
                 (name, link) -> {
                     LinkSpec spec = specs.get(name);
                     link.change(spec, spec == null ? null : connectors.get(spec.connector()));
                 });
-        wanted.forEach(this::put);
+        wanted.forEach(spec -> put(spec, starting.get(spec.name())));
         links.entrySet().stream()
                 .filter(link -> !specs.containsKey(link.getKey()) && !isUsed(link.getKey()))
                 .forEach(
@@ -83,6 +105,82 @@ final class Bridges implements AutoCloseable {
                             links.remove(unused.getKey());
                             unused.getValue().close();
                         });
+    }
+
+    /** A mapping about to start. If it is outbound, its tap already buffers events. */
+    private record PendingMapping(Figures figures, @Nullable Ear ear) {}
+
+    private Map<String, PendingMapping> prepare(
+            Collection<MappingSpec> wanted, List<Mapping> obsolete) {
+        var starting = new HashMap<String, PendingMapping>();
+        for (MappingSpec spec : wanted) {
+            Mapping running = mappings.get(spec.name());
+            if (running == null || obsolete.contains(running)) {
+                Figures figures = running == null ? new Figures() : running.figures;
+                starting.put(spec.name(), new PendingMapping(figures, ear(running, spec, figures)));
+            }
+        }
+        return starting;
+    }
+
+    private void closeObsolete(List<Mapping> obsolete, Map<String, MappingSpec> wanted) {
+        rejecting.forEach(Ear::close);
+        rejecting.clear();
+        obsolete.forEach(Mapping::end);
+        for (Mapping mapping : obsolete) {
+            if (wanted.containsKey(mapping.spec().name())) {
+                mapping.close();
+                mapping.figures.goOn(); // what was in its way may be mended
+            } else {
+                remove(mapping.spec().name());
+            }
+        }
+    }
+
+    /** Returns whether the mapping must be removed or restarted. */
+    private static boolean isObsolete(
+            Mapping mapping, Map<String, MappingSpec> wanted, Map<String, LinkSpec> wantedLinks) {
+        MappingSpec spec = wanted.get(mapping.spec().name());
+        return spec == null
+                || !mapping.spec().isSameBut(spec)
+                || (mapping instanceof Inbound
+                        && !Objects.equals(mapping.link.spec(), wantedLinks.get(spec.link())));
+    }
+
+    /** Stops the sources that are obsolete or being paused, and waits until they have settled. */
+    private void stopChangedSources(List<Mapping> obsolete, Map<String, MappingSpec> wanted) {
+        for (Inbound source : sources()) {
+            MappingSpec spec = wanted.get(source.spec().name());
+            if (spec == null || obsolete.contains(source)) {
+                source.end();
+            } else if (spec.isPaused()) {
+                source.change(spec);
+                source.closeImporters();
+            }
+        }
+        awaitSourcesSettled();
+    }
+
+    /**
+     * Stops all sources permanently and waits until they have settled. Sinks keep running. Takes no
+     * lock, because a reconfiguration may be waiting for a connector.
+     */
+    void stopSources() {
+        isStopping = true;
+        sources().forEach(Inbound::end);
+        awaitSourcesSettled();
+    }
+
+    /** Waits until the sources that are stopping have finished publishing. */
+    void awaitSourcesSettled() {
+        sources().forEach(Inbound::awaitSettled);
+    }
+
+    private List<Inbound> sources() {
+        return mappings.values().stream()
+                .filter(Inbound.class::isInstance)
+                .map(Inbound.class::cast)
+                .toList();
     }
 
     private boolean isUsed(String link) {
@@ -93,22 +191,15 @@ final class Bridges implements AutoCloseable {
         return links.computeIfAbsent(name, absent -> new LinkKeeper(name, secrets));
     }
 
-    private void put(MappingSpec spec) {
-        Mapping running = mappings.get(spec.name());
-        if (running != null && running.spec().json().equals(spec.json())) {
+    private void put(MappingSpec spec, @Nullable PendingMapping pending) {
+        if (pending == null) {
+            mapping(spec.name())
+                    .filter(running -> !running.spec().json().equals(spec.json()))
+                    .ifPresent(running -> running.change(spec));
             return;
         }
-        if (running != null && running.spec().isSameBut(spec)) {
-            running.change(spec);
-            return;
-        }
-        Figures figures = running == null ? new Figures() : running.figures;
-        Ear ear = ear(running, spec, figures);
-        if (running != null) {
-            running.close();
-            mappings.remove(spec.name());
-            figures.goOn(); // what was in its way may be mended
-        }
+        Figures figures = pending.figures();
+        Ear ear = pending.ear();
         try {
             LinkKeeper link = link(spec.link());
             Mapping started =
@@ -116,11 +207,16 @@ final class Bridges implements AutoCloseable {
                             ? new Inbound(spec, link, around, figures)
                             : new Outbound(spec, link, around, figures, ear);
             mappings.put(spec.name(), started);
+            if (isStopping && started instanceof Inbound) {
+                started.end(); // a concurrent stopSources() may have missed it
+            }
             started.start();
         } catch (IOException | RuntimeException e) {
             LOG.error("Mapping {} cannot be started", spec.name(), e);
+            mappings.remove(spec.name());
             if (ear != null) {
-                ear.close();
+                rejecting.add(ear);
+                ear.collector().close();
                 ear.collector().refuseRest();
             }
         }
@@ -133,11 +229,7 @@ final class Bridges implements AutoCloseable {
             return null;
         }
         Optional<Ear> left = running == null ? Optional.empty() : running.bequeath(match);
-        Ear ear = left.orElseGet(() -> new Ear(spec.name(), match, around.sessions(), figures));
-        if (running != null) {
-            ear.awaitWord();
-        }
-        return ear;
+        return left.orElseGet(() -> new Ear(spec.name(), match, around.taps(), figures));
     }
 
     private void remove(String name) {
@@ -210,6 +302,13 @@ final class Bridges implements AutoCloseable {
 
     @Override
     public synchronized void close() {
+        stopSources();
+        rejecting.forEach(Ear::suspend);
+        for (Mapping mapping : mappings.values()) {
+            if (mapping instanceof Outbound sink) {
+                sink.suspend();
+            }
+        }
         mappings.values().parallelStream().forEach(Mapping::close);
         mappings.clear();
         links.values().parallelStream().forEach(LinkKeeper::close);

@@ -11,28 +11,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** A session in a realm, whenever there is that realm. Any thread. */
 final class Feed implements LocalSessions.RealmListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
-    private static final Identity BRIDGE =
+    static final Identity BRIDGE =
             new Identity("bridge", Identity.TRUSTED, "local", "patchbay", Dict.EMPTY);
 
     private final LocalSessions sessions;
     private final Uri realm;
-    private final Consumer<LocalSession> onJoin;
     private final LocalSessions.Watch watch;
     private @Nullable LocalSession session;
     private boolean isClosed;
 
-    /**
-     * @param onJoin runs with each new session
-     */
-    Feed(LocalSessions sessions, String realm, Consumer<LocalSession> onJoin) {
+    Feed(LocalSessions sessions, String realm) {
         this.sessions = sessions;
         this.realm = Uri.of(realm);
-        this.onJoin = onJoin;
         this.watch = sessions.watch(this);
     }
 
@@ -42,7 +36,6 @@ final class Feed implements LocalSessions.RealmListener, AutoCloseable {
             session = sessions.open(realm, BRIDGE).orElse(null);
             if (session != null) {
                 LOG.debug("joined {}", realm);
-                onJoin.accept(session);
             }
         }
     }

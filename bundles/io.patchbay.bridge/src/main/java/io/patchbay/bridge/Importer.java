@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Publishes what a source receives, one after another for each topic and key, and again until the
@@ -34,6 +36,14 @@ final class Importer implements Intake, AutoCloseable {
 
     /** For how long a callee may work on a dead letter. */
     private static final int REPLAY_MAX_S = 10;
+
+    /** How long buffered records are still published after {@link #close}. */
+    private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** How long after {@link #close} requests in flight are awaited. */
+    private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** What a callee says that has understood, and will say again. */
     private static final Set<Uri> FINAL =
@@ -48,6 +58,10 @@ final class Importer implements Intake, AutoCloseable {
     private final Terms terms;
     private final Figures figures;
     private final DeadLetters letters;
+    private final BooleanSupplier isRoutingReady;
+
+    /** Results of the records that wait for a retry. */
+    private final Set<CompletableFuture<Void>> delayed = new HashSet<>();
 
     /** Those that have something under way. */
     private final Map<Lane.Key, Line> lines = new HashMap<>();
@@ -56,6 +70,7 @@ final class Importer implements Intake, AutoCloseable {
     private int held;
     private boolean isPaused;
     private boolean isClosed;
+    private long closedAtNanos;
 
     /** The records of one topic and key, of which the first is under way or the next to be. */
     private static final class Line {
@@ -71,12 +86,19 @@ final class Importer implements Intake, AutoCloseable {
 
     private record Taken(Parcel parcel, CompletableFuture<Void> done) {}
 
-    Importer(EventMaker maker, Feed feed, Terms terms, Figures figures, DeadLetters letters) {
+    Importer(
+            EventMaker maker,
+            Feed feed,
+            Terms terms,
+            Figures figures,
+            DeadLetters letters,
+            BooleanSupplier isRoutingReady) {
         this.maker = maker;
         this.feed = feed;
         this.terms = terms;
         this.figures = figures;
         this.letters = letters;
+        this.isRoutingReady = isRoutingReady;
     }
 
     /** Whom to pause. It may have handed over records already. */
@@ -92,7 +114,7 @@ final class Importer implements Intake, AutoCloseable {
         Line line;
         synchronized (this) {
             if (isClosed) {
-                return CompletableFuture.failedFuture(new IOException("the mapping has stopped"));
+                return CompletableFuture.failedFuture(stopped());
             }
             figures.in.increment();
             line = lines.computeIfAbsent(key, first -> new Line());
@@ -113,6 +135,9 @@ final class Importer implements Intake, AutoCloseable {
         line.isUnderWay = false;
         line.failure = failure;
         held--;
+        if (isClosed && held == 0) {
+            notifyAll();
+        }
         steer();
     }
 
@@ -154,6 +179,9 @@ final class Importer implements Intake, AutoCloseable {
 
     /** Tries once to do what a dead letter asks for; fails with the cause if that is in vain. */
     CompletionStage<?> replay(Parcel parcel) {
+        if (isClosed() || !isRoutingReady.getAsBoolean()) {
+            return CompletableFuture.failedStage(new IOException("the mapping is not running"));
+        }
         try {
             EventMaker.Request request = make(parcel);
             if (request == null) {
@@ -180,16 +208,24 @@ final class Importer implements Intake, AutoCloseable {
 
     /** Under the lock. */
     private void steer() {
-        if (source != null && !isPaused && held >= MOST) {
+        if (source != null && !isPaused && (isClosed || held >= MOST)) {
             isPaused = true;
             source.pause();
-        } else if (source != null && isPaused && held <= MOST / 2) {
+        } else if (source != null && isPaused && !isClosed && held <= MOST / 2) {
             isPaused = false;
             source.resume();
         }
     }
 
     private void publish(Parcel parcel, int attempt, CompletableFuture<Void> done) {
+        if (isDrainExpired()) {
+            done.completeExceptionally(stopped());
+            return;
+        }
+        if (!isRoutingReady.getAsBoolean()) {
+            schedule(READY_POLL_NANOS, done, () -> publish(parcel, attempt, done));
+            return;
+        }
         EventMaker.Request request;
         try {
             request = make(parcel);
@@ -240,17 +276,37 @@ final class Importer implements Intake, AutoCloseable {
 
     /** Does that after a pause, if there is still a reason to. */
     private void later(int attempt, CompletableFuture<Void> done, Runnable task) {
-        Executor pause =
-                CompletableFuture.delayedExecutor(
-                        terms.retry().nanos(attempt), TimeUnit.NANOSECONDS);
+        schedule(terms.retry().nanos(attempt), done, task);
+    }
+
+    private void schedule(long delayNanos, CompletableFuture<Void> done, Runnable task) {
+        if (!addDelayed(done)) {
+            done.completeExceptionally(stopped());
+            return;
+        }
+        Executor pause = CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS);
         pause.execute(
                 () -> {
-                    if (isClosed()) {
-                        done.completeExceptionally(new IOException("the mapping has stopped"));
-                    } else {
+                    if (removeDelayed(done)) {
                         task.run();
                     }
                 });
+    }
+
+    private synchronized boolean addDelayed(CompletableFuture<Void> done) {
+        return !isClosed && delayed.add(done);
+    }
+
+    private synchronized boolean removeDelayed(CompletableFuture<Void> done) {
+        return delayed.remove(done);
+    }
+
+    private synchronized boolean isDrainExpired() {
+        return isClosed && System.nanoTime() - closedAtNanos >= DRAIN_NANOS;
+    }
+
+    private static IOException stopped() {
+        return new IOException("the mapping has stopped");
     }
 
     private synchronized boolean isClosed() {
@@ -278,9 +334,42 @@ final class Importer implements Intake, AutoCloseable {
         return held;
     }
 
-    /** Takes nothing more, and gives up what has to wait. */
+    /**
+     * Rejects new records and cancels retries. Buffered records are still published for a bounded
+     * time, because a broker may not redeliver them (MQTT QoS 0); the rest stay unacknowledged.
+     */
     @Override
-    public synchronized void close() {
-        isClosed = true;
+    public void close() {
+        List<CompletableFuture<Void>> canceled;
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            isClosed = true;
+            closedAtNanos = System.nanoTime();
+            canceled = List.copyOf(delayed);
+            delayed.clear();
+            try {
+                steer();
+            } catch (RuntimeException | LinkageError e) {
+                figures.trouble("cannot pause the source: " + Causes.words(e));
+            }
+        }
+        canceled.forEach(done -> done.completeExceptionally(stopped()));
+    }
+
+    /** If closed, waits for a bounded time until every record is accepted or left to the broker. */
+    synchronized void awaitSettled() {
+        try {
+            while (isClosed && held > 0) {
+                long remaining = closedAtNanos + SETTLE_NANOS - System.nanoTime();
+                if (remaining <= 0) {
+                    return;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, remaining);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -25,11 +25,13 @@ import java.util.concurrent.TimeoutException;
 final class Inbound extends Mapping {
     private static final Logger LOG = LoggerFactory.getLogger(Inbound.class);
     private static final String ENCODING = "encoding";
+    private static final long CLOSE_POLL_NANOS = 100_000_000;
 
     private final Runnable onOtherOwners = this::giveAway;
     private volatile List<Integer> served = List.of();
     private volatile List<Importer> taking = List.of();
     private volatile boolean hasGivenAway;
+    private volatile boolean isStopping;
     private volatile List<Source> receiving = List.of();
 
     Inbound(MappingSpec spec, LinkKeeper link, Surroundings around, Figures figures)
@@ -41,18 +43,39 @@ final class Inbound extends Mapping {
     @Override
     void end() {
         around.owners().remove(onOtherOwners);
+        isStopping = true;
+        closeImporters();
+    }
+
+    @Override
+    boolean isOver() {
+        return isStopping;
+    }
+
+    /** Stops accepting records from the current sources, which the mapping's thread then closes. */
+    void closeImporters() {
+        taking.forEach(Importer::close);
+        hasGivenAway = true;
+        wake();
+    }
+
+    /** Waits until the closed importers have stopped publishing. Does not wait for the broker. */
+    void awaitSettled() {
+        taking.forEach(Importer::awaitSettled);
     }
 
     @Override
     void serve() throws InterruptedException {
         serveLinks();
+        while (!isClosed()) {
+            link.pause(CLOSE_POLL_NANOS); // stopped ahead of the sinks
+        }
     }
 
     /** What comes now for another node is not taken any more, so that it comes to that one. */
     private void giveAway() {
         if (!shards().containsAll(served)) {
-            hasGivenAway = true;
-            taking.forEach(Importer::close);
+            closeImporters();
         }
         wake();
     }
@@ -76,7 +99,7 @@ final class Inbound extends Mapping {
         var words = Vocabulary.of(open, around.broker());
         var route = new Route(around.origin(), spec().link());
         var maker = new EventMaker(spec(), encoding, words, route, around.formats(), figures);
-        try (var feed = new Feed(around.sessions(), maker.realm(), session -> {})) {
+        try (var feed = new Feed(around.sessions(), maker.realm())) {
             while (hasLink()) {
                 List<Integer> shards = shards();
                 receive(open, from, maker, feed, shards);
@@ -94,9 +117,14 @@ final class Inbound extends Mapping {
         var sources = new ArrayList<Source>();
         try {
             for (Integer shard : shards) {
-                var importer = new Importer(maker, feed, terms(), figures, letters);
+                var importer =
+                        new Importer(
+                                maker, feed, terms(), figures, letters, around.isRoutingReady());
                 importers.add(importer);
                 taking = List.copyOf(importers);
+                if (!hasLink()) {
+                    return; // a concurrent closeImporters() may have missed this importer
+                }
                 Options options = Options.of(from);
                 Source source = open.source(spec().name(), shard, options, importer);
                 sources.add(source);
@@ -116,6 +144,7 @@ final class Inbound extends Mapping {
             LOG.debug("{} stops receiving, interrupted: {}", spec().name(), wasInterrupted);
             receiving = List.of();
             importers.forEach(Importer::close);
+            importers.forEach(Importer::awaitSettled);
             sources.forEach(Source::close);
             taking = List.of();
         }
@@ -123,6 +152,9 @@ final class Inbound extends Mapping {
 
     @Override
     String lack() {
+        if (!around.isRoutingReady().getAsBoolean()) {
+            return "waiting for the router to start";
+        }
         return receiving.stream()
                 .flatMap(source -> source.trouble().stream())
                 .findFirst()

@@ -73,6 +73,13 @@ final class Outbound extends Mapping {
             leading = lead;
             serveLinks();
         } finally {
+            if (outbox instanceof MemoryOutbox discarded && discarded.size() > 0) {
+                figures.droppedOnce.add(discarded.size());
+                LOG.warn(
+                        "Mapping {} stopped; dropping {} queued at-most-once events",
+                        spec().name(),
+                        discarded.size());
+            }
             leading = null;
             collecting = null;
             outbox = null;
@@ -120,6 +127,11 @@ final class Outbound extends Mapping {
     Optional<Ear> bequeath(MappingSpec.Match wanted) {
         hasHeir = ear.hears(wanted);
         return hasHeir ? Optional.of(ear) : Optional.empty();
+    }
+
+    /** Makes the router reject this mapping's events until the bundle has restarted. */
+    void suspend() {
+        ear.suspend();
     }
 
     @Override

@@ -58,6 +58,12 @@ final class Owners {
         return joined == null ? !hasLeftOthers : joined.isMine(mapping + "#" + shard);
     }
 
+    /** Returns whether this node is still discovering the other nodes. */
+    boolean isSearching() {
+        Cluster joined = cluster;
+        return joined != null && joined.isSearching();
+    }
+
     /** The name of this node; empty if it has none. */
     String node() {
         Cluster joined = cluster;

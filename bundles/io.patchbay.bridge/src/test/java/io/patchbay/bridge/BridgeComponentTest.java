@@ -45,7 +45,8 @@ class BridgeComponentTest {
                   "name": "orders", "bridge": "erp", "action": {},
                   "match": {"realm": "realm1", "topic": "com.example.orders"}}]}
                 """);
-        var component = new BridgeComponent(context(), Map.of(), new LocalRealm());
+        var realm = new LocalRealm();
+        var component = new BridgeComponent(context(), Map.of(), realm, realm);
         try {
             Mapping before = component.bridges().mapping("orders").orElseThrow();
 

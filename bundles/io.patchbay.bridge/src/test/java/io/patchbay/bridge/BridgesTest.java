@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +66,8 @@ class BridgesTest {
         var around =
                 new Surroundings(
                         realm,
+                        realm,
+                        () -> true,
                         NO_FORMATS,
                         folder,
                         () -> origin,
@@ -191,6 +194,39 @@ class BridgesTest {
         acknowledged.join();
         apply(orders);
         assertThat(arrivals(1)).containsExactly("2");
+    }
+
+    @Test
+    void renamingAMappingLeavesNoGap() throws Exception {
+        MappingSpec orders = orders("exact", TOPIC, "");
+        apply(orders);
+        var renamed = new HashMap<>(orders.json());
+        renamed.put("name", "renamed");
+        realm.afterTapClosed = () -> realm.publish(TOPIC, 1);
+
+        apply(MappingSpec.read(renamed));
+
+        assertThat(arrivals(1)).containsExactly("1");
+    }
+
+    @Test
+    void mappingThatFailsToStartRejectsEventsUntilRemoved() throws Exception {
+        Files.writeString(folder.resolve("orders"), "not a directory");
+
+        apply(orders("exact", TOPIC, ""));
+        assertThat(realm.publish(TOPIC, 1)).isCompletedExceptionally();
+
+        apply();
+        assertThat(realm.publish(TOPIC, 2)).isCompleted();
+    }
+
+    @Test
+    void reconfigurationAfterCloseStartsNothing() throws Exception {
+        bridges.close();
+
+        apply(orders("exact", TOPIC, ""));
+
+        assertThat(bridges.mappings()).isEmpty();
     }
 
     @Test

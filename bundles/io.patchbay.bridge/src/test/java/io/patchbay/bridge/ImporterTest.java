@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 class ImporterTest {
     private static final Formats FORMATS = name -> Optional.of(new JsonSerializer());
@@ -30,9 +31,10 @@ class ImporterTest {
 
     private final LocalRealm realm = new LocalRealm();
     private final Figures figures = new Figures();
-    private final Feed feed = new Feed(realm, LocalRealm.NAME, session -> {});
+    private final Feed feed = new Feed(realm, LocalRealm.NAME);
     private DeadLetters letters;
     private Importer importer;
+    private volatile boolean isRoutingReady = true;
 
     /** Wants all records but those that are {@code false}. */
     @BeforeEach
@@ -59,7 +61,8 @@ class ImporterTest {
                         feed,
                         new Terms(true, Backoff.OF_LINKS, 0, Duration.ZERO),
                         figures,
-                        letters);
+                        letters,
+                        () -> isRoutingReady);
     }
 
     @AfterEach
@@ -123,6 +126,31 @@ class ImporterTest {
         realm.publications.remove().answer().completeExceptionally(new IOException("not now"));
 
         assertThat(second).failsWithin(Duration.ofSeconds(10));
+        assertThat(realm.publications).isEmpty();
+    }
+
+    @Test
+    void holdsRecordsUntilRoutingIsReady() throws Exception {
+        isRoutingReady = false;
+        take("true");
+        assertThat(realm.publications).isEmpty();
+
+        isRoutingReady = true;
+
+        assertThat(realm.publications.poll(1, TimeUnit.MINUTES)).isNotNull();
+        assertThat(figures.retried.sum()).isZero();
+    }
+
+    @Test
+    void publishesNothingAfterSettling() {
+        take("true");
+        CompletableFuture<Void> buffered = take("true");
+        importer.close();
+        importer.awaitSettled();
+
+        realm.publications.remove().answer().complete(1L);
+
+        assertThat(buffered).isCompletedExceptionally();
         assertThat(realm.publications).isEmpty();
     }
 

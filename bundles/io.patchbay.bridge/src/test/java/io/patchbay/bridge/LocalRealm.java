@@ -1,5 +1,6 @@
 package io.patchbay.bridge;
 
+import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
@@ -9,6 +10,7 @@ import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.Loop;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -22,7 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** A router with one realm, in which events are kept and published by bridges. Any thread. */
-final class LocalRealm implements LocalSessions {
+final class LocalRealm implements LocalSessions, EventTaps {
     static final String NAME = "realm1";
 
     private final Collection<Keeping> keepings = new CopyOnWriteArrayList<>();
@@ -30,10 +32,11 @@ final class LocalRealm implements LocalSessions {
     /** What bridges have published, and may wait for. */
     final BlockingQueue<Publication> publications = new LinkedBlockingQueue<>();
 
+    volatile Runnable afterTapClosed = () -> {};
+
     record Publication(Payload payload, CompletableFuture<Long> answer) {}
 
-    private record Keeping(
-            LocalSession session, String topic, boolean isPrefix, LocalSession.EventKeeper by) {
+    private record Keeping(String topic, boolean isPrefix, LocalSession.EventKeeper by) {
         boolean wants(String published) {
             return isPrefix ? published.startsWith(topic) : published.equals(topic);
         }
@@ -64,32 +67,48 @@ final class LocalRealm implements LocalSessions {
                                 new Class<?>[] {LocalSession.class},
                                 (session, method, arguments) ->
                                         switch (method.getName()) {
-                                            case "keep" -> keep((LocalSession) session, arguments);
-                                            case "close" -> leave(session);
+                                            case "close" -> null;
                                             case "publish" -> publish((Payload) arguments[2]);
                                             default -> throw new UnsupportedOperationException();
                                         }));
     }
 
-    private CompletionStage<?> keep(LocalSession session, Object... arguments) {
-        keepings.add(
-                new Keeping(
-                        session,
-                        arguments[0].toString(),
-                        ((Dict) arguments[1]).string("match", "").equals("prefix"),
-                        (LocalSession.EventKeeper) arguments[2]));
-        return CompletableFuture.completedStage(null);
+    @Override
+    public Tap openTap(
+            Identity owner,
+            Uri realm,
+            MatchPolicy match,
+            Uri topic,
+            LocalSession.EventKeeper sink) {
+        var keeping = new Keeping(topic.toString(), match == MatchPolicy.PREFIX, sink);
+        keepings.add(keeping);
+        return new Tap() {
+            @Override
+            public Optional<String> error() {
+                return Optional.empty();
+            }
+
+            @Override
+            public void suspend() {
+                close();
+            }
+
+            @Override
+            public void close() {
+                if (keepings.remove(keeping)) {
+                    afterTapClosed.run();
+                }
+            }
+        };
     }
+
+    @Override
+    public void closeSuspendedTaps(Identity owner) {}
 
     private CompletionStage<Long> publish(Payload payload) {
         var publication = new Publication(payload, new CompletableFuture<>());
         publications.add(publication);
         return publication.answer();
-    }
-
-    private Object leave(Object session) {
-        keepings.removeIf(keeping -> keeping.session() == session);
-        return null;
     }
 
     @Override

@@ -112,6 +112,8 @@ final class MqttSource implements Source, Connection.Listener {
                         (taken, failure) -> {
                             if (failure == null) {
                                 arrival.acknowledge().run();
+                            } else if (arrival.qos() == 0) {
+                                dropped.incrementAndGet();
                             }
                             unfinished.done();
                         });
@@ -173,6 +175,10 @@ final class MqttSource implements Source, Connection.Listener {
     @Override
     public void resume() {
         isPaused = false;
+        logDropped();
+    }
+
+    private void logDropped() {
         long lost = dropped.getAndSet(0);
         if (lost > 0) {
             LOG.warn("{} dropped {} messages of QoS 0 while the router was busy", mapping, lost);
@@ -183,6 +189,7 @@ final class MqttSource implements Source, Connection.Listener {
     public void close() {
         isClosed = true;
         unfinished.settle();
+        logDropped();
         if (connection != null) {
             connection.disconnect().toCompletableFuture().join();
         }

@@ -126,6 +126,11 @@ public final class MqttBroker implements AutoCloseable {
         tell("-t", topic, "-m", message);
     }
 
+    /** Publishes each line of the file as one message with QoS 1. */
+    public void publishLines(String topic, Path lines) throws IOException {
+        publisher("-t", topic, "-l").redirectInput(lines.toFile()).start().onExit().join();
+    }
+
     /** The same with a message that the broker is to keep for whoever subscribes. */
     public void retain(String topic, String message) throws IOException {
         tell("-r", "-t", topic, "-m", message);
@@ -148,11 +153,15 @@ public final class MqttBroker implements AutoCloseable {
     }
 
     private void tell(String... what) throws IOException {
+        publisher(what).start().onExit().join();
+    }
+
+    private ProcessBuilder publisher(String... what) {
         var command = new ArrayList<String>();
         command.add(mosquitto("mosquitto_pub").orElseThrow().toString());
         command.addAll(List.of("-p", Integer.toString(plain), "-q", "1"));
         command.addAll(List.of(what));
-        new ProcessBuilder(command).inheritIO().start().onExit().join();
+        return new ProcessBuilder(command).inheritIO();
     }
 
     /** Ends it as a power cut would. It forgets all that it had. */
@@ -219,6 +228,7 @@ public final class MqttBroker implements AutoCloseable {
                 allow_anonymous true
                 password_file %s
                 max_queued_messages 0
+                set_tcp_nodelay true
                 listener %d 127.0.0.1
                 listener %d 127.0.0.1
                 certfile %s

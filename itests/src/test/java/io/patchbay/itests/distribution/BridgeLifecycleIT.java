@@ -1,0 +1,276 @@
+package io.patchbay.itests.distribution;
+
+import static io.patchbay.itests.distribution.RouterProcess.patiently;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.patchbay.itests.brokers.MqttBroker;
+import io.patchbay.itests.client.Client;
+import io.patchbay.itests.client.Format;
+import io.patchbay.itests.client.PluginJar;
+import io.patchbay.itests.client.Wamp;
+import io.patchbay.json.Json;
+import io.patchbay.testkit.TestIdentity;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Stops, reconfigures and updates an MQTT to WAMP to MQTT pipeline while it has a backlog. */
+class BridgeLifecycleIT {
+    private static final String CONNECTOR = "io.patchbay.bridge.mqtt";
+    private static final String BRIDGE = "io.patchbay.bridge";
+    private static final int BACKLOG = 600;
+
+    @TempDir private static Path folder;
+    private static MqttBroker mqtt;
+    private static AutoCloseable archiver;
+    private static RouterProcess router;
+
+    private final Set<String> expected = new HashSet<>();
+
+    /** The source topic, and the prefix of this test's mappings and records. */
+    private String topic;
+
+    @BeforeAll
+    static void start() throws Exception {
+        assumeTrue(MqttBroker.checkMosquitto(), "Mosquitto is not installed");
+        TestIdentity identity = TestIdentity.create(folder, "localhost");
+        mqtt =
+                MqttBroker.start(
+                        MqttBroker.Kind.MOSQUITTO, folder, identity.certificate(), identity.key());
+        archiver = mqtt.subscribe("archive", folder.resolve("archive.txt"));
+        router = RouterProcess.in(folder).with("PATCHBAY_ADMIN_PASSWORD", Admin.PASSWORD);
+        router.deploy(CONNECTOR);
+        configureLink("127.0.0.1");
+        router.start();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        for (AutoCloseable process : new AutoCloseable[] {router, archiver, mqtt}) {
+            if (process != null) {
+                process.close();
+            }
+        }
+    }
+
+    @BeforeEach
+    void startPipeline(TestInfo test) throws Exception {
+        topic = test.getTestMethod().orElseThrow().getName().toLowerCase(Locale.ROOT);
+        configure(source("realm1"), sink("realm1"));
+        patiently()
+                .until(
+                        () -> {
+                            mqtt.publish(topic, topic);
+                            return archived().contains(topic);
+                        });
+    }
+
+    @Test
+    void restart() throws Exception {
+        var delivered = new HashSet<String>();
+        try (Client subscriber = join(router)) {
+            subscriber.subscribe(topic);
+            publishBacklog();
+            router.terminate();
+            for (var message = subscriber.receive();
+                    message.getFirst().equals(Wamp.EVENT);
+                    message = subscriber.receive()) {
+                delivered.add(value(message));
+            }
+        }
+        router.exitCode();
+        Set<String> archivedBeforeRestart = archived();
+        publishBacklog();
+        router.start();
+
+        assertThat(archivedBeforeRestart)
+                .as("records published at shutdown also reach WAMP subscribers")
+                .filteredOn(expected::contains)
+                .isSubsetOf(delivered);
+        assertNothingLost();
+    }
+
+    @Test
+    void fileChange() throws Exception {
+        publishBacklog();
+        configure();
+        awaitRemoved();
+        publishBacklog();
+        configure(source("realm1"), sink("realm1"));
+
+        assertNothingLost();
+    }
+
+    @Test
+    void linkChange() throws Exception {
+        publishBacklog();
+        router.markLog();
+        configureLink("localhost");
+        router.awaitLog("Link mqtt is open");
+
+        assertNothingLost();
+    }
+
+    @Test
+    void apiChangeAndLateRealm() throws Exception {
+        configure();
+        awaitRemoved();
+        publishBacklog();
+        Admin admin = Admin.of(router);
+        admin.done("POST", "/bridges", source("late"));
+        admin.done("POST", "/bridges", sink("late"));
+        admin.done("POST", "/realms", Map.of("uri", "late"));
+        patiently().until(() -> archived().stream().anyMatch(expected::contains));
+
+        admin.done("DELETE", "/bridges/" + topic + "-in");
+        admin.done("DELETE", "/bridges/" + topic + "-out");
+        configure(source("late"), sink("late"));
+
+        assertNothingLost();
+    }
+
+    @Test
+    void connectorUpdate() throws Exception {
+        byte[] update = PluginJar.withVersion(router.shipped(CONNECTOR), "0.2.0");
+        publishBacklog();
+        router.markLog();
+        replace(router.deployed(CONNECTOR), update);
+        router.awaitLog("Link mqtt is open");
+
+        assertNothingLost();
+    }
+
+    @Test
+    void bridgeBundleUpdate() throws Exception {
+        byte[] update;
+        try (var files =
+                Files.walk(Path.of(System.getProperty("patchbay.distribution"), "system"))) {
+            Path jar =
+                    files.filter(file -> file.getFileName().toString().startsWith(BRIDGE + "-"))
+                            .findFirst()
+                            .orElseThrow();
+            update = PluginJar.with(jar, "Bundle-Description", "updated");
+        }
+        try (Client publisher = join(router)) {
+            publishBacklog();
+            int logStart = router.log().length();
+            replace(router.deployed(BRIDGE), update);
+            patiently()
+                    .until(
+                            () -> {
+                                String value = topic + expected.size();
+                                publisher.request(
+                                        Wamp.PUBLISH,
+                                        Map.of("acknowledge", true),
+                                        topic,
+                                        List.of(value));
+                                if (publisher.receive().getFirst().equals(Wamp.PUBLISHED)) {
+                                    expected.add(value);
+                                }
+                                return router.log().indexOf("Link mqtt is open", logStart) >= 0;
+                            });
+        }
+
+        assertNothingLost();
+    }
+
+    private Map<String, Object> source(String realm) {
+        return Map.of(
+                "name",
+                topic + "-in",
+                "bridge",
+                "mqtt",
+                "from",
+                Map.of("topics", topic, "encoding", "string"),
+                "action",
+                Map.of("type", "wamp_publish", "realm", realm));
+    }
+
+    private Map<String, Object> sink(String realm) {
+        var action =
+                Map.of(
+                        "topic",
+                        "archive",
+                        "value",
+                        "{{event.args |> head}}",
+                        "options",
+                        Map.of("encoding", "string"));
+        return Map.of(
+                "name",
+                topic + "-out",
+                "bridge",
+                "mqtt",
+                "match",
+                Map.of("realm", realm, "topic", topic),
+                "action",
+                action);
+    }
+
+    private static void configure(Object... mappings) throws IOException {
+        replace(router.etc("bridges.json"), Json.write(Map.of("subscriptions", List.of(mappings))));
+    }
+
+    private static void configureLink(String host) throws IOException {
+        String setting = "broker_bridge.mqtt.endpoint = " + host + ":" + mqtt.port();
+        replace(router.etc(BRIDGE + ".cfg"), setting.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static void replace(Path file, byte[] content) throws IOException {
+        Files.move(
+                Files.write(folder.resolve("staged"), content),
+                file,
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private void awaitRemoved() {
+        patiently().until(() -> !router.get("/metrics").body().contains("mapping=\"" + topic));
+    }
+
+    /** Records of one topic are written to disk one at a time, so a burst builds a backlog. */
+    private void publishBacklog() throws IOException {
+        List<String> records =
+                IntStream.range(expected.size(), expected.size() + BACKLOG)
+                        .mapToObj(number -> topic + number)
+                        .toList();
+        expected.addAll(records);
+        mqtt.publishLines(topic, Files.write(folder.resolve("backlog.txt"), records));
+    }
+
+    private void assertNothingLost() throws IOException {
+        String last = topic + "-last";
+        mqtt.publish(topic, last);
+        patiently().until(() -> archived().contains(last));
+        expected.removeAll(archived());
+        assertThat(expected.size()).as("lost records").isZero();
+    }
+
+    private static Set<String> archived() throws IOException {
+        return new HashSet<>(Files.readAllLines(folder.resolve("archive.txt")));
+    }
+
+    private static Client join(RouterProcess node) throws IOException {
+        return Client.overRawSocket(node.port("rawsocket-default"), Format.JSON);
+    }
+
+    private static String value(List<Object> event) {
+        return (String) ((List<?>) event.get(4)).getFirst();
+    }
+}
