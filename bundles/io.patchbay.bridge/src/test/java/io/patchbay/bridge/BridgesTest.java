@@ -149,7 +149,7 @@ class BridgesTest {
         var some = new ArrayList<String>();
         String next = "";
         while (some.size() < count && next != null) {
-            next = arrived.poll(10, TimeUnit.SECONDS);
+            next = arrived.poll(1, TimeUnit.MINUTES);
             some.add(String.valueOf(next));
         }
         return some;

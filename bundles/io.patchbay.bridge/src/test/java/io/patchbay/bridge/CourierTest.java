@@ -22,6 +22,7 @@ import io.patchbay.wamp.Payload;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -208,16 +209,16 @@ class CourierTest {
     }
 
     @Test
+    @Timeout(120) // the maximum backoff would block the test
     void anAnswerThatIsLateMakesNoPauseLonger() throws Exception {
         publish(2, 1);
         var first = new CompletableFuture<Delivery>();
         var terms =
                 new Terms(
                         true,
-                        new Backoff(Duration.ofMillis(1), Duration.ofSeconds(20)),
+                        new Backoff(Duration.ofMillis(1), Duration.ofDays(1)),
                         0,
                         Duration.ZERO);
-        long start = System.nanoTime();
 
         run(
                 inOrder(
@@ -233,7 +234,6 @@ class CourierTest {
                         }),
                 terms);
 
-        assertThat(System.nanoTime() - start).isLessThan(Duration.ofSeconds(5).toNanos());
         assertThat(figures.retried.sum()).isEqualTo(1);
     }
 

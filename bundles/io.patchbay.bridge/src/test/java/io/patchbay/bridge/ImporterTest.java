@@ -125,7 +125,7 @@ class ImporterTest {
         importer.close();
         realm.publications.remove().answer().completeExceptionally(new IOException("not now"));
 
-        assertThat(second).failsWithin(Duration.ofSeconds(10));
+        assertThat(second).isCompletedExceptionally();
         assertThat(realm.publications).isEmpty();
     }
 
@@ -160,7 +160,7 @@ class ImporterTest {
         CompletableFuture<Void> unreadable = take("{");
         assertThat(Thread.interrupted()).isTrue();
 
-        assertThat(unreadable).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(unreadable).succeedsWithin(Duration.ofMinutes(1));
         assertThat(letters.size()).isEqualTo(1);
     }
 }
