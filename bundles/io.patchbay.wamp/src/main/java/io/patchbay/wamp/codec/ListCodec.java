@@ -49,6 +49,7 @@ final class ListCodec implements MessageCodec {
         this.writer = format.newWriter();
         this.emptyList = encodeElement(writer, List.of());
         this.emptyMap = encodeElement(writer, Map.of());
+        writer.reset();
         this.foreignReaders = foreignReaders;
     }
 
