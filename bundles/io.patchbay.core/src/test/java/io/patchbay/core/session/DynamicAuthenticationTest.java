@@ -322,4 +322,23 @@ class DynamicAuthenticationTest {
         kit.settle();
         return stage.toCompletableFuture();
     }
+
+    @Test
+    void clientAssignedToAnotherRealmIsRefused() {
+        TestClient client = challenged("joe");
+        answer(client, "let me in");
+        backend.yield(asked().request(), Map.of("realm", "other", "role", "staff"));
+
+        assertLikeAnyFailure(client);
+    }
+
+    @Test
+    void clientAssignedToTheRequestedRealmIsAdmitted() {
+        TestClient client = challenged("joe");
+        answer(client, "let me in");
+        backend.yield(asked().request(), Map.of("realm", "Realm1", "role", "staff"));
+
+        assertThat(client.next(Message.Welcome.class).details().string("realm"))
+                .isEqualTo("realm1");
+    }
 }

@@ -49,7 +49,7 @@ public final class Authenticator {
         Payload question = Payload.of(realm.uri().toString(), authid, details);
         return procedures
                 .call(realm, procedure, question)
-                .thenApply(answer -> Optional.of(read(authid, answer)))
+                .thenApply(answer -> Optional.of(read(realm.uri(), authid, answer)))
                 .exceptionally(failure -> refused(realm, procedure, failure));
     }
 
@@ -67,7 +67,7 @@ public final class Authenticator {
         return Optional.empty();
     }
 
-    private static Grantee read(String authid, Payload answer) {
+    private static Grantee read(Uri realm, String authid, Payload answer) {
         Object first = answer.args().isEmpty() ? null : answer.args().get(0);
         if (first instanceof String role) {
             return new Grantee(authid, roles(List.of(role)), Dict.EMPTY, null, null);
@@ -76,6 +76,10 @@ public final class Authenticator {
             throw bad("the answer", "a role or a dictionary");
         }
         Dict said = Dict.of("answer", map).dict("answer");
+        // Redirecting the client would let one tenant's procedure grant roles in another tenant.
+        if (!Names.fold(text(said, "realm", realm.toString())).equals(realm.toString())) {
+            throw bad("'realm'", "the realm that the client requested");
+        }
         List<String> roles = said.strings("roles");
         return new Grantee(
                 text(said, "authid", authid),
