@@ -1,11 +1,14 @@
 package io.patchbay.gateway;
 
+import io.patchbay.api.realm.Rights;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.Loop;
 import io.patchbay.http.Credentials;
 import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -146,9 +149,20 @@ final class Logins implements AutoCloseable {
         private int users = 1;
         private boolean isRetired;
 
+        /**
+         * The rights at login. The realm keeps a session open that changes its own password, so
+         * stale rights force a new login.
+         */
+        private volatile @Nullable Rights rights;
+
         Shared(String key, CompletionStage<LocalSession> session, long until) {
             this.key = key;
-            this.session = session;
+            this.session =
+                    session.thenApply(
+                            joined -> {
+                                rights = joined.rights();
+                                return joined;
+                            });
             this.until = until;
         }
 
@@ -164,7 +178,9 @@ final class Logins implements AutoCloseable {
 
         private boolean isFresh() {
             var joined = session.toCompletableFuture();
+            Rights atLogin = rights;
             return clock.getAsLong() - until < 0
+                    && (atLogin == null || atLogin.areCurrent())
                     && !joined.isCompletedExceptionally()
                     && (!joined.isDone() || joined.join().isOpen());
         }

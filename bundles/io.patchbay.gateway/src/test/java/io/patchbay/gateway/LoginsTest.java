@@ -2,6 +2,7 @@ package io.patchbay.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.realm.Rights;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
@@ -14,26 +15,32 @@ import io.patchbay.http.Credentials;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 class LoginsTest {
     private static final ConnectionInfo CONNECTION =
             new ConnectionInfo("http", "test", new InetSocketAddress(0), false, List.of());
 
+    private final CompletableFuture<LocalSession> joined = new CompletableFuture<>();
     private final AtomicLong now = new AtomicLong();
     private final Logins logins = new Logins(new Joining(), Duration.ofSeconds(30), now::get);
 
-    /** Nobody is let in or refused as long as the tests take. */
-    private static final class Joining implements LocalSessions {
+    /** Logins stay pending until a test completes {@code joined}. */
+    private final class Joining implements LocalSessions {
         @Override
         public CompletionStage<LocalSession> join(
                 Uri realm,
@@ -41,7 +48,7 @@ class LoginsTest {
                 String answer,
                 ConnectionInfo connection,
                 Optional<Loop> loop) {
-            return new CompletableFuture<>();
+            return joined;
         }
 
         @Override
@@ -86,5 +93,26 @@ class LoginsTest {
         now.addAndGet(Duration.ofMillis(laterMs).toNanos());
 
         assertThat(login(method) == first).isEqualTo(isSame);
+    }
+
+    private static <T> T fake(Class<T> type, Function<String, Object> results) {
+        return type.cast(
+                Proxy.newProxyInstance(
+                        type.getClassLoader(),
+                        new Class<?>[] {type},
+                        (proxy, method, args) -> results.apply(method.getName())));
+    }
+
+    @Test
+    void openSessionIsNotReusedAfterItsUserChanges() {
+        var isCurrent = new AtomicBoolean(true);
+        Rights rights = fake(Rights.class, method -> isCurrent.get());
+        joined.complete(fake(LocalSession.class, Map.of("rights", rights, "isOpen", true)::get));
+        Logins.Shared first = login("password");
+        assertThat(login("password")).isSameAs(first);
+
+        isCurrent.set(false);
+
+        assertThat(login("password")).isNotSameAs(first);
     }
 }
