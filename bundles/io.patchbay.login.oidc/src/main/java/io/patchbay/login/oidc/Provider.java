@@ -105,7 +105,9 @@ record Provider(
             if (said != null) {
                 List<String> given =
                         said instanceof String one ? List.of(one) : texts(said, List.of());
-                return Optional.of(roleMapping.isEmpty() ? given : mapped(given));
+                List<String> roles = roleMapping.isEmpty() ? given : mapped(given);
+                // An empty role would admit the client as the realm user of the same name.
+                return Optional.of(roles.stream().filter(role -> !role.isEmpty()).toList());
             }
         }
         return Optional.empty();
