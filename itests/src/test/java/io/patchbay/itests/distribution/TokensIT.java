@@ -10,6 +10,7 @@ import io.patchbay.itests.client.Exercises;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.RawSocketLink;
 import io.patchbay.itests.client.Wamp;
+import io.patchbay.json.Json;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,8 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
@@ -52,6 +60,16 @@ class TokensIT {
                   "match": "prefix"},
                 {"roles": ["ops"], "permissions": ["wamp.call"], "uri": "bondy.oauth2.",
                   "match": "prefix"}]},
+             {"uri": "com.api", "authmethods": ["password", "oauth2"],
+              "groups": [{"name": "api_clients"}, {"name": "resource_owners"}],
+              "users": [
+                {"username": "app", "password": "correct horse", "groups": ["api_clients"]},
+                {"username": "owner", "password": "correct horse", "groups": ["resource_owners"]}],
+              "sources": [
+                {"usernames": "all", "authmethod": "password", "cidr": "127.0.0.0/8"},
+                {"usernames": "all", "authmethod": "oauth2", "cidr": "127.0.0.0/8"}],
+              "grants": [{"roles": ["app"], "permissions": ["wamp.call"],
+                "uri": "bondy.oauth2.token.", "match": "prefix"}]},
              {"uri": "com.shop", "authmethods": ["ticket"], "sso_realm_uri": "com.sso",
               "users": [{"username": "jane", "sso_realm_uri": "com.sso"}],
               "sources": [{"usernames": "all", "authmethod": "ticket", "cidr": "127.0.0.0/8"}]}]
@@ -66,6 +84,8 @@ class TokensIT {
     static void start() throws IOException {
         router = RouterProcess.in(folder);
         Files.writeString(router.etc("realms.json"), REALMS);
+        Files.writeString(
+                router.etc("io.patchbay.login-api.cfg"), "realm = com.api\nbase.path = /api\n");
         router.start();
         port = router.port("rawsocket-default");
         patiently().until(TokensIT::issuesTickets);
@@ -306,9 +326,63 @@ class TokensIT {
         assertRefused("com.acme", "oauth2", "joe", "nonsense");
     }
 
-    /**
-     * Where tokens come from is not there yet; what can be asked for of them is refused by name.
-     */
+    /** Requests tokens for the user {@code owner} from the token endpoint. */
+    private static Map<?, ?> requestTokens(String device) throws Exception {
+        byte[] client = "app:correct horse".getBytes(StandardCharsets.UTF_8);
+        String form = "grant_type=password&username=owner&password=correct+horse&client_device_id=";
+        URI uri = URI.create("http://127.0.0.1:" + router.port("http-public") + "/api/oauth/token");
+        HttpRequest request =
+                HttpRequest.newBuilder(uri)
+                        .header("content-type", "application/x-www-form-urlencoded")
+                        .header(
+                                "authorization",
+                                "Basic " + Base64.getEncoder().encodeToString(client))
+                        .POST(BodyPublishers.ofString(form + device))
+                        .build();
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            var response =
+                    patiently()
+                            .until(
+                                    () -> http.send(request, BodyHandlers.ofByteArray()),
+                                    answer -> answer.statusCode() != 404);
+            assertThat(response.statusCode()).isEqualTo(200);
+            return (Map<?, ?>) Json.read(response.body());
+        }
+    }
+
+    @Test
+    @Exercises({
+        "bondy.oauth2.token.get",
+        "bondy.oauth2.token.refresh",
+        "bondy.oauth2.token.revoke",
+        "bondy.oauth2.token.revoke_all"
+    })
+    void issuedTokensAreInspectedRefreshedAndRevoked() throws Exception {
+        List<?> first = List.of("app", requestTokens("phone").get("refresh_token"));
+        String tablet = (String) requestTokens("tablet").get("access_token");
+        try (Client app = welcomed("com.api", "password", "app", "correct horse")) {
+            Map<?, ?> details = result(app, "bondy.oauth2.token.get", first, Map.of());
+            assertThat(details.get("username")).isEqualTo("owner");
+            assertThat(details.get("device")).isEqualTo("phone");
+
+            Map<?, ?> refreshed = result(app, "bondy.oauth2.token.refresh", first, Map.of());
+            String phone = (String) refreshed.get("access_token");
+            welcomed("com.api", "oauth2", "owner", phone).close();
+            assertThat(error(app, "bondy.oauth2.token.get", first, Map.of()))
+                    .isEqualTo("bondy.error.not_found");
+
+            List<?> second = List.of("app", refreshed.get("refresh_token"));
+            result(app, "bondy.oauth2.token.revoke", second, Map.of());
+            assertRefused("com.api", "oauth2", "owner", phone);
+            assertThat(error(app, "bondy.oauth2.token.refresh", second, Map.of()))
+                    .isEqualTo("bondy.error.not_found");
+            welcomed("com.api", "oauth2", "owner", tablet).close();
+
+            result(app, "bondy.oauth2.token.revoke_all", List.of("app", "owner"), Map.of());
+            assertRefused("com.api", "oauth2", "owner", tablet);
+        }
+    }
+
     @Test
     void tokensThatAreNoneAreNotFound() throws IOException {
         try (Client boss = login("com.acme", "trust", "boss", "")) {

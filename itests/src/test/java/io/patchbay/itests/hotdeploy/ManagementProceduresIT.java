@@ -10,17 +10,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
 import java.util.TreeSet;
 
 class ManagementProceduresIT {
-    /** Nobody can have a token while there is no endpoint that gives one. */
-    private static final Set<String> OF_TOKENS =
-            Set.of(
-                    "bondy.oauth2.token.get",
-                    "bondy.oauth2.token.refresh",
-                    "bondy.oauth2.token.revoke",
-                    "bondy.oauth2.token.revoke_all");
 
     @TempDir private Path base;
 
@@ -33,7 +25,7 @@ class ManagementProceduresIT {
         var offered = new TreeSet<>(Files.readAllLines(base.resolve(ManagementProbe.FILE)));
 
         assertThat(offered).isNotEmpty();
-        offered.removeAll(OF_TOKENS);
+
         assertThat(Exercised.by(ManagementTests.ALL)).containsAll(offered);
     }
 }
