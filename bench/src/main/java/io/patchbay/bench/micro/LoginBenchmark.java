@@ -3,9 +3,9 @@ package io.patchbay.bench.micro;
 import io.patchbay.api.session.Identity;
 import io.patchbay.auth.cryptosign.CryptosignAuth;
 import io.patchbay.auth.ticket.TicketAuth;
-import io.patchbay.security.login.Holder;
 import io.patchbay.security.operation.Operations;
 import io.patchbay.security.operation.SigningKeys;
+import io.patchbay.security.realm.Account;
 import io.patchbay.security.record.Records;
 import io.patchbay.security.ticket.TicketRequest;
 import io.patchbay.security.ticket.TicketSettings;
@@ -73,9 +73,7 @@ public class LoginBenchmark {
                 new MemoryRouter(
                         realms(publicKey),
                         Identity.ofUser("joe", "ticket"),
-                        (realm, kind, token) ->
-                                tickets.verify(realm, token)
-                                        .map(shown -> Holder.ofUser(shown.authid())),
+                        (realm, kind, token) -> tickets.holder(realm, token),
                         records);
         operations = new Operations(records);
         tickets =
@@ -88,7 +86,7 @@ public class LoginBenchmark {
                         InstantSource.system());
         router.add("ticket", new TicketAuth());
         router.add("cryptosign", new CryptosignAuth());
-        ticket = issue();
+        ticket = issue(router);
         client = router.connect(Wire.JSON);
         helloByTicket = hello("ticket", Map.of());
         helloByKey = hello("cryptosign", Map.of("pubkey", publicKey));
@@ -104,10 +102,14 @@ public class LoginBenchmark {
                 .formatted(publicKey);
     }
 
-    private String issue() {
+    private String issue(MemoryRouter router) {
         Uri realm = Uri.of(MemoryRouter.REALM);
+        Account account = router.directory().enabled(realm, "joe").orElseThrow();
+        Identity joe =
+                Identity.ofUser("joe", "cryptosign")
+                        .withAuthentication(account.authentication(realm, "cryptosign"));
         var request = new TicketRequest(0, true, null, null, null);
-        return tickets.issue(realm, "joe", "cryptosign", tickets.scope(realm, "joe", request), 0)
+        return tickets.issue(realm, joe, 0, tickets.scope(realm, joe, request), 0)
                 .toCompletableFuture()
                 .join()
                 .text();

@@ -136,10 +136,7 @@ final class RequestView {
     /** What they read as {@code security}. */
     static Map<String, Object> security(LocalSession session, String language) {
         Identity who = session.identity();
-        List<String> groups =
-                who.roles().isEmpty() && !who.authrole().isEmpty()
-                        ? List.of(who.authrole())
-                        : who.roles();
+
         return Map.of(
                 "realm_uri", session.realm().toString(),
                 "session", session.id(),
@@ -147,7 +144,7 @@ final class RequestView {
                 "username", who.authid(),
                 "authid", who.authid(),
                 "authmethod", who.authmethod(),
-                "groups", groups,
+                "groups", who.activeRoles(),
                 "locale", language,
                 "meta", who.authextra().dict("meta").asMap());
     }

@@ -64,7 +64,7 @@ public final class GuestDesk implements FederatedLogins {
         }
         var scope = new Scope(realm, null, UUID.randomUUID().toString());
         try {
-            return tickets.issue(realm, authid, Tickets.GUEST, scope, lifetimeS)
+            return tickets.issueToFederatedUser(realm, authid, scope, lifetimeS)
                     .thenApply(Optional::of);
         } catch (Refusal noSuchUser) {
             return CompletableFuture.completedStage(Optional.empty());

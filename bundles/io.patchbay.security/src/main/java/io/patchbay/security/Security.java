@@ -313,10 +313,8 @@ public final class Security
 
     private Optional<Holder> holder(Uri realm, TokenKind kind, String token) {
         return switch (kind) {
-            case TICKET ->
-                    tickets.verify(realm, token)
-                            .map(ticket -> new Holder(ticket.authid(), ticket.roles()));
-            case ACCESS_TOKEN -> tokens.holder(realm, token).map(Holder::ofUser);
+            case TICKET -> tickets.holder(realm, token);
+            case ACCESS_TOKEN -> tokens.holder(realm, token);
         };
     }
 

@@ -1,6 +1,7 @@
 package io.patchbay.security;
 
 import io.patchbay.api.auth.AccessTokens;
+import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.service.component.annotations.Activate;
@@ -62,5 +63,10 @@ public final class TokenDesk implements AccessTokens {
     @Override
     public Optional<Party> party(Uri realm, String username) {
         return tokens.party(realm, username);
+    }
+
+    @Override
+    public Optional<Party> party(Uri realm, Identity user) {
+        return tokens.party(realm, user);
     }
 }

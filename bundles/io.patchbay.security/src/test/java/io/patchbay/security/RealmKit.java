@@ -1,5 +1,6 @@
 package io.patchbay.security;
 
+import io.patchbay.api.session.Identity;
 import io.patchbay.security.file.RealmWatcher;
 import io.patchbay.security.login.Gate;
 import io.patchbay.security.login.KeptPasswords;
@@ -91,5 +92,18 @@ public final class RealmKit {
 
     public Guard guard(String realm) {
         return directory.guard(Uri.of(realm)).orElseThrow();
+    }
+
+    /**
+     * Returns the identity of a password login; without an authentication record for an unknown
+     * user.
+     */
+    public Identity authenticated(Uri realm, String username) {
+        return Identity.ofUser(username, "password")
+                .withAuthentication(
+                        guard(realm.toString())
+                                .account(username)
+                                .map(account -> account.authentication(realm, "password"))
+                                .orElse(null));
     }
 }

@@ -1,5 +1,6 @@
 package io.patchbay.api.auth;
 
+import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.annotation.versioning.ProviderType;
@@ -55,6 +56,12 @@ public interface AccessTokens {
     Optional<Party> party(Uri realm, String username);
 
     /**
+     * Returns the OAuth 2 attributes of an authenticated user; empty if the account was disabled,
+     * deleted or replaced.
+     */
+    Optional<Party> party(Uri realm, Identity user);
+
+    /**
      * What a user is to OAuth 2.
      *
      * @param isClient whether it is a program that asks for tokens: of the group {@code
@@ -76,12 +83,13 @@ public interface AccessTokens {
     /**
      * What tokens are for. A user has them once for each client and device.
      *
-     * @param username the user, by its name or an alias
+     * @param user the identity of the session that authenticated the user. The tokens are limited
+     *     to its roles; none are issued if the account or its credentials have changed since
      * @param client the user that is the client
      * @param device the client's device; empty for none
      * @param isRefreshable whether there is a refresh token
      */
-    record Grant(String username, String client, String device, boolean isRefreshable) {}
+    record Grant(Identity user, String client, String device, boolean isRefreshable) {}
 
     /**
      * What a client gets.

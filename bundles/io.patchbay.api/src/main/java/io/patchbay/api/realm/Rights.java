@@ -45,4 +45,12 @@ public interface Rights {
      * False as soon as something has changed that these rights follow from; ask for others then.
      */
     boolean areCurrent();
+
+    /**
+     * Returns whether the session's authid now names a different account than the one that
+     * authenticated. The router closes such a session.
+     */
+    default boolean isAccountReplaced() {
+        return false;
+    }
 }

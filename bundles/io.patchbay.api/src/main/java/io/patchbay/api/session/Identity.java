@@ -2,10 +2,12 @@ package io.patchbay.api.session;
 
 import io.patchbay.wamp.Dict;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /**
- * Who a session acts for, as authentication found.
+ * Who a session acts for, as authentication found. Immutable.
  *
  * @param authid the principal
  * @param authrole the role it acts in
@@ -14,6 +16,8 @@ import java.util.List;
  * @param authextra more about it, delivered in WELCOME
  * @param roles the groups that it acts in. Empty for a user of the realm who acts in all that are
  *     its own, and for anybody else who acts in {@code authrole} alone
+ * @param authentication what the realm verified at login; null before admission and for sessions
+ *     that a bundle opens without a login
  */
 public record Identity(
         String authid,
@@ -21,7 +25,8 @@ public record Identity(
         String authmethod,
         String authprovider,
         Dict authextra,
-        List<String> roles) {
+        List<String> roles,
+        @Nullable Authentication authentication) {
 
     /** The role of the router's own sessions, which may do everything; nobody can ask for it. */
     public static final String TRUSTED = "patchbay.trusted";
@@ -41,6 +46,16 @@ public record Identity(
             String authrole,
             String authmethod,
             String authprovider,
+            Dict authextra,
+            List<String> roles) {
+        this(authid, authrole, authmethod, authprovider, authextra, roles, null);
+    }
+
+    public Identity(
+            String authid,
+            String authrole,
+            String authmethod,
+            String authprovider,
             Dict authextra) {
         this(authid, authrole, authmethod, authprovider, authextra, List.of());
     }
@@ -52,6 +67,26 @@ public record Identity(
 
     /** The same, of whom WELCOME tells more. */
     public Identity withExtra(Dict extra) {
-        return new Identity(authid, authrole, authmethod, authprovider, extra, roles);
+        return new Identity(
+                authid, authrole, authmethod, authprovider, extra, roles, authentication);
+    }
+
+    /** Returns a copy with the given authentication record. */
+    public Identity withAuthentication(@Nullable Authentication verified) {
+        return new Identity(authid, authrole, authmethod, authprovider, authextra, roles, verified);
+    }
+
+    /**
+     * Returns the roles that the session was admitted with. {@code authextra.x_authroles} counts
+     * only for realm users, because the router sets it only for them.
+     */
+    public List<String> activeRoles() {
+        if (!roles.isEmpty()) {
+            return roles;
+        }
+        if (authprovider.equals(REALM_USER) && authextra.has("x_authroles")) {
+            return authextra.strings("x_authroles");
+        }
+        return authrole.isEmpty() ? List.of() : List.of(authrole);
     }
 }

@@ -1,12 +1,12 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.access.Action;
-import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.History;
 import io.patchbay.core.broker.HistoryQuery;
 import io.patchbay.core.broker.Position;
 import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.session.IdentityCodec;
 import io.patchbay.core.session.Request;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
@@ -120,8 +120,7 @@ final class EventHistory {
                                 subscription.match().wireName(),
                                 subscription.topic().toString(),
                                 topic == null ? "" : topic.toString(),
-                                caller.identity().authid(),
-                                caller.identity().authrole(),
+                                IdentityCodec.encode(caller.identity()),
                                 filter.from().moment(),
                                 filter.from().publication(),
                                 filter.to().moment(),
@@ -150,16 +149,11 @@ final class EventHistory {
                         match,
                         Uri.of(call.string(2, "uri")),
                         topic.isEmpty() ? null : Uri.of(topic),
-                        new Identity(
-                                call.string(4, "authid"),
-                                call.string(5, "authrole"),
-                                "",
-                                "",
-                                Dict.EMPTY),
-                        new Position((Long) call.wanted(6, "from"), (Long) call.wanted(7, "from")),
-                        new Position((Long) call.wanted(8, "to"), (Long) call.wanted(9, "to")),
-                        (Boolean) call.wanted(10, "reverse"),
-                        ((Number) call.wanted(11, "limit")).intValue());
+                        IdentityCodec.decode(MetaCall.dict("identity", call.get(4))),
+                        new Position((Long) call.wanted(5, "from"), (Long) call.wanted(6, "from")),
+                        new Position((Long) call.wanted(7, "to"), (Long) call.wanted(8, "to")),
+                        (Boolean) call.wanted(9, "reverse"),
+                        ((Number) call.wanted(10, "limit")).intValue());
         realm.broker()
                 .history()
                 .find(

@@ -88,10 +88,7 @@ public final class ManagedRealms implements ManagementProcedures {
         Identity identity = session.identity();
         Map<String, Object> details = SessionDetails.of(session);
         details.put("realm", session.realm().toString());
-        details.put(
-                "x_authroles",
-                Objects.requireNonNullElse(
-                        identity.authextra().get("x_authroles"), List.of(identity.authrole())));
+        details.put("x_authroles", identity.activeRoles());
         details.put(
                 "x_meta", Objects.requireNonNullElse(identity.authextra().get("meta"), Map.of()));
         return answer(Payload.of(details));

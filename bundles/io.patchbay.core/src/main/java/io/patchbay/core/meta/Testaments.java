@@ -7,6 +7,7 @@ import io.patchbay.api.transport.Loop;
 import io.patchbay.core.cluster.Outpost;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.IdentityCodec;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
@@ -146,12 +147,7 @@ public final class Testaments {
                         Payload.of(
                                 realm.neighbours().home(),
                                 testaments,
-                                identity.authid(),
-                                identity.authrole(),
-                                identity.authmethod(),
-                                identity.authprovider(),
-                                identity.authextra().asMap(),
-                                identity.roles()));
+                                IdentityCodec.encode(identity)));
         executor.inquire(session, question, answer -> session.state().loop().execute(then));
     }
 
@@ -164,14 +160,7 @@ public final class Testaments {
         if (node == null || testaments.isEmpty()) {
             entrusted.remove(asking.id());
         } else {
-            var identity =
-                    new Identity(
-                            call.string(2, "authid"),
-                            call.string(3, "authrole"),
-                            call.string(4, "authmethod"),
-                            call.string(5, "authprovider"),
-                            MetaCall.dict("authextra", call.get(6)),
-                            call.list(7, "roles").stream().map(String::valueOf).toList());
+            Identity identity = IdentityCodec.decode(MetaCall.dict("identity", call.get(2)));
             var will = new Will(Inquirer.open(asking, identity));
             will.read(testaments);
             entrusted.put(asking.id(), new Entrusted(node, will));

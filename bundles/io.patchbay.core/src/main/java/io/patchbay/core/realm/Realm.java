@@ -172,7 +172,12 @@ public final class Realm {
             Identity identity = session.identity();
             if (identity.authprovider().equals(Identity.REALM_USER)
                     && changed.contains(identity.authid())) {
-                Review.begin(session);
+                if (session.rights().isAccountReplaced()) {
+                    session.shutDown(
+                            WampError.KILLED, Dict.of("message", "the user account was replaced"));
+                } else {
+                    Review.begin(session);
+                }
             }
         }
     }

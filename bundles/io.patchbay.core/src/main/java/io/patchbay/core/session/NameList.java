@@ -3,7 +3,6 @@ package io.patchbay.core.session;
 import io.patchbay.api.session.Identity;
 
 import java.util.Collection;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,9 +16,6 @@ import java.util.stream.Collectors;
  */
 public record NameList(Set<String> names, Set<String> folded) {
     public static final NameList NONE = new NameList(Set.of(), Set.of());
-
-    /** Where a user says in which groups it acts, if these are several. */
-    private static final String ROLES = "x_authroles";
 
     public static NameList of(Collection<String> names) {
         return new NameList(
@@ -37,9 +33,7 @@ public record NameList(Set<String> names, Set<String> folded) {
     public boolean hasRole(Identity identity) {
         Set<String> listed = comparable(identity);
         return listed.contains(identity.authrole())
-                || identity.roles().stream().anyMatch(listed::contains)
-                || (identity.authextra().get(ROLES) instanceof List<?> roles
-                        && roles.stream().anyMatch(role -> role != null && listed.contains(role)));
+                || identity.activeRoles().stream().anyMatch(listed::contains);
     }
 
     private Set<String> comparable(Identity identity) {

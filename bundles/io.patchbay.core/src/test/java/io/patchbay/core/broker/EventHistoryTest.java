@@ -2,7 +2,10 @@ package io.patchbay.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.api.session.Identity;
 import io.patchbay.core.RouterKit;
+import io.patchbay.core.ScriptedAuth;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -22,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 class EventHistoryTest {
     private static final String GET = "wamp.subscription.get_events";
@@ -355,5 +359,22 @@ class EventHistoryTest {
         bob.call(GET, 4711L);
 
         assertThat(bob.next(Message.Error.class).error()).isEqualTo(WampError.NO_SUCH_SUBSCRIPTION);
+    }
+
+    @Test
+    void audienceIsCheckedAgainstAllRolesOfTheReader() {
+        var identity =
+                new Identity("ann", "guest", "test", "test", Dict.EMPTY, List.of("guest", "staff"));
+        var accepted =
+                CompletableFuture.<AuthOutcome>completedStage(new AuthOutcome.Accepted(identity));
+        kit.authenticateBy("ticket", new ScriptedAuth(() -> accepted, signature -> accepted));
+        TestClient ann = kit.connect(1, RouterKit.MSGPACK);
+        ann.join(RouterKit.REALM, TestClient.ALL_ROLES.with("authmethods", List.of("ticket")));
+        rememberTheLog();
+
+        publish(publisher, TOPIC, Dict.of("exclude_authrole", List.of("staff")), 1L);
+        publish(publisher, TOPIC, Dict.of("eligible_authrole", List.of("staff")), 2L);
+
+        assertThat(told(events(ann, ann.subscribe(TOPIC)))).containsExactly(2L);
     }
 }

@@ -354,4 +354,15 @@ class EndedSessionsTest {
         assertThat(joining).isCompletedExceptionally();
         assertThat(kit.realm().sessionCount()).isZero();
     }
+
+    @Test
+    void linkingAUserToTheSsoRealmEndsItsSessions() {
+        TestClient joe = join(0, "joe");
+        TestClient jane = join(1, "jane");
+
+        done(users.update(REALM, "joe", Map.of("sso_realm_uri", "com.sso")));
+
+        assertEnded(joe, "the user account was replaced");
+        assertStays(jane);
+    }
 }

@@ -40,4 +40,11 @@ class NameListTest {
         assertThat(LIST.hasRole(identity("bob", "elsewhere", Dict.EMPTY, "ops", "Staff"))).isTrue();
         assertThat(LIST.hasRole(identity("bob", "elsewhere", Dict.EMPTY, "ops"))).isFalse();
     }
+
+    @Test
+    void authextraOfAnotherProviderGrantsNoRole() {
+        Dict extra = Dict.of("x_authroles", List.of("Staff"));
+
+        assertThat(LIST.hasRole(identity("bob", "dynamic", extra))).isFalse();
+    }
 }

@@ -6,6 +6,7 @@ import io.patchbay.api.auth.AccessTokens.Granted;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.session.Identity;
 import io.patchbay.json.Json;
 import io.patchbay.login.oauth2.Answers.Fields;
 import io.patchbay.wamp.Uri;
@@ -31,7 +32,8 @@ record ClientEndpoints(Uri realm, AccessTokens tokens, Users users) {
     }
 
     private CompletionStage<Optional<Granted>> granted(
-            String client, Fields form, HttpRequest request) {
+            Identity authenticated, Fields form, HttpRequest request) {
+        String client = authenticated.authid();
         return switch (form.needed("grant_type")) {
             case "password" -> {
                 String device = form.text("client_device_id");
@@ -41,7 +43,8 @@ record ClientEndpoints(Uri realm, AccessTokens tokens, Users users) {
                                         tokens.grant(
                                                 realm, new Grant(owner, client, device, true)));
             }
-            case "client_credentials" -> tokens.grant(realm, new Grant(client, client, "", false));
+            case "client_credentials" ->
+                    tokens.grant(realm, new Grant(authenticated, client, "", false));
             case "refresh_token" -> tokens.refresh(realm, client, form.needed("refresh_token"));
             case "authorization_code" ->
                     tokens.redeem(
@@ -77,7 +80,7 @@ record ClientEndpoints(Uri realm, AccessTokens tokens, Users users) {
                 request -> {
                     String token = Answers.form(request).needed(TOKEN);
                     return users.client(realm, request)
-                            .thenCompose(client -> tokens.revoke(realm, client, token))
+                            .thenCompose(client -> tokens.revoke(realm, client.authid(), token))
                             .thenApply(done -> HttpResponse.of(200));
                 });
     }

@@ -4,6 +4,7 @@ import io.patchbay.api.auth.AccessTokens;
 import io.patchbay.api.auth.AccessTokens.Party;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.Percent;
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampFailure;
@@ -25,7 +26,7 @@ import java.util.function.Predicate;
 record Users(LocalSessions sessions, AccessTokens tokens) {
 
     /** The client that a request comes from; fails with {@link OAuthError} if it is none. */
-    CompletionStage<String> client(Uri realm, HttpRequest request) {
+    CompletionStage<Identity> client(Uri realm, HttpRequest request) {
         List<String> headers = request.header("authorization");
         if (headers.size() != 1 || !headers.get(0).regionMatches(true, 0, "Basic ", 0, 6)) {
             return CompletableFuture.failedStage(OAuthError.invalidClient());
@@ -60,7 +61,7 @@ record Users(LocalSessions sessions, AccessTokens tokens) {
     }
 
     /** The user for whom a client may have tokens; fails with {@link OAuthError} if it is none. */
-    CompletionStage<String> owner(Uri realm, String name, String password, HttpRequest request) {
+    CompletionStage<Identity> owner(Uri realm, String name, String password, HttpRequest request) {
         return user(
                 realm,
                 name,
@@ -70,7 +71,7 @@ record Users(LocalSessions sessions, AccessTokens tokens) {
                 OAuthError.invalidGrant("there is no such user, or it has another password"));
     }
 
-    private CompletionStage<String> user(
+    private CompletionStage<Identity> user(
             Uri realm,
             String name,
             String password,
@@ -80,23 +81,23 @@ record Users(LocalSessions sessions, AccessTokens tokens) {
         Dict hello = Dict.of("authid", name).with("authmethods", List.of("password"));
         return sessions.join(
                         realm, hello, password, request.connection(), request.exchange().loop())
-                .thenApply(Users::nameOf)
+                .thenApply(Users::identityOf)
                 .exceptionally(
                         failure -> {
                             throw why(failure, otherwise);
                         })
                 .thenApply(
-                        username -> {
-                            if (tokens.party(realm, username).filter(condition).isEmpty()) {
+                        identity -> {
+                            if (tokens.party(realm, identity).filter(condition).isEmpty()) {
                                 throw otherwise;
                             }
-                            return username;
+                            return identity;
                         });
     }
 
-    private static String nameOf(LocalSession session) {
+    private static Identity identityOf(LocalSession session) {
         try (session) {
-            return session.identity().authid();
+            return session.identity();
         }
     }
 

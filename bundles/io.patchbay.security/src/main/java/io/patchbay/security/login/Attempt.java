@@ -153,7 +153,7 @@ final class Attempt implements Login {
         if (!isNobody && (standing == null || !standing.isOf(proven.authid()))) {
             standing = Standing.of(guard, proven.authid()); // the method found out who it is
         }
-        Admission admission = guard.enter(proven, details);
+        Admission admission = guard.enter(bound(proven), details);
         if (admission instanceof Admission.Admitted admitted) {
             Identity identity = admitted.identity();
             if (mayComeFromHere(identity)) {
@@ -166,6 +166,19 @@ final class Attempt implements Login {
             failed();
         }
         return admission;
+    }
+
+    /**
+     * Binds the identity to the account that was challenged, which may have been replaced since.
+     */
+    private Identity bound(Identity proven) {
+        if (proven.authentication() != null || !proven.authprovider().equals(Identity.REALM_USER)) {
+            return proven;
+        }
+        return account.filter(found -> found.username().equals(proven.authid()))
+                .map(found -> found.authentication(guard.uri(), proven.authmethod()))
+                .map(proven::withAuthentication)
+                .orElse(proven);
     }
 
     @Override

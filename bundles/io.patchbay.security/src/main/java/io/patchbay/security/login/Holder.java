@@ -1,7 +1,10 @@
 package io.patchbay.security.login;
 
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Dict;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -9,18 +12,19 @@ import java.util.List;
  * To whom a realm has given a token.
  *
  * @param roles in which it acts if another provider vouches for it; empty for a user of the realm
+ * @param authentication what the token proves about a realm user; null for other holders
  */
-public record Holder(String authid, List<String> roles) {
+public record Holder(String authid, List<String> roles, @Nullable Authentication authentication) {
     /** What tells that another provider vouches. */
     private static final String PROVIDER = "federated";
 
-    public static Holder ofUser(String username) {
-        return new Holder(username, List.of());
+    public static Holder ofUser(String username, Authentication authentication) {
+        return new Holder(username, List.of(), authentication);
     }
 
     Identity identity(String method) {
         return roles.isEmpty()
-                ? Identity.ofUser(authid, method)
+                ? Identity.ofUser(authid, method).withAuthentication(authentication)
                 : new Identity(
                         authid,
                         roles.get(0),

@@ -1,5 +1,6 @@
 package io.patchbay.security.oauth;
 
+import io.patchbay.security.realm.CredentialBinding;
 import io.patchbay.security.record.InvalidRecord;
 import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.RecordId;
@@ -16,8 +17,8 @@ import java.util.Map;
  * @param issuedAt when, in seconds since 1970
  * @param expiresAt when the last of them is not good any more
  * @param isRefreshable whether there is a refresh token
- * @param credentials that the user had, as {@link
- *     io.patchbay.security.record.UserRecord#credentials} tells
+ * @param binding the account and roles of the session that authenticated the user
+ * @param clientAccount the account ID of the client; empty if unknown
  */
 record KeptGrant(
         String id,
@@ -28,7 +29,8 @@ record KeptGrant(
         long issuedAt,
         long expiresAt,
         boolean isRefreshable,
-        String credentials) {
+        CredentialBinding binding,
+        String clientAccount) {
 
     static KeptGrant read(JsonCursor json) throws InvalidRecord {
         return new KeptGrant(
@@ -40,13 +42,15 @@ record KeptGrant(
                 json.get("issued_at").large(),
                 json.get("expires_at").large(),
                 json.get("refreshable").bool(false),
-                json.get("credentials").text());
+                CredentialBinding.read(json),
+                json.has("client_account") ? json.get("client_account").text() : "");
     }
 
     Map<String, Object> json() {
         Map<String, Object> json = shown();
         json.put("turn", turn);
-        json.put("credentials", credentials);
+        binding.write(json);
+        json.put("client_account", clientAccount);
         return json;
     }
 

@@ -1,11 +1,16 @@
 package io.patchbay.security.oauth;
 
 import io.patchbay.api.auth.AccessTokens;
+import io.patchbay.api.session.Authentication;
+import io.patchbay.api.session.Identity;
 import io.patchbay.security.key.SigningKey;
+import io.patchbay.security.login.Holder;
 import io.patchbay.security.operation.Operations;
 import io.patchbay.security.operation.SigningKeys;
 import io.patchbay.security.realm.Account;
+import io.patchbay.security.realm.CredentialBinding;
 import io.patchbay.security.realm.Directory;
+import io.patchbay.security.realm.Guard;
 import io.patchbay.security.record.Draft;
 import io.patchbay.security.record.InvalidRecord;
 import io.patchbay.security.record.RecordId;
@@ -61,6 +66,22 @@ public final class Tokens implements AccessTokens {
         this.keys = keys;
         this.settings = settings;
         this.clock = clock;
+        directory.listen(this::dropOfDeletedUser);
+    }
+
+    /** The realm file can recreate an identical user, which must not revive old tokens. */
+    private void dropOfDeletedUser(Guard guard, Uri realm, String username) {
+        if (records.hasUser(realm, username) || guard.exactAccount(username).isPresent()) {
+            return;
+        }
+        List<KeptGrant> obsolete = kept(records, guard.uri(), username);
+        if (!obsolete.isEmpty()) {
+            operations.perform(
+                    (draft, happenings) ->
+                            kept(draft, guard.uri(), username).stream()
+                                    .filter(obsolete::contains)
+                                    .forEach(kept -> draft.remove(kept.recordId(guard.uri()))));
+        }
     }
 
     public void settings(OAuthSettings changed) {
@@ -93,8 +114,11 @@ public final class Tokens implements AccessTokens {
             Grant grant,
             long lifetimeS,
             BiFunction<Account, KeptGrant, CompletionStage<Optional<T>>> next) {
-        Optional<Account> account = directory.enabled(realm, grant.username());
-        if (account.isEmpty()) {
+        Optional<Account> account =
+                directory.guard(realm).flatMap(guard -> guard.account(grant.user()));
+        Optional<CredentialBinding> binding =
+                directory.guard(realm).flatMap(guard -> guard.bind(grant.user(), 0));
+        if (account.isEmpty() || binding.isEmpty()) {
             return CompletableFuture.completedStage(Optional.empty());
         }
         long now = now();
@@ -108,7 +132,8 @@ public final class Tokens implements AccessTokens {
                         now,
                         now + lifetimeS,
                         grant.isRefreshable(),
-                        account.get().keeper().credentials());
+                        binding.get(),
+                        clientAccount(realm, grant.client()));
         return operations
                 .perform(
                         (draft, happenings) -> {
@@ -140,21 +165,27 @@ public final class Tokens implements AccessTokens {
     }
 
     private CompletionStage<Optional<Granted>> signed(Uri realm, Account account, KeptGrant kept) {
+        List<String> limit = kept.binding().roleLimit(realm);
+        List<String> groups =
+                directory
+                        .guard(realm)
+                        .map(guard -> guard.rulebook().roles(account, limit))
+                        .orElse(List.of());
         return keys.of(realm)
                 .thenApply(
                         key ->
                                 Optional.of(
                                         new Granted(
-                                                access(realm, account, kept, key),
+                                                access(realm, account, groups, kept, key),
                                                 settings.accessS(),
                                                 kept.isRefreshable()
                                                         ? Optional.of(refresh(realm, kept, key))
                                                         : Optional.empty(),
-                                                String.join(",", account.user().groups()))));
+                                                String.join(",", groups))));
     }
 
-    private String access(Uri realm, Account account, KeptGrant kept, SigningKey key) {
-        List<String> groups = account.user().groups();
+    private String access(
+            Uri realm, Account account, List<String> groups, KeptGrant kept, SigningKey key) {
         Map<String, Object> claims = claims(realm, kept, key);
         claims.put("vsn", VERSION);
         claims.put("exp", now() + settings.accessS());
@@ -219,19 +250,45 @@ public final class Tokens implements AccessTokens {
     }
 
     /** The user of an access token; empty if it is none, or not good any more. */
-    public Optional<String> holder(Uri realm, String token) {
+    public Optional<Holder> holder(Uri realm, String token) {
         return read(realm, token)
                 .filter(ShownToken::isForAccess)
                 .flatMap(shown -> kept(records, realm, shown))
-                .filter(kept -> hasSameCredentials(realm, kept))
-                .map(KeptGrant::username);
+                .flatMap(kept -> holder(realm, kept));
+    }
+
+    private Optional<Holder> holder(Uri realm, KeptGrant kept) {
+        return account(realm, kept)
+                .map(
+                        found ->
+                                kept.binding()
+                                        .authentication(
+                                                realm, found, realm, Authentication.NO_EXPIRY))
+                .map(verified -> Holder.ofUser(kept.username(), verified));
+    }
+
+    private Optional<Account> account(Uri realm, KeptGrant kept) {
+        return directory
+                .guard(realm)
+                .flatMap(guard -> guard.exactAccount(kept.username()))
+                .filter(found -> found.isEnabled() && kept.binding().matches(realm, found));
     }
 
     private boolean hasSameCredentials(Uri realm, KeptGrant kept) {
+        return account(realm, kept).isPresent();
+    }
+
+    private String clientAccount(Uri realm, String client) {
         return directory
-                .enabled(realm, kept.username())
-                .filter(found -> found.keeper().credentials().equals(kept.credentials()))
-                .isPresent();
+                .guard(realm)
+                .flatMap(guard -> guard.account(client))
+                .map(Account::id)
+                .orElse("");
+    }
+
+    private boolean hasSameClient(Uri realm, KeptGrant kept) {
+        return kept.clientAccount().isEmpty()
+                || kept.clientAccount().equals(clientAccount(realm, kept.client()));
     }
 
     @Override
@@ -277,8 +334,7 @@ public final class Tokens implements AccessTokens {
     }
 
     private CompletionStage<Optional<Granted>> signedAgain(Uri realm, KeptGrant kept) {
-        return directory
-                .enabled(realm, kept.username())
+        return account(realm, kept)
                 .map(account -> signed(realm, account, kept))
                 .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
     }
@@ -295,7 +351,9 @@ public final class Tokens implements AccessTokens {
             return Optional.empty();
         }
         KeptGrant before = kept.get();
-        if (before.turn() != shown.turn().orElseThrow() || !hasSameCredentials(realm, before)) {
+        if (before.turn() != shown.turn().orElseThrow()
+                || !hasSameCredentials(realm, before)
+                || !hasSameClient(realm, before)) {
             draft.remove(before.recordId(realm));
             return Optional.empty();
         }
@@ -309,7 +367,8 @@ public final class Tokens implements AccessTokens {
                         now(),
                         now() + settings.refreshS(),
                         true,
-                        before.credentials());
+                        before.binding(),
+                        before.clientAccount());
         draft.put(next.recordId(realm), next.json());
         return Optional.of(next);
     }
@@ -367,6 +426,15 @@ public final class Tokens implements AccessTokens {
     @Override
     public Optional<Party> party(Uri realm, String username) {
         return directory.enabled(realm, username).map(Account::user).map(Tokens::party);
+    }
+
+    @Override
+    public Optional<Party> party(Uri realm, Identity user) {
+        return directory
+                .guard(realm)
+                .flatMap(guard -> guard.account(user))
+                .map(Account::user)
+                .map(Tokens::party);
     }
 
     private static Party party(UserRecord user) {

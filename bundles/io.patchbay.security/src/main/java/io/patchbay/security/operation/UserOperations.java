@@ -21,9 +21,12 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The users of a realm. Any thread. */
@@ -68,7 +71,8 @@ public final class UserOperations {
                 && !from.equals(sso)
                 && !from.equals(RealmRecord.MASTER)
                 && user.hasCredentials()
-                && draft.hasUser(sso, user.user().username())) {
+                && (draft.hasUser(sso, user.user().username())
+                        || isLinkedByOtherRealm(draft, sso, user.user().username()))) {
             throw new Refusal(
                     Refusal.NOT_ALLOWED,
                     "the credentials of '"
@@ -77,6 +81,16 @@ public final class UserOperations {
                             + sso
                             + ", and can be changed only there");
         }
+    }
+
+    /** A link outlives a deleted SSO user, so recreating that user would take over the link. */
+    private boolean isLinkedByOtherRealm(Draft draft, Uri sso, String username) {
+        var realms = new ArrayList<Uri>();
+        draft.forEach(RecordId.REALMS, "", (id, value) -> realms.add(id.realm()));
+        return realms.stream()
+                .filter(realm -> !Objects.equals(realm, from))
+                .flatMap(realm -> draft.find(realm, username).stream())
+                .anyMatch(user -> Objects.equals(sso, user.ssoRealmUri()));
     }
 
     /** Adds a user, and the one in the SSO realm that it names if there is none. */
@@ -105,11 +119,17 @@ public final class UserOperations {
     /** Changes what is said, and leaves the rest. */
     public CompletionStage<Map<String, Object>> update(
             Uri realm, String username, Map<String, Object> data) {
+        return update(realm, username, data, draft -> {});
+    }
+
+    private CompletionStage<Map<String, Object>> update(
+            Uri realm, String username, Map<String, Object> data, Consumer<Draft> precondition) {
         return hashed(realm, data)
                 .thenCompose(
                         kept ->
                                 operations.submit(
                                         (draft, happenings) -> {
+                                            precondition.accept(draft);
                                             change(draft, realm, username, sent(data), kept);
                                             String name = find(draft, realm, username).username();
                                             happenings.add(happening(realm, "updated", name));
@@ -157,7 +177,8 @@ public final class UserOperations {
 
     /** What of a record may be sent back. */
     private static Map<String, Object> shown(UserRecord user) {
-        var shown = new LinkedHashMap<>(user.withPassword(Map.of()).json());
+        var shown = new LinkedHashMap<>(user.json());
+        shown.keySet().retainAll(UserRecord.names());
         if (user.ssoRealmUri() != null) {
             shown.remove("authorized_keys");
         }
@@ -183,31 +204,44 @@ public final class UserOperations {
      */
     public CompletionStage<Void> changePassword(
             Uri realm, String username, String password, @Nullable String old) {
-        UserOperations entitled =
-                old == null ? this : new UserOperations(operations, passwords, by, null);
+        Map<String, Object> data = Map.of("password", password);
+        if (old == null) {
+            return update(realm, username, data).thenApply(user -> null);
+        }
+        var entitled = new UserOperations(operations, passwords, by, null);
         return checked(realm, username, old)
-                .thenCompose(
-                        checked -> entitled.update(realm, username, Map.of("password", password)))
+                .thenCompose(unchanged -> entitled.update(realm, username, data, unchanged))
                 .thenApply(user -> null);
     }
 
-    private CompletionStage<Void> checked(Uri realm, String username, @Nullable String old) {
-        if (old == null) {
-            return CompletableFuture.completedStage(null);
-        }
+    /**
+     * Verifies the old password. Returns a check that the name still refers to the verified
+     * credentials, because the user can be replaced while passwords are being hashed.
+     */
+    private CompletionStage<Consumer<Draft>> checked(Uri realm, String username, String old) {
         try {
-            Map<String, Object> kept = keeper(operations.records(), realm, username).password();
+            UserRecord verified = keeper(operations.records(), realm, username);
+            Consumer<Draft> unchanged =
+                    draft ->
+                            requireOldPassword(
+                                    keeper(draft, realm, username)
+                                            .credentials()
+                                            .equals(verified.credentials()));
             return passwords
-                    .verify(kept, old)
-                    .thenAccept(
+                    .verify(verified.password(), old)
+                    .thenApply(
                             isRight -> {
-                                if (!isRight) {
-                                    throw new Refusal(
-                                            Refusal.BAD_SIGNATURE, "the old password is another");
-                                }
+                                requireOldPassword(isRight);
+                                return unchanged;
                             });
         } catch (Refusal e) {
             return CompletableFuture.failedStage(e);
+        }
+    }
+
+    private static void requireOldPassword(boolean matches) {
+        if (!matches) {
+            throw new Refusal(Refusal.BAD_SIGNATURE, "the old password is another");
         }
     }
 
@@ -258,7 +292,8 @@ public final class UserOperations {
                                         user ->
                                                 draft.put(
                                                         RecordId.user(realm, username),
-                                                        user.withPassword(renewed).json())));
+                                                        user.withRehashedPassword(renewed)
+                                                                .json())));
     }
 
     /** Removes a user with the sources and grants that are for it alone. */
@@ -394,9 +429,13 @@ public final class UserOperations {
         return user;
     }
 
-    private static void put(Draft draft, Uri realm, NewUser user, Map<String, Object> kept) {
+    private void put(Draft draft, Uri realm, NewUser user, Map<String, Object> kept) {
         Uri sso = user.user().ssoRealmUri();
-        new UserChanges(draft, (username, password, where, before) -> kept)
+        new UserChanges(
+                        draft,
+                        (username, password, where, before) -> kept,
+                        UUID.randomUUID().toString(),
+                        by)
                 .of(
                         Operations.realm(draft, realm),
                         user,

@@ -51,14 +51,9 @@ final class TicketProcedures {
             throw notAuthorized("a session by '" + identity.authmethod() + "' is given no tickets");
         }
         TicketRequest request = request(call.keywords());
-        Scope scope = tickets.scope(caller.realm(), identity.authid(), request);
+        Scope scope = tickets.scope(caller.realm(), identity, request);
         check(caller, Action.ISSUE, scope.kind());
-        return tickets.issue(
-                        caller.realm(),
-                        identity.authid(),
-                        identity.authmethod(),
-                        scope,
-                        request.lifetimeS())
+        return tickets.issue(caller.realm(), identity, caller.id(), scope, request.lifetimeS())
                 .thenApply(TicketProcedures::told);
     }
 
@@ -135,7 +130,7 @@ final class TicketProcedures {
     /** One's own anybody may revoke; a ticket that is not good any more needs no more. */
     private CompletionStage<Payload> revoke(ManagementCall call) {
         Ticket ticket = good(call);
-        if (!isOwn(call, ticket.authid())) {
+        if (!ticket.roles().isEmpty() || !isOwn(call, ticket.authid())) {
             check(call.caller(), Action.REVOKE, ticket.scope().kind());
         }
         return Answer.nothing(tickets.revoke(ticket));

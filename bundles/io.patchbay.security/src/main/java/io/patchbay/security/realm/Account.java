@@ -1,9 +1,15 @@
 package io.patchbay.security.realm;
 
+import io.patchbay.api.session.Authentication;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A user, and the one of the SSO realm that keeps its credentials, which may be the same.
@@ -13,6 +19,33 @@ import java.util.Map;
  * @param keeper who has the credentials
  */
 public record Account(UserRecord user, UserRecord keeper) {
+    /** The methods that verify the password or keys stored in a user record. */
+    public static final Set<String> CREDENTIAL_METHODS =
+            Set.of("password", "wampcra", "wamp-scram", "cryptosign");
+
+    /** Returns an ID that changes when the user is recreated or linked to an SSO realm. */
+    public String id() {
+        Uri sso = user.ssoRealmUri();
+        String local = user.username() + ' ' + user.revision().id();
+        return sso == null ? local : local + ' ' + sso + ' ' + keeper.revision().id();
+    }
+
+    /**
+     * Returns the record of a login to this account. Methods such as {@code trust} are controlled
+     * by the joined realm and prove nothing about the SSO realm.
+     */
+    public Authentication authentication(Uri realm, String method) {
+        Uri sso = user.ssoRealmUri();
+        return authentication(
+                sso != null && CREDENTIAL_METHODS.contains(method) ? sso : realm,
+                null,
+                Authentication.NO_EXPIRY);
+    }
+
+    Authentication authentication(Uri realm, @Nullable List<String> roleLimit, long expiresAt) {
+        return new Authentication(realm, id(), keeper.credentials(), roleLimit, expiresAt);
+    }
+
     public String username() {
         return user.username();
     }

@@ -50,4 +50,9 @@ record AskedRights(
     public boolean areCurrent() {
         return granted.areCurrent();
     }
+
+    @Override
+    public boolean isAccountReplaced() {
+        return granted.isAccountReplaced();
+    }
 }

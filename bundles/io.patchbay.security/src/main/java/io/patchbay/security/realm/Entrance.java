@@ -1,10 +1,12 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.realm.Admission;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.Names;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
 import java.util.ArrayList;
@@ -24,15 +26,17 @@ record Entrance(Rulebook book, Identity proven, Dict details) {
     private static final String EVERY_ROLE = "default";
 
     /** A user of the realm. */
-    Admission user(Account account) {
-        Set<String> member = book.groups(account.user().groups());
+    Admission user(Account account, Authentication verified) {
+        List<String> permitted = book.roles(account, verified.roleLimit());
+        Set<String> member = book.groups(permitted);
         List<String> asked = asked();
         Optional<String> foreign =
                 asked.stream().filter(role -> !member.contains(role)).findFirst();
         if (foreign.isPresent()) {
             return noSuchRole(foreign.get());
         }
-        List<String> acting = asked.isEmpty() ? account.user().groups() : asked;
+        List<String> acting = asked.isEmpty() ? permitted : asked;
+        boolean isRestricted = !asked.isEmpty() || !permitted.containsAll(account.user().groups());
         return new Admission.Admitted(
                 new Identity(
                         account.username(),
@@ -40,27 +44,32 @@ record Entrance(Rulebook book, Identity proven, Dict details) {
                         proven.authmethod(),
                         Identity.REALM_USER,
                         extra(account, book.groups(acting), acting),
-                        asked));
+                        isRestricted ? acting : List.of(),
+                        verified));
     }
 
     /** Somebody whom the realm does not know, with the roles that others give it. */
-    Admission guest() {
-        List<String> roles = proven.roles().isEmpty() ? List.of(proven.authrole()) : proven.roles();
+    Admission guest(Uri realm) {
+        List<String> roles = proven.activeRoles();
         for (String role : asked()) {
             if (!roles.contains(role)) {
                 return noSuchRole(role);
             }
         }
+        var verified = new Authentication(realm, "", "", roles, Authentication.NO_EXPIRY);
         return new Admission.Admitted(
                 asked().isEmpty()
-                        ? proven
+                        ? proven.withAuthentication(verified)
                         : new Identity(
                                 proven.authid(),
-                                asked().size() == 1 ? asked().get(0) : proven.authrole(),
+                                asked().contains(proven.authrole())
+                                        ? proven.authrole()
+                                        : asked().get(0),
                                 proven.authmethod(),
                                 proven.authprovider(),
                                 proven.authextra(),
-                                asked()));
+                                asked(),
+                                verified));
     }
 
     private static Admission noSuchRole(String role) {

@@ -6,6 +6,7 @@ import io.patchbay.api.realm.Login;
 import io.patchbay.api.realm.RealmGuard;
 import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.realm.Rights;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.dynamic.Arbiter;
@@ -123,11 +124,71 @@ public final class Guard implements RealmGuard {
                 .flatMap(this::account);
     }
 
+    /**
+     * Returns the account that authenticated; empty if it was disabled, deleted or replaced. A
+     * session that a bundle opened without a login is identified by name only.
+     */
+    public Optional<Account> account(Identity identity) {
+        return identity.authprovider().equals(Identity.REALM_USER)
+                ? account(identity.authid())
+                        .filter(found -> found.isEnabled() && !isReplaced(identity, found))
+                : Optional.empty();
+    }
+
     private Optional<Account> account(UserRecord user) {
         Uri sso = user.ssoRealmUri();
         return sso == null
                 ? Optional.of(new Account(user, user))
                 : users.find(sso, user.username()).map(keeper -> new Account(user, keeper));
+    }
+
+    /** Returns the account with exactly this username, ignoring aliases. */
+    public Optional<Account> exactAccount(String username) {
+        return users.find(uri, username).flatMap(this::account);
+    }
+
+    private static boolean isReplaced(Identity identity, Account current) {
+        Authentication verified = identity.authentication();
+        return verified != null && !verified.account().equals(current.id());
+    }
+
+    /**
+     * Returns the binding for a credential that a session issues. Empty unless the account and
+     * credentials verified at login are still current, or the session changed those credentials
+     * itself.
+     *
+     * @param session the session ID, or 0 if there is no open session
+     */
+    public Optional<CredentialBinding> bind(Identity identity, long session) {
+        Authentication verified = identity.authentication();
+        Account account = account(identity).orElse(null);
+        if (verified == null || account == null) {
+            return Optional.empty();
+        }
+        String credentials = account.keeper().credentials();
+        boolean isOwnChange = session != 0 && account.keeper().revision().changedBy() == session;
+        if (!isOwnChange && !credentials.equals(verified.credentials())) {
+            return Optional.empty();
+        }
+        var issuer =
+                new CredentialBinding.Issuer(
+                        uri,
+                        account.id(),
+                        currentRoles(rulebook, identity, account),
+                        !identity.roles().isEmpty());
+        return Optional.of(new CredentialBinding(credentials, issuer));
+    }
+
+    private static @Nullable List<String> roleLimit(Identity identity) {
+        Authentication verified = identity.authentication();
+        return verified == null ? null : verified.roleLimit();
+    }
+
+    private static List<String> currentRoles(Rulebook book, Identity identity, Account account) {
+        List<String> permitted = book.roles(account, roleLimit(identity));
+        return identity.roles().isEmpty()
+                ? permitted
+                : identity.roles().stream().filter(book.groups(permitted)::contains).toList();
     }
 
     /**
@@ -151,9 +212,18 @@ public final class Guard implements RealmGuard {
             return Admission.UNPROVEN;
         }
         if (!proven.authrole().isEmpty() && !proven.authprovider().equals(Identity.REALM_USER)) {
-            return entrance.guest();
+            return entrance.guest(uri);
         }
-        return account.map(entrance::user).orElse(Admission.UNPROVEN);
+        if (account.isEmpty() || isReplaced(proven, account.get())) {
+            return Admission.UNPROVEN;
+        }
+        Authentication verified = proven.authentication();
+        if (verified == null) {
+            verified = account.get().authentication(uri, null, Authentication.NO_EXPIRY);
+        }
+        return verified.credentials().equals(account.get().keeper().credentials())
+                ? entrance.user(account.get(), verified)
+                : Admission.UNPROVEN;
     }
 
     @Override
@@ -181,7 +251,10 @@ public final class Guard implements RealmGuard {
     private static Permissions guestPermissions(Rulebook book, Identity identity) {
         return identity.authrole().equals(Names.ANONYMOUS)
                 ? book.permissions(RoleSet.ANONYMOUS)
-                : book.permissions("", roles(identity), roles(identity));
+                : book.permissions(
+                        "",
+                        roles(identity),
+                        Objects.requireNonNullElse(roleLimit(identity), roles(identity)));
     }
 
     /** Whether somebody has a permission that the router itself never asks for. */
@@ -202,19 +275,19 @@ public final class Guard implements RealmGuard {
     private Rights userRights(Rulebook book, Identity identity) {
         int stripe = UserEpochs.stripe(identity.authid());
         int epoch = epochs.now(stripe);
-        return new UserRights(book, userPermissions(book, identity), epochs, stripe, epoch);
+        boolean isReplaced =
+                account(identity.authid()).filter(found -> isReplaced(identity, found)).isPresent();
+        return new UserRights(
+                book, userPermissions(book, identity), epochs, stripe, epoch, isReplaced);
     }
 
     private Permissions userPermissions(Rulebook book, Identity identity) {
-        Optional<Account> account = account(identity.authid()).filter(Account::isEnabled);
+        Optional<Account> account = account(identity);
         if (account.isEmpty()) {
             return Permissions.NONE;
         }
         Set<String> member = book.groups(account.get().user().groups());
-        Collection<String> acting =
-                identity.roles().isEmpty()
-                        ? member
-                        : identity.roles().stream().filter(member::contains).toList();
+        List<String> acting = currentRoles(book, identity, account.get());
         return book.permissions(identity.authid(), acting, member);
     }
 
@@ -256,7 +329,12 @@ public final class Guard implements RealmGuard {
 
     /** What a user of the realm may do. */
     private record UserRights(
-            Rulebook book, Permissions permissions, UserEpochs epochs, int stripe, int epoch)
+            Rulebook book,
+            Permissions permissions,
+            UserEpochs epochs,
+            int stripe,
+            int epoch,
+            boolean isAccountReplaced)
             implements Rights {
         @Override
         public boolean allow(Action action, Uri uri, MatchPolicy match) {

@@ -197,6 +197,15 @@ public final class Rulebook {
         return groups.of(names);
     }
 
+    /**
+     * Returns the roles in {@code limit} that the user still has, or its groups if there is no
+     * limit.
+     */
+    public List<String> roles(Account account, @Nullable List<String> limit) {
+        List<String> own = account.user().groups();
+        return limit == null ? own : limit.stream().filter(groups(own)::contains).toList();
+    }
+
     /** What is said of a group; null if there is none. */
     @Nullable GroupRecord group(String name) {
         return groups.groups().get(name);

@@ -17,8 +17,20 @@ import java.util.Optional;
 public final class UserChanges {
     private final Users users;
     private final PasswordKeeper passwords;
+    private final String newId;
+    private final long session;
 
     public UserChanges(Users users, PasswordKeeper passwords) {
+        this(users, passwords, "", 0);
+    }
+
+    /**
+     * @param newId the account ID for a user that does not exist yet
+     * @param session the ID of the session that requests the change, or 0
+     */
+    public UserChanges(Users users, PasswordKeeper passwords, String newId, long session) {
+        this.newId = newId;
+        this.session = session;
         this.users = users;
         this.passwords = passwords;
     }
@@ -74,8 +86,22 @@ public final class UserChanges {
         return password == null ? before : passwords.keep(username, password, realm, before);
     }
 
-    private static void put(Map<RecordId, byte[]> changes, Uri realm, UserRecord user) {
-        changes.put(RecordId.user(realm, user.username()), JsonTree.write(user.json()));
+    private UserRevision revision(Uri realm, UserRecord user) {
+        UserRecord before = users.find(realm, user.username()).orElse(null);
+        if (before == null) {
+            return UserRevision.of(newId);
+        }
+        boolean hasSameCredentials =
+                before.password().equals(user.password())
+                        && before.authorizedKeys().equals(user.authorizedKeys());
+        return hasSameCredentials
+                ? before.revision()
+                : new UserRevision(before.revision().id(), "", session);
+    }
+
+    private void put(Map<RecordId, byte[]> changes, Uri realm, UserRecord user) {
+        UserRecord stored = user.withRevision(revision(realm, user));
+        changes.put(RecordId.user(realm, user.username()), JsonTree.write(stored.json()));
         for (String alias : user.aliases()) {
             changes.put(
                     RecordId.alias(realm, alias), user.username().getBytes(StandardCharsets.UTF_8));

@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  * @param meta what its sessions are told
  * @param ssoRealmUri the realm that keeps its credentials, if not this one
  * @param password what its password is checked against; empty if it has none. Not shown to anybody
+ * @param revision identifies the account and the version of its credentials
  */
 public record UserRecord(
         String username,
@@ -33,7 +34,8 @@ public record UserRecord(
         List<String> authorizedKeys,
         Map<String, Object> meta,
         @Nullable Uri ssoRealmUri,
-        Map<String, Object> password) {
+        Map<String, Object> password,
+        UserRevision revision) {
     /** What the stored form has, and nobody may send or see. */
     private static final String PASSWORD = "password_record";
 
@@ -58,6 +60,27 @@ public record UserRecord(
         authorizedKeys = List.copyOf(authorizedKeys);
     }
 
+    public UserRecord(
+            String username,
+            boolean isEnabled,
+            List<String> groups,
+            List<String> aliases,
+            List<String> authorizedKeys,
+            Map<String, Object> meta,
+            @Nullable Uri ssoRealmUri,
+            Map<String, Object> password) {
+        this(
+                username,
+                isEnabled,
+                groups,
+                aliases,
+                authorizedKeys,
+                meta,
+                ssoRealmUri,
+                password,
+                UserRevision.of(""));
+    }
+
     public static Set<String> names() {
         return NAMES;
     }
@@ -69,7 +92,7 @@ public record UserRecord(
 
     /** Reads what {@link #json} wrote. */
     public static UserRecord readStored(JsonCursor user) throws InvalidRecord {
-        return read(user, user.get(PASSWORD).members());
+        return read(user, user.get(PASSWORD).members()).withRevision(UserRevision.read(user));
     }
 
     private static UserRecord read(JsonCursor user, Map<String, Object> password)
@@ -140,6 +163,7 @@ public record UserRecord(
         if (!password.isEmpty()) {
             json.put(PASSWORD, password);
         }
+        revision.write(json);
         return json;
     }
 
@@ -151,9 +175,15 @@ public record UserRecord(
 
     /** Another text whenever the credentials are others. It tells nothing of them. */
     public String credentials() {
+        if (!revision.credentials().isEmpty()) {
+            return revision.credentials();
+        }
         var json = new LinkedHashMap<String, Object>();
         json.put("password", password);
         json.put("keys", authorizedKeys);
+        if (!revision.id().isEmpty()) {
+            json.put("id", revision.id());
+        }
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(JsonTree.write(json));
             return HexFormat.of().formatHex(digest, 0, CREDENTIALS_BYTES);
@@ -164,13 +194,48 @@ public record UserRecord(
 
     public UserRecord withPassword(Map<String, Object> changed) {
         return new UserRecord(
-                username, isEnabled, groups, aliases, authorizedKeys, meta, ssoRealmUri, changed);
+                username,
+                isEnabled,
+                groups,
+                aliases,
+                authorizedKeys,
+                meta,
+                ssoRealmUri,
+                changed,
+                UserRevision.of(revision.id()));
     }
 
     /** The same, but for credentials. */
     public UserRecord withCredentials(List<String> keys, Map<String, Object> changed) {
         return new UserRecord(
-                username, isEnabled, groups, aliases, keys, meta, ssoRealmUri, changed);
+                username,
+                isEnabled,
+                groups,
+                aliases,
+                keys,
+                meta,
+                ssoRealmUri,
+                changed,
+                UserRevision.of(revision.id()));
+    }
+
+    /** Returns a copy with a new hash of the same password and unchanged {@link #credentials}. */
+    public UserRecord withRehashedPassword(Map<String, Object> hash) {
+        return withPassword(hash)
+                .withRevision(new UserRevision(revision.id(), credentials(), revision.changedBy()));
+    }
+
+    UserRecord withRevision(UserRevision changed) {
+        return new UserRecord(
+                username,
+                isEnabled,
+                groups,
+                aliases,
+                authorizedKeys,
+                meta,
+                ssoRealmUri,
+                password,
+                changed);
     }
 
     /** Without what nobody may see. */

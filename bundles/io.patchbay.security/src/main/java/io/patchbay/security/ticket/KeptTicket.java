@@ -1,5 +1,6 @@
 package io.patchbay.security.ticket;
 
+import io.patchbay.security.realm.CredentialBinding;
 import io.patchbay.security.record.InvalidRecord;
 import io.patchbay.security.record.JsonCursor;
 
@@ -8,19 +9,17 @@ import java.util.Map;
 /**
  * What is stored of a ticket: nothing by which anybody could come in.
  *
- * @param credentials that the user had when it was issued, as {@link
- *     io.patchbay.security.record.UserRecord#credentials} tells
+ * @param binding the account and roles of the issuing session
  */
-record KeptTicket(Ticket ticket, String credentials) {
-    private static final String CREDENTIALS = "credentials";
+record KeptTicket(Ticket ticket, CredentialBinding binding) {
 
     static KeptTicket read(JsonCursor json) throws InvalidRecord {
-        return new KeptTicket(Ticket.read(json), json.get(CREDENTIALS).text());
+        return new KeptTicket(Ticket.read(json), CredentialBinding.read(json));
     }
 
     Map<String, Object> json() {
         Map<String, Object> json = ticket.claims();
-        json.put(CREDENTIALS, credentials);
+        binding.write(json);
         return json;
     }
 }

@@ -1,13 +1,19 @@
 package io.patchbay.security.ticket;
 
+import io.patchbay.api.realm.Admission;
+import io.patchbay.api.session.Authentication;
+import io.patchbay.api.session.Identity;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
 import io.patchbay.security.key.SigningKey;
+import io.patchbay.security.login.Holder;
 import io.patchbay.security.operation.Operations;
 import io.patchbay.security.operation.Refusal;
 import io.patchbay.security.operation.SigningKeys;
 import io.patchbay.security.realm.Account;
+import io.patchbay.security.realm.CredentialBinding;
 import io.patchbay.security.realm.Directory;
+import io.patchbay.security.realm.Guard;
 import io.patchbay.security.record.Draft;
 import io.patchbay.security.record.InvalidRecord;
 import io.patchbay.security.record.RecordId;
@@ -15,6 +21,7 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.Records;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.token.Jws;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -59,6 +66,7 @@ public final class Tickets implements AutoCloseable {
         this.settings = settings;
         this.clock = clock;
         this.listening = records.listen(this::committed);
+        directory.listen(this::dropOfDeletedSsoUser);
     }
 
     public void settings(TicketSettings changed) {
@@ -87,22 +95,29 @@ public final class Tickets implements AutoCloseable {
      *
      * @throws Refusal if there cannot be such a ticket
      */
-    public Scope scope(Uri realm, String username, TicketRequest request) {
-        Uri sso = account(realm, username).user().ssoRealmUri();
+    public Scope scope(Uri realm, Identity user, TicketRequest request) {
+        boolean isSso =
+                request.allowSso()
+                        && Account.CREDENTIAL_METHODS.contains(user.authmethod())
+                        && !authentication(user).realm().equals(realm);
         return new Scope(
-                request.allowSso() && sso != null ? null : realm,
-                client(realm, username, request),
-                request.deviceId());
+                isSso ? null : realm, client(realm, user.authid(), request), request.deviceId());
     }
 
-    private Account account(Uri realm, String username) {
-        return directory
-                .enabled(realm, username)
-                .orElseThrow(
-                        () ->
-                                new Refusal(
-                                        Refusal.NO_SUCH_USERS,
-                                        "there is no user '" + username + "' who is enabled"));
+    private static Authentication authentication(Identity user) {
+        Authentication verified = user.authentication();
+        if (verified == null) {
+            throw notAuthenticated(user);
+        }
+        return verified;
+    }
+
+    private static Refusal notAuthenticated(Identity user) {
+        return new Refusal(
+                Refusal.NO_SUCH_USERS,
+                "user '"
+                        + user.authid()
+                        + "' does not exist, is disabled or has changed since login");
     }
 
     /** The program that proves by its own ticket which one it is, or the one that is named. */
@@ -133,42 +148,62 @@ public final class Tickets implements AutoCloseable {
     /**
      * Issues a ticket, in the place of the one that the user has for the same.
      *
-     * @param authmethod how the user has come in
+     * @param user the identity of the issuing session
+     * @param session its ID, or 0 if there is no open session
+     * @throws Refusal if the login of the session is no longer valid
      */
     public CompletionStage<Issued> issue(
-            Uri realm, String username, String authmethod, Scope scope, long lifetimeS) {
-        Account account = account(realm, username);
-        Uri sso = account.user().ssoRealmUri();
-        Uri authrealm = scope.realm() == null && sso != null ? sso : realm;
+            Uri realm, Identity user, long session, Scope scope, long lifetimeS) {
+        CredentialBinding binding =
+                directory
+                        .guard(realm)
+                        .flatMap(guard -> guard.bind(user, session))
+                        .orElseThrow(() -> notAuthenticated(user));
+        Uri authrealm = scope.realm() == null ? authentication(user).realm() : realm;
         return keys.of(authrealm)
                 .thenCompose(
                         key -> {
-                            Ticket ticket =
-                                    ticket(authrealm, account, authmethod, scope, lifetimeS, key);
-                            String credentials = account.keeper().credentials();
-                            return keep(ticket, credentials)
+                            Ticket ticket = ticket(authrealm, user, scope, lifetimeS, key);
+
+                            return keep(ticket, binding)
                                     .thenApply(kept -> Jws.sign(key, ticket.claims()))
                                     .thenApply(text -> new Issued(ticket, text));
                         });
     }
 
+    /**
+     * Issues a local ticket to a realm user that an external provider has just authenticated.
+     *
+     * @throws Refusal if there is no such enabled user
+     */
+    public CompletionStage<Issued> issueToFederatedUser(
+            Uri realm, String authid, Scope scope, long lifetimeS) {
+        Identity claimed = Identity.ofUser(authid, GUEST);
+        Admission admission =
+                directory
+                        .guard(realm)
+                        .map(guard -> guard.enter(claimed, Dict.EMPTY))
+                        .orElse(Admission.UNPROVEN);
+        if (admission instanceof Admission.Admitted admitted) {
+            return issue(realm, admitted.identity(), 0, scope, lifetimeS);
+        }
+        throw notAuthenticated(claimed);
+    }
+
     private Ticket ticket(
-            Uri authrealm,
-            Account account,
-            String authmethod,
-            Scope scope,
-            long lifetimeS,
-            SigningKey key) {
+            Uri authrealm, Identity user, Scope scope, long lifetimeS, SigningKey key) {
         long now = clock.instant().getEpochSecond();
         long longest = settings.lifetimeS();
         return new Ticket(
                 UUID.randomUUID().toString(),
                 authrealm,
-                account.username(),
-                authmethod,
-                account.username(),
+                user.authid(),
+                user.authmethod(),
+                user.authid(),
                 now,
-                now + (lifetimeS == 0 ? longest : Math.min(lifetimeS, longest)),
+                Math.min(
+                        authentication(user).expiresAt(),
+                        now + (lifetimeS == 0 ? longest : Math.min(lifetimeS, longest))),
                 scope,
                 key.kid(),
                 List.of());
@@ -202,16 +237,16 @@ public final class Tickets implements AutoCloseable {
                                             new Scope(realm, null, UUID.randomUUID().toString()),
                                             key.kid(),
                                             List.copyOf(roles));
-                            return keep(ticket, "")
+                            return keep(ticket, CredentialBinding.GUEST)
                                     .thenApply(kept -> Jws.sign(key, ticket.claims()))
                                     .thenApply(text -> new Issued(ticket, text));
                         });
     }
 
-    private CompletionStage<Void> keep(Ticket ticket, String credentials) {
+    private CompletionStage<Void> keep(Ticket ticket, CredentialBinding binding) {
         return operations.perform(
                 (draft, happenings) -> {
-                    draft.put(ticket.recordId(), new KeptTicket(ticket, credentials).json());
+                    draft.put(ticket.recordId(), new KeptTicket(ticket, binding).json());
                     makeRoom(draft, ticket);
                 });
     }
@@ -241,10 +276,12 @@ public final class Tickets implements AutoCloseable {
 
     /** The ticket that a client shows in a realm; empty if it is none, or not good there now. */
     public Optional<Ticket> verify(Uri realm, String text) {
-        return Jws.read(text).flatMap(jws -> verify(realm, jws));
+        return Jws.read(text)
+                .flatMap(this::verify)
+                .filter(ticket -> holder(realm, ticket).isPresent());
     }
 
-    private Optional<Ticket> verify(Uri realm, Jws jws) {
+    private Optional<Ticket> verify(Jws jws) {
         Ticket ticket;
         try {
             ticket = Ticket.read(jws.claims());
@@ -254,15 +291,16 @@ public final class Tickets implements AutoCloseable {
         boolean isGood =
                 ticket.kid().equals(jws.kid())
                         && clock.instant().getEpochSecond() < ticket.expiresAt()
-                        && isGoodIn(realm, ticket)
                         && keys.find(ticket.authrealm(), jws.kid()).filter(jws::isBy).isPresent();
         return isGood ? Optional.of(ticket) : Optional.empty();
     }
 
-    /** Whether it is kept, and the user has the credentials that it had then. */
-    private boolean isGoodIn(Uri realm, Ticket ticket) {
-        Optional<Account> account =
-                directory.guard(realm).flatMap(guard -> guard.account(ticket.authid()));
+    /** Returns the holder of a ticket; empty if the ticket is not valid in the realm. */
+    public Optional<Holder> holder(Uri realm, String text) {
+        return Jws.read(text).flatMap(this::verify).flatMap(ticket -> holder(realm, ticket));
+    }
+
+    private Optional<Holder> holder(Uri realm, Ticket ticket) {
         Optional<KeptTicket> kept =
                 records.bytes(ticket.recordId())
                         .flatMap(
@@ -270,17 +308,33 @@ public final class Tickets implements AutoCloseable {
                                         RecordView.read(
                                                 ticket.recordId(), value, KeptTicket::read));
         if (kept.isEmpty() || !kept.get().ticket().equals(ticket)) {
-            return false;
+            return Optional.empty();
         }
         if (!ticket.roles().isEmpty()) {
-            return ticket.authrealm().equals(realm);
+            return ticket.authrealm().equals(realm)
+                    ? Optional.of(new Holder(ticket.authid(), ticket.roles(), null))
+                    : Optional.empty();
         }
-        if (account.isEmpty()) {
-            return false;
-        }
-        Uri expected = ticket.scope().realm() == null ? account.get().user().ssoRealmUri() : realm;
-        return Objects.equals(ticket.authrealm(), expected)
-                && account.get().keeper().credentials().equals(kept.get().credentials());
+        CredentialBinding binding = kept.get().binding();
+        return directory
+                .guard(realm)
+                .flatMap(guard -> guard.exactAccount(ticket.authid()))
+                .filter(
+                        account ->
+                                isGoodIn(realm, ticket, account) && binding.matches(realm, account))
+                .map(
+                        account ->
+                                binding.authentication(
+                                        realm, account, ticket.authrealm(), ticket.expiresAt()))
+                .map(verified -> Holder.ofUser(ticket.authid(), verified));
+    }
+
+    /** Checks the scope. Earlier versions stored SSO tickets for any method; those are rejected. */
+    private static boolean isGoodIn(Uri realm, Ticket ticket, Account account) {
+        return ticket.scope().realm() == null
+                ? Objects.equals(ticket.authrealm(), account.user().ssoRealmUri())
+                        && Account.CREDENTIAL_METHODS.contains(ticket.authmethod())
+                : ticket.authrealm().equals(realm);
     }
 
     /** The ticket is not good any more. */
@@ -326,6 +380,14 @@ public final class Tickets implements AutoCloseable {
         }
     }
 
+    private void dropOfDeletedSsoUser(Guard guard, Uri realm, String username) {
+        if (!guard.uri().equals(realm)
+                && !records.hasUser(realm, username)
+                && !kept(records, guard.uri(), username).isEmpty()) {
+            dropObsolete(guard.uri(), username);
+        }
+    }
+
     private void dropObsolete(Uri realm, String username) {
         operations.perform(
                 (draft, happenings) -> {
@@ -333,7 +395,11 @@ public final class Tickets implements AutoCloseable {
                     Uri sso = user.map(UserRecord::ssoRealmUri).orElse(null);
                     Optional<UserRecord> keeper = sso == null ? user : draft.find(sso, username);
                     String now = keeper.map(UserRecord::credentials).orElse("");
-                    removeAll(draft, realm, username, kept -> !kept.credentials().equals(now));
+                    removeAll(
+                            draft,
+                            realm,
+                            username,
+                            kept -> !kept.binding().credentials().equals(now));
                 });
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.auth.AccessTokens.Grant;
 import io.patchbay.api.auth.AccessTokens.Granted;
 import io.patchbay.security.RealmKit;
+import io.patchbay.security.login.Holder;
 import io.patchbay.security.operation.Operations;
 import io.patchbay.security.operation.SigningKeys;
 import io.patchbay.security.record.RecordId;
@@ -48,7 +49,7 @@ class TokensTest {
     }
 
     private Granted grant(String client, String device) {
-        return tokens.grant(REALM, new Grant("joe", client, device, true))
+        return tokens.grant(REALM, new Grant(kit.authenticated(REALM, "joe"), client, device, true))
                 .toCompletableFuture()
                 .join()
                 .orElseThrow();
@@ -66,7 +67,7 @@ class TokensTest {
     void anAccessTokenIsTheUsersForAWhile() {
         Granted granted = grant("app", "d1");
 
-        assertThat(tokens.holder(REALM, granted.accessToken())).contains("joe");
+        assertThat(tokens.holder(REALM, granted.accessToken())).map(Holder::authid).contains("joe");
         assertThat(tokens.holder(OTHER, granted.accessToken())).isEmpty();
         assertThat(granted.lifetimeS()).isEqualTo(900);
         assertThat(granted.scope()).isEqualTo("ops,staff");
@@ -102,7 +103,7 @@ class TokensTest {
 
         Granted next = refreshed("app", refreshToken(granted)).orElseThrow();
 
-        assertThat(tokens.holder(REALM, next.accessToken())).contains("joe");
+        assertThat(tokens.holder(REALM, next.accessToken())).map(Holder::authid).contains("joe");
         assertThat(refreshed("app", refreshToken(next))).isPresent();
     }
 
@@ -129,13 +130,13 @@ class TokensTest {
     @Test
     void whoMayNotRefreshGetsNoTokenForThat() {
         Granted granted =
-                tokens.grant(REALM, new Grant("joe", "joe", "", false))
+                tokens.grant(REALM, new Grant(kit.authenticated(REALM, "joe"), "joe", "", false))
                         .toCompletableFuture()
                         .join()
                         .orElseThrow();
 
         assertThat(granted.refreshToken()).isEmpty();
-        assertThat(tokens.holder(REALM, granted.accessToken())).contains("joe");
+        assertThat(tokens.holder(REALM, granted.accessToken())).map(Holder::authid).contains("joe");
     }
 
     @Test
@@ -146,7 +147,7 @@ class TokensTest {
         grant("app", "d1");
 
         assertThat(tokens.holder(REALM, before.accessToken())).isEmpty();
-        assertThat(tokens.holder(REALM, other.accessToken())).contains("joe");
+        assertThat(tokens.holder(REALM, other.accessToken())).map(Holder::authid).contains("joe");
     }
 
     @Test
@@ -165,7 +166,7 @@ class TokensTest {
     void revokingEndsBothTokens() {
         Granted granted = grant("app", "d1");
         tokens.revoke(REALM, "other", refreshToken(granted)).toCompletableFuture().join();
-        assertThat(tokens.holder(REALM, granted.accessToken())).contains("joe");
+        assertThat(tokens.holder(REALM, granted.accessToken())).map(Holder::authid).contains("joe");
 
         tokens.revoke(REALM, "app", refreshToken(granted)).toCompletableFuture().join();
 
@@ -183,7 +184,7 @@ class TokensTest {
 
         assertThat(tokens.holder(REALM, one.accessToken())).isEmpty();
         assertThat(tokens.holder(REALM, two.accessToken())).isEmpty();
-        assertThat(tokens.holder(REALM, other.accessToken())).contains("joe");
+        assertThat(tokens.holder(REALM, other.accessToken())).map(Holder::authid).contains("joe");
     }
 
     @Test
@@ -200,7 +201,13 @@ class TokensTest {
     void nobodyGetsTokensWhoIsNoUserOrDisabled() {
         for (String username : new String[] {"tom", "nobody"}) {
             assertThat(
-                            tokens.grant(REALM, new Grant(username, "app", "", true))
+                            tokens.grant(
+                                            REALM,
+                                            new Grant(
+                                                    kit.authenticated(REALM, username),
+                                                    "app",
+                                                    "",
+                                                    true))
                                     .toCompletableFuture()
                                     .join())
                     .isEmpty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.access.Action;
 import io.patchbay.api.realm.Admission;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.RealmKit;
 import io.patchbay.wamp.Dict;
@@ -139,7 +140,10 @@ class EntranceTest {
     void whoIsNoUserHasTheRolesThatItsMethodSays() {
         var proven = new Identity("guest", "shop", "jwt", "test", Dict.EMPTY, List.of());
 
-        assertThat(guard.enter(proven, Dict.EMPTY)).isEqualTo(new Admission.Admitted(proven));
+        var verified =
+                new Authentication(guard.uri(), "", "", List.of("shop"), Authentication.NO_EXPIRY);
+        assertThat(guard.enter(proven, Dict.EMPTY))
+                .isEqualTo(new Admission.Admitted(proven.withAuthentication(verified)));
         assertThat(mayCall(proven, "com.shop")).isTrue();
         assertThat(((Admission.Refused) guard.enter(proven, Dict.of("authrole", "ops"))).reason())
                 .isEqualTo(WampError.NO_SUCH_ROLE);
@@ -149,7 +153,10 @@ class EntranceTest {
     void whoIsVouchedForInARoleIsAGuestThoughThereIsAUserOfThatName() {
         var proven = new Identity("joe", "shop", "jwt", "test", Dict.EMPTY);
 
-        assertThat(guard.enter(proven, Dict.EMPTY)).isEqualTo(new Admission.Admitted(proven));
+        var verified =
+                new Authentication(guard.uri(), "", "", List.of("shop"), Authentication.NO_EXPIRY);
+        assertThat(guard.enter(proven, Dict.EMPTY))
+                .isEqualTo(new Admission.Admitted(proven.withAuthentication(verified)));
         assertThat(mayCall(proven, "com.shop")).isTrue();
         assertThat(mayCall(proven, "com.joe")).isFalse();
     }

@@ -3,6 +3,7 @@ package io.patchbay.security.ticket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.session.Identity;
 import io.patchbay.security.RealmKit;
 import io.patchbay.security.operation.Operations;
 import io.patchbay.security.operation.Refusal;
@@ -75,8 +76,9 @@ class TicketsTest {
     }
 
     private Tickets.Issued issue(String username, TicketRequest request) {
-        Scope scope = tickets.scope(REALM, username, request);
-        return tickets.issue(REALM, username, "password", scope, request.lifetimeS())
+        Identity user = kit.authenticated(REALM, username);
+        Scope scope = tickets.scope(REALM, user, request);
+        return tickets.issue(REALM, user, 0, scope, request.lifetimeS())
                 .toCompletableFuture()
                 .join();
     }

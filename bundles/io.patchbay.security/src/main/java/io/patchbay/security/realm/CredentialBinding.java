@@ -1,0 +1,86 @@
+package io.patchbay.security.realm;
+
+import io.patchbay.api.session.Authentication;
+import io.patchbay.security.record.InvalidRecord;
+import io.patchbay.security.record.JsonCursor;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Binds a stored ticket or token to the account and roles of the session that issued it. Immutable.
+ *
+ * @param credentials the version of the account's credentials
+ * @param issuer null for guest tickets and for records stored by earlier versions
+ */
+public record CredentialBinding(String credentials, @Nullable Issuer issuer) {
+    /** The binding of a ticket whose holder is not a realm user. */
+    public static final CredentialBinding GUEST = new CredentialBinding("", null);
+
+    /**
+     * The issuing session.
+     *
+     * @param account the {@link Account#id} in {@code realm}
+     * @param roles the roles of the session at the time of issue
+     * @param isRestricted whether the session selected its roles; they then also limit an SSO
+     *     ticket in other realms
+     */
+    public record Issuer(Uri realm, String account, List<String> roles, boolean isRestricted) {}
+
+    public static CredentialBinding read(JsonCursor json) throws InvalidRecord {
+        return new CredentialBinding(
+                json.get("credentials").text(),
+                json.has("issuer") ? readIssuer(json.get("issuer")) : null);
+    }
+
+    private static Issuer readIssuer(JsonCursor json) throws InvalidRecord {
+        return new Issuer(
+                Uri.of(json.get("realm").text()),
+                json.get("account").text(),
+                Objects.requireNonNullElse(json.get("roles").optionalTexts(), List.of()),
+                json.get("restricted").bool(true));
+    }
+
+    public void write(Map<String, Object> json) {
+        json.put("credentials", credentials);
+        if (issuer != null) {
+            json.put(
+                    "issuer",
+                    Map.of(
+                            "realm",
+                            issuer.realm().toString(),
+                            "account",
+                            issuer.account(),
+                            "roles",
+                            issuer.roles(),
+                            "restricted",
+                            issuer.isRestricted()));
+        }
+    }
+
+    /** Returns whether the credential is valid for the given account of the realm. */
+    public boolean matches(Uri realm, Account account) {
+        return credentials.equals(account.keeper().credentials())
+                && (issuer == null
+                        || !issuer.realm().equals(realm)
+                        || issuer.account().equals(account.id()));
+    }
+
+    /** Returns the roles that the credential permits in the realm; null if it permits all. */
+    public @Nullable List<String> roleLimit(Uri realm) {
+        return issuer != null && (issuer.isRestricted() || issuer.realm().equals(realm))
+                ? issuer.roles()
+                : null;
+    }
+
+    /**
+     * Returns the record of a login to {@code realm} with a credential signed by {@code signer}.
+     */
+    public Authentication authentication(Uri realm, Account account, Uri signer, long expiresAt) {
+        return account.authentication(signer, roleLimit(realm), expiresAt);
+    }
+}

@@ -1,0 +1,40 @@
+package io.patchbay.security.record;
+
+import java.util.Map;
+
+/**
+ * The fields of a stored user that the router maintains. Clients can neither read nor set them.
+ *
+ * @param id distinguishes the user from earlier users of the same name. Empty for users created
+ *     with their realm or by the realm file, which must yield the same record on every node
+ * @param credentials the credential version from before the password was rehashed, or empty
+ * @param changedBy the ID of the session that last changed the credentials, or 0
+ */
+public record UserRevision(String id, String credentials, long changedBy) {
+    private static final String ID = "account_id";
+    private static final String CREDENTIALS = "credentials_version";
+    private static final String CHANGED_BY = "credentials_changed_by";
+
+    static UserRevision of(String id) {
+        return new UserRevision(id, "", 0);
+    }
+
+    static UserRevision read(JsonCursor user) throws InvalidRecord {
+        return new UserRevision(
+                user.has(ID) ? user.get(ID).text() : "",
+                user.has(CREDENTIALS) ? user.get(CREDENTIALS).text() : "",
+                user.has(CHANGED_BY) ? user.get(CHANGED_BY).large() : 0);
+    }
+
+    void write(Map<String, Object> user) {
+        if (!id.isEmpty()) {
+            user.put(ID, id);
+        }
+        if (!credentials.isEmpty()) {
+            user.put(CREDENTIALS, credentials);
+        }
+        if (changedBy != 0) {
+            user.put(CHANGED_BY, changedBy);
+        }
+    }
+}
