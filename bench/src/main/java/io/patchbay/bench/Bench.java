@@ -1,5 +1,6 @@
 package io.patchbay.bench;
 
+import io.patchbay.bench.load.ClusterCommand;
 import io.patchbay.bench.load.LoadCommand;
 import io.patchbay.bench.micro.MicroCommand;
 import io.patchbay.bench.report.TableCommand;
@@ -17,6 +18,7 @@ import picocli.CommandLine.ScopeType;
         scope = ScopeType.INHERIT,
         subcommands = {
             LoadCommand.class,
+            ClusterCommand.class,
             Relay.class,
             Hello.class,
             TableCommand.class,

@@ -61,14 +61,14 @@ final class StartedNode implements AutoCloseable {
         return (int) count("patchbay_cluster_refused_total", reason.label());
     }
 
-    /** The sum of the samples of that counter with that label, or with any if it is empty. */
-    double count(String counter, String label) {
+    /** The sum of the samples of that counter with that label. */
+    private double count(String counter, String label) {
         var sum = new DoubleAdder();
         cluster.collect(
                 new Sink() {
                     @Override
                     public void counter(String name, String help, double value, String... labels) {
-                        if (name.equals(counter) && (label.isEmpty() || labels[1].equals(label))) {
+                        if (name.equals(counter) && labels[1].equals(label)) {
                             sum.add(value);
                         }
                     }

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 final class Storm implements AutoCloseable {
     private static final int RAW_SOCKET = 18_082;
     private static final int CLUSTER = 18_086;
-    static final String REALMS =
+    private static final String REALMS =
             """
             [{"uri": "realm1", "authmethods": ["anonymous", "trust"], "users": [{"username": "boss"}],
               "sources": [
