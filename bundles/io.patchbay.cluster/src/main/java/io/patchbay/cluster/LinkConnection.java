@@ -3,6 +3,7 @@ package io.patchbay.cluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.Loop.Timer;
 import io.patchbay.transport.netty.Heartbeat;
 import io.patchbay.transport.netty.NettyConnection;
 import io.patchbay.transport.netty.NettyLoop;
@@ -36,6 +37,7 @@ final class LinkConnection extends NettyConnection {
     private int receiveLimit = GREETING_BYTES_MAX;
     private Traffic.@Nullable OfLoop traffic;
     private @Nullable Heartbeat heartbeat;
+    private @Nullable Timer keepAlive;
 
     LinkConnection(Channel channel, NettyLoop loop, ConnectionInfo info, LinkSettings settings) {
         super(channel, loop, info, settings.messageLimitBytes());
@@ -56,6 +58,23 @@ final class LinkConnection extends NettyConnection {
         receiveLimit = settings.messageLimitBytes();
         traffic = counts.of(loop());
         heartbeat = new Heartbeat(this, interval, timeout, () -> signal(PING), this::silent);
+        scheduleKeepAlive(interval);
+    }
+
+    /**
+     * Sends unsolicited PONGs. The other node's PING may be queued behind a large message, or
+     * reading may be paused; neither means that this node is dead.
+     */
+    private void scheduleKeepAlive(Duration interval) {
+        keepAlive =
+                loop().schedule(
+                                () -> {
+                                    if (!isClosing()) {
+                                        signal(PONG);
+                                        scheduleKeepAlive(interval);
+                                    }
+                                },
+                                interval);
     }
 
     private void silent() {
@@ -122,6 +141,9 @@ final class LinkConnection extends NettyConnection {
     }
 
     void ended() {
+        if (keepAlive != null) {
+            keepAlive.cancel();
+        }
         if (heartbeat != null) {
             heartbeat.stop();
         }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** What a route sees of a request that it answers. */
 final class Exchange implements HttpExchange {
@@ -27,6 +28,7 @@ final class Exchange implements HttpExchange {
     private final Loop loop;
     private final boolean isHead;
     private final List<Runnable> tasks = new ArrayList<>(0);
+    private final AtomicLong written = new AtomicLong();
     private State state = State.OPEN;
     private volatile @Nullable IncomingBody stream;
 
@@ -54,6 +56,15 @@ final class Exchange implements HttpExchange {
     @Override
     public boolean isHead() {
         return isHead;
+    }
+
+    @Override
+    public long writtenBytes() {
+        return written.get();
+    }
+
+    void written(int bytes) {
+        written.addAndGet(bytes);
     }
 
     @Override

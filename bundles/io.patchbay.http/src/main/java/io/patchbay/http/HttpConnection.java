@@ -252,6 +252,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     private void received(Reception receiving) {
         if (phase == Phase.RECEIVING && receiving.isWhole()) {
             answer(receiving);
+        } else if (phase == Phase.RECEIVING) {
+            receiving.extendOnProgress(deadline);
         } else if (phase == Phase.ANSWERING && receiving.waitsForClient()) {
             deadline.set(receiving.bodyTimeout());
             invite(receiving);
@@ -336,6 +338,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         phase = Phase.WRITING;
         asked++;
         responder.respond(answered.head(), response, keep);
+    }
+
+    @Override
+    public void onWritten(int bytes) {
+        if (reception != null) {
+            reception.written(bytes);
+        }
     }
 
     @Override

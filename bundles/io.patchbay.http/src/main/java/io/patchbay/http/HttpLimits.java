@@ -9,7 +9,8 @@ import java.time.Duration;
  * @param requestsMax requests until it is closed; 0 = any number
  * @param streamsMax requests at the same time over HTTP/2; 0 = there is no HTTP/2
  * @param compressionBytes from which length on answers are compressed; 0 = none are
- * @param requestTimeout from the first byte of a request to its last
+ * @param requestTimeout from the first byte of a request to its last; restarts while the body makes
+ *     progress
  * @param answerTimeout from the last byte of a request to the route's answer
  * @param idleTimeout between requests
  */

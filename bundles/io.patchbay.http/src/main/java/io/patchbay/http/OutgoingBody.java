@@ -19,10 +19,16 @@ import java.util.concurrent.Flow;
  * room. Its publisher may use any thread; all else is on the loop.
  */
 final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
+    /** Bodies are written in slices of this size, so that a slow reader's progress is visible. */
+    static final int SLICE_BYTES = 32 * 1024;
+
     /** Who sends the rest. On the loop. */
     interface Owner {
         /** A piece went out, or waits for the peer to read. */
         void onProgress();
+
+        /** A slice of the body has been written to the socket. */
+        default void onWritten(int bytes) {}
 
         /** The last piece is to be written as given. */
         void onEnd(LastHttpContent last);
@@ -141,10 +147,26 @@ final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
                     compression == null
                             ? Unpooled.wrappedBuffer(piece)
                             : Unpooled.wrappedBuffer(compression.add(piece));
-            channel.writeAndFlush(new DefaultHttpContent(content));
+            writeSlices(channel, content, owner);
+            channel.flush();
         }
         proceed();
         owner.onProgress();
+    }
+
+    /** Writes and releases the content, without flushing. */
+    static void writeSlices(Channel channel, ByteBuf content, Owner owner) {
+        while (content.isReadable()) {
+            int bytes = Math.min(content.readableBytes(), SLICE_BYTES);
+            channel.write(new DefaultHttpContent(content.readRetainedSlice(bytes)))
+                    .addListener(
+                            done -> {
+                                if (done.isSuccess()) {
+                                    owner.onWritten(bytes);
+                                }
+                            });
+        }
+        content.release();
     }
 
     private void fail(Throwable why) {

@@ -24,6 +24,9 @@ final class Reception {
     /** What is left of a refused request is read up to here, to keep the connection. */
     private static final int DRAINED_BYTES = 64 * 1024;
 
+    /** Each time this much of a body has arrived, the body timeout restarts. */
+    private static final int PROGRESS_BYTES_MIN = 16 * 1024;
+
     private final HttpService service;
     private final RequestHead head;
     private final RequestBody body;
@@ -36,6 +39,7 @@ final class Reception {
     private @Nullable IncomingBody stream;
     private boolean isWhole;
     private boolean isInvited;
+    private long lengthAtExtension;
 
     Reception(HttpService service, RequestHead head, EventLoop loop) {
         this.service = service;
@@ -179,6 +183,17 @@ final class Reception {
     /** What the one who answers gets: the body too if it is whole. */
     HttpRequest request() {
         return body.length() == 0 ? there(request) : there(request).with(body.take());
+    }
+
+    void extendOnProgress(Deadline deadline) {
+        if (body.length() - lengthAtExtension >= PROGRESS_BYTES_MIN) {
+            lengthAtExtension = body.length();
+            deadline.set(bodyTimeout());
+        }
+    }
+
+    void written(int bytes) {
+        exchange.written(bytes);
     }
 
     Duration bodyTimeout() {

@@ -27,6 +27,9 @@ final class Responder implements OutgoingBody.Owner {
 
     /** Who is told what became of an answer. On the loop. */
     interface Owner {
+        /** Bytes of the response body have been written to the socket. */
+        void onWritten(int bytes);
+
         /** All of it has left. */
         void onSent(boolean keepAlive);
 
@@ -110,7 +113,23 @@ final class Responder implements OutgoingBody.Owner {
     private void send(DefaultFullHttpResponse whole, boolean keep) {
         service.counters().responded(whole.status().code());
         keepAlive = keep;
-        channel.writeAndFlush(whole).addListener(sent -> written((ChannelFuture) sent));
+        int bytes = whole.content().readableBytes();
+        if (bytes > OutgoingBody.SLICE_BYTES) {
+            channel.write(
+                    new DefaultHttpResponse(
+                            whole.protocolVersion(), whole.status(), whole.headers()));
+            OutgoingBody.writeSlices(channel, whole.content(), this);
+            onEnd(LastHttpContent.EMPTY_LAST_CONTENT);
+        } else {
+            channel.writeAndFlush(whole)
+                    .addListener(
+                            sent -> {
+                                if (sent.isSuccess()) {
+                                    owner.onWritten(bytes);
+                                }
+                                written((ChannelFuture) sent);
+                            });
+        }
     }
 
     private void stream(
@@ -157,6 +176,16 @@ final class Responder implements OutgoingBody.Owner {
             deadline.clear();
         } else {
             deadline.set(service.limits().answerTimeout());
+        }
+    }
+
+    @Override
+    public void onWritten(int bytes) {
+        owner.onWritten(bytes);
+        if (stream == null) {
+            deadline.set(service.limits().answerTimeout());
+        } else {
+            onProgress();
         }
     }
 

@@ -87,6 +87,28 @@ class HttpStreamTest {
         }
     }
 
+    @Test
+    void progressWithinALargeResponseIsReported() throws Exception {
+        int length = 48 << 20;
+        var asked = new CompletableFuture<HttpRequest>();
+        kit.mount(
+                "/s",
+                request -> {
+                    asked.complete(request);
+                    return done(HttpResponse.of(200, "application/octet-stream", new byte[length]));
+                });
+
+        try (RawHttp client = kit.connect()) {
+            client.send("GET /s HTTP/1.0\r\n\r\n").readHead();
+            var exchange = asked.get().exchange();
+            client.read(100_000);
+            await().until(() -> exchange.writtenBytes() > 0);
+            assertThat(exchange.writtenBytes()).isLessThan(length);
+            client.read(length - 100_000);
+            await().until(() -> exchange.writtenBytes() == length);
+        }
+    }
+
     private static boolean writes(BodyWriter body, AtomicInteger pieces) {
         boolean isWritten = body.write(new byte[PIECE]);
         if (isWritten) {

@@ -56,4 +56,9 @@ public interface HttpExchange {
      * was given up; at once if that has happened already. The answer is of no use then.
      */
     void onGone(Runnable task);
+
+    /** Returns how many bytes of the response body have been written to the socket so far. */
+    default long writtenBytes() {
+        return 0;
+    }
 }

@@ -39,6 +39,15 @@ public interface Connection {
     long pendingBytes();
 
     /**
+     * Returns a counter of the bytes written to the peer, including parts of messages and possibly
+     * framing overhead. The router compares samples to tell a slow reader from a stalled one. With
+     * the default, only a decrease of {@link #pendingBytes} counts as progress.
+     */
+    default long writtenBytes() {
+        return 0;
+    }
+
+    /**
      * The peer has shown who it is. Before that, no message is accepted that is longer than {@link
      * #GREETING_BYTES}: whoever connects could fill the memory with the beginnings of long ones.
      */
@@ -47,6 +56,6 @@ public interface Connection {
     /** Stops or resumes reading from the peer. */
     void setReading(boolean on);
 
-    /** Ends the connection once what was sent has left, or after a short time. */
+    /** Ends the connection once what was sent has left, or when the peer stops reading it. */
     void close(CloseReason reason);
 }

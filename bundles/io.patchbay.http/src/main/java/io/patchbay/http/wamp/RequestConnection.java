@@ -1,6 +1,7 @@
 package io.patchbay.http.wamp;
 
 import io.netty.channel.EventLoop;
+import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.serializer.BatchReader;
@@ -38,6 +39,9 @@ final class RequestConnection implements Connection {
     /** What may wait beyond one request while reading is off. */
     private static final int BACKLOG_BYTES_MAX = 1 << 20;
 
+    /** A client that downloads this much per timeout is still busy with its last response. */
+    private static final int PROGRESS_BYTES_MIN = 32 * 1024;
+
     private final NettyLoop loop;
     private final ConnectionInfo info;
     private final Subprotocol subprotocol;
@@ -49,6 +53,9 @@ final class RequestConnection implements Connection {
     private final Outbox outbox = new Outbox();
     private final Deque<Upload> uploads = new ArrayDeque<>(2);
     private long uploadBytes;
+    private HttpExchange download = HttpExchange.NONE;
+    private long earlierDownloadBytes;
+    private long writtenAtCheck;
     private @Nullable Peer peer;
     private @Nullable Receiver receiver;
     private @Nullable CloseReason closing;
@@ -120,7 +127,12 @@ final class RequestConnection implements Connection {
 
     @Override
     public long pendingBytes() {
-        return outbox.waitingBytes();
+        return ended ? 0 : outbox.waitingBytes();
+    }
+
+    @Override
+    public long writtenBytes() {
+        return earlierDownloadBytes + download.writtenBytes();
     }
 
     @Override
@@ -137,6 +149,7 @@ final class RequestConnection implements Connection {
             return;
         }
         closing = reason;
+        writtenAtCheck = writtenBytes();
         deadline.set(LINGER);
         deliverLater();
         flushLater();
@@ -237,6 +250,9 @@ final class RequestConnection implements Connection {
             return;
         }
         receiver = begun.get();
+        earlierDownloadBytes = writtenBytes();
+        writtenAtCheck = earlierDownloadBytes;
+        download = request.exchange();
         request.exchange().onGone(() -> loop.execute(() -> lost(begun.get())));
         if (closing == null) {
             deadline.set(downstream.patience());
@@ -249,6 +265,7 @@ final class RequestConnection implements Connection {
             return;
         }
         if (receiver == gone) {
+            writtenAtCheck = writtenBytes();
             asksNoMore();
         }
         if (gone.lost(outbox)) {
@@ -289,8 +306,15 @@ final class RequestConnection implements Connection {
     }
 
     private void deadlinePassed() {
+        long written = writtenBytes();
+        boolean downloading = written - writtenAtCheck >= PROGRESS_BYTES_MIN;
+        writtenAtCheck = written;
         if (closing != null || receiver == null) {
-            end();
+            if (downloading && closing != CloseReason.TOO_SLOW) {
+                deadline.set(settings.reconnectTimeout());
+            } else {
+                end();
+            }
         } else if (receiver.idle()) {
             deadline.set(downstream.patience());
         } else {

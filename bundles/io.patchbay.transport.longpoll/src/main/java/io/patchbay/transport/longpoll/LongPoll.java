@@ -9,9 +9,7 @@ import io.patchbay.http.wamp.Receiver;
 import java.time.Duration;
 import java.util.Optional;
 
-/**
- * A request for messages waits until there is one, or all that there are if they come in batches.
- */
+/** A request for messages waits until there is one, and takes several if they come in batches. */
 record LongPoll(Duration patience, int success) implements Downstream {
     private static final int DAY_MS = 86_400_000;
     private static final String SUCCESS = "success.status";

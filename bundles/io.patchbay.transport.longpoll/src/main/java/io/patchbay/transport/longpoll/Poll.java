@@ -11,6 +11,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** A request that waits for messages. On the connection's loop. */
 final class Poll implements Receiver {
+    /** Ends a batch, because a response no longer counts towards the session's outbound limit. */
+    private static final int BATCH_BYTES_MAX = 4 << 20;
+
     private final Subprotocol subprotocol;
     private final CompletableFuture<HttpResponse> answer;
     private long before;
@@ -38,7 +41,7 @@ final class Poll implements Receiver {
 
     private static byte[] batch(Outbox outbox, boolean isText) {
         var batch = new BatchWriter(isText);
-        while (!outbox.isEmpty()) {
+        while (!outbox.isEmpty() && batch.length() < BATCH_BYTES_MAX) {
             byte[] message = outbox.take();
             batch.add(message, message.length, message, 0, 0);
         }

@@ -109,6 +109,7 @@ public final class Dialer {
 
         @Override
         protected void initChannel(Channel channel) {
+            loops.exposeWriteProgress(channel);
             if (tls != null) {
                 tls.install(channel);
             }

@@ -1,5 +1,7 @@
 package io.patchbay.transport.netty;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -10,6 +12,8 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 
+import org.slf4j.LoggerFactory;
+
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
@@ -19,6 +23,12 @@ import java.nio.file.Path;
  * missing, using it fails with a {@link LinkageError}.
  */
 final class EpollTransport implements NativeTransport {
+    /**
+     * TCP_NOTSENT_LOWAT. Without it the kernel accepts megabytes at once, which hides a slow
+     * reader's progress for minutes. It does not limit the data in flight.
+     */
+    private static final long UNSENT_BYTES_MAX = 64 * 1024;
+
     /** Whether the native library was found and works here. */
     static boolean works() {
         return Epoll.isAvailable();
@@ -64,5 +74,17 @@ final class EpollTransport implements NativeTransport {
         return address instanceof DomainSocketAddress unix
                 ? UnixDomainSocketAddress.of(unix.path())
                 : address;
+    }
+
+    @Override
+    public void exposeWriteProgress(Channel channel) {
+        if (channel instanceof EpollSocketChannel socket) {
+            try {
+                socket.config().setTcpNotSentLowAt(UNSENT_BYTES_MAX);
+            } catch (ChannelException e) {
+                LoggerFactory.getLogger(EpollTransport.class)
+                        .debug("Cannot set TCP_NOTSENT_LOWAT: {}", e.toString());
+            }
+        }
     }
 }

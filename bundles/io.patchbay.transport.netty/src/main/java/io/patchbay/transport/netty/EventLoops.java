@@ -1,5 +1,6 @@
 package io.patchbay.transport.netty;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -204,5 +205,9 @@ public final class EventLoops {
             LOG.info("epoll is not installed: {}", missing.toString());
         }
         return false;
+    }
+
+    void exposeWriteProgress(Channel channel) {
+        transport.exposeWriteProgress(channel);
     }
 }

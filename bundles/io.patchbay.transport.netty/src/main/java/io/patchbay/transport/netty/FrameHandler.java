@@ -17,10 +17,14 @@ import java.time.Duration;
 public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     private static final byte[] NOTHING = {};
 
+    /** An authenticated peer that sends this much per frame timeout may continue its message. */
+    private static final int PROGRESS_BYTES_MIN = 16 * 1024;
+
     private final NettyConnection connection;
     private final Traffic.OfLoop traffic;
     private final Duration frameTimeout;
     private int finished;
+    private long bytesSinceCheck;
     private @Nullable Timer frameTimer;
     private @Nullable Heartbeat heartbeat;
 
@@ -72,6 +76,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         var in = (ByteBuf) message;
         try {
             traffic.received(in.readableBytes());
+            bytesSinceCheck += in.readableBytes();
             if (heartbeat != null) {
                 heartbeat.heard();
             }
@@ -131,10 +136,11 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
     /**
      * Sees to it that what has begun is finished in time. One timer per time-out, not per frame: it
-     * is given up after one to two of them in which all was read.
+     * is given up after one to two of them in which all was read, unless the peer makes progress.
      */
     protected final void watch() {
         if (frameTimer == null && isUnfinished()) {
+            bytesSinceCheck = 0;
             int begun = finished;
             int turns = connection.readingTurns();
             frameTimer = connection.loop().schedule(() -> check(begun, turns), frameTimeout);
@@ -146,7 +152,12 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         if (!isUnfinished() || connection.isClosing()) {
             return;
         }
-        if (finished == begun && turns == connection.readingTurns() && connection.isReading()) {
+        boolean progressing =
+                connection.mayExtendTimeouts() && bytesSinceCheck >= PROGRESS_BYTES_MIN;
+        if (!progressing
+                && finished == begun
+                && turns == connection.readingTurns()
+                && connection.isReading()) {
             late();
         } else {
             watch();

@@ -323,6 +323,7 @@ public final class Listener {
     private final class Children extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
+            loops.exposeWriteProgress(channel);
             accept(channel);
         }
     }

@@ -1,5 +1,6 @@
 package io.patchbay.transport.netty;
 
+import io.netty.channel.Channel;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.SocketChannel;
@@ -23,4 +24,7 @@ sealed interface NativeTransport permits EpollTransport, NioTransport {
 
     /** The address as a type of the JDK. */
     SocketAddress plain(SocketAddress address);
+
+    /** Configures a new channel so that its writes complete at the pace of a slow reader. */
+    void exposeWriteProgress(Channel channel);
 }

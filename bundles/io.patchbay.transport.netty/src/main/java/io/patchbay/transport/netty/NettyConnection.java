@@ -29,6 +29,9 @@ public abstract class NettyConnection implements Connection {
     /** How long a peer may take to receive its last bytes and to close its side. */
     public static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
+    /** Extends the close timeout, repeatedly, for a peer that is still reading its backlog. */
+    private static final Duration CLOSE_EXTENSION = Duration.ofSeconds(10);
+
     /** What {@link #writeHeader} writes at most. */
     protected static final int HEADER_BYTES_MAX = 16;
 
@@ -44,6 +47,7 @@ public abstract class NettyConnection implements Connection {
     private final NettyLoop loop;
     private final ConnectionInfo info;
     private final int maxMessageBytes;
+    private final WriteProgress progress = new WriteProgress();
     private @Nullable Peer peer;
     private @Nullable ByteBuf batch;
     private @Nullable Timer closeTimer;
@@ -202,6 +206,22 @@ public abstract class NettyConnection implements Connection {
     }
 
     @Override
+    public final long writtenBytes() {
+
+        return progress.sample(channel);
+    }
+
+    /** Returns the value of {@link #writtenBytes} at which all flushed data has been written. */
+    final long flushedBytes() {
+        return progress.sample(channel) + progress.unwritten();
+    }
+
+    /** Returns whether progress extends this peer's timeouts, which requires authentication. */
+    final boolean mayExtendTimeouts() {
+        return trusted;
+    }
+
+    @Override
     public final void setReading(boolean on) {
         peerReads = on;
         updateReading();
@@ -221,11 +241,29 @@ public abstract class NettyConnection implements Connection {
         farewell(reason);
         closing = true;
         updateReading();
-        closeTimer = loop.schedule(this::abort, CLOSE_TIMEOUT);
+        if (trusted && (reason == CloseReason.NORMAL || reason == CloseReason.GOING_AWAY)) {
+            abortWhenStalled(CLOSE_TIMEOUT);
+        } else {
+            closeTimer = loop.schedule(this::abort, CLOSE_TIMEOUT);
+        }
         if (!dirty) {
             dirty = true;
             loop.flushLater(this);
         }
+    }
+
+    private void abortWhenStalled(Duration timeout) {
+        long before = progress.sample(channel);
+        closeTimer =
+                loop.schedule(
+                        () -> {
+                            if (writtenBytes() > before && pendingBytes() > 0) {
+                                abortWhenStalled(CLOSE_EXTENSION);
+                            } else {
+                                abort();
+                            }
+                        },
+                        timeout);
     }
 
     /** Closes at once: what is pending is lost, and nothing more is delivered. */
@@ -260,6 +298,7 @@ public abstract class NettyConnection implements Connection {
             handOver(batch);
         }
         channel.flush();
+        progress.sample(channel);
         settle();
     }
 
@@ -267,7 +306,9 @@ public abstract class NettyConnection implements Connection {
         int bytes = out.readableBytes();
         batchBytes = Math.clamp((batchBytes + bytes) / 2, BATCH_BYTES_MIN, BATCH_BYTES_MAX);
         batch = null;
+        progress.sample(channel);
         channel.write(out, channel.voidPromise());
+        progress.sample(channel);
     }
 
     private void settle() {
