@@ -100,7 +100,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         int message_limit_bytes() default 33_554_432;
 
         @AttributeDefinition(description = "What may wait for a node on one channel")
-        long queue_limit_bytes() default 67_108_864;
+        long queue_limit_bytes() default 536_870_912;
 
         @AttributeDefinition(description = "PEM file with the certificate of this node")
         String tls_certificate_file() default "";

@@ -123,10 +123,10 @@ public final class Router
         @AttributeDefinition(description = "For calls in flight when the router stops")
         int shutdown_grace_ms() default 5_000;
 
-        @AttributeDefinition(description = "What may wait for one client before it is dropped")
+        @AttributeDefinition(description = "Bytes that may always be queued for one client")
         int outbound_limit_bytes() default 4 << 20;
 
-        @AttributeDefinition(description = "How long a client may stay over that limit")
+        @AttributeDefinition(description = "How long a client over that limit may read nothing")
         int slow_limit_ms() default 10_000;
 
         @AttributeDefinition(description = "Calls that one session may have open, on either side")

@@ -9,6 +9,7 @@ import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.store.Store;
+import io.patchbay.api.transport.BurstBudget;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.Loop;
@@ -119,6 +120,7 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
                     100_000,
                     1000,
                     true);
+    private BurstBudget burstBudget = new BurstBudget(1L << 30);
     private boolean draining;
     private boolean prefersOwnCallees;
     private int channelBytes = 16 << 20;
@@ -408,6 +410,17 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
     public void limits(Limits changed) {
         limits = changed;
         others.forEach(other -> other.limits(changed));
+    }
+
+    /** Gives each node a burst budget of this size. */
+    public void burstBytes(long bytes) {
+        burstBudget = new BurstBudget(bytes);
+        others.forEach(other -> other.burstBytes(bytes));
+    }
+
+    @Override
+    public BurstBudget burstBudget() {
+        return burstBudget;
     }
 
     public void authorizer(Authorizer authorizer) {

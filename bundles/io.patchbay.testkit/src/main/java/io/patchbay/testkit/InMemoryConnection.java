@@ -33,6 +33,7 @@ public final class InMemoryConnection implements Connection {
     private boolean stalled;
     private boolean gone;
     private long pendingBytes;
+    private long writtenBytes;
 
     InMemoryConnection(ManualLoop loop, ConnectionInfo info, int maxMessageBytes) {
         this.loop = loop;
@@ -83,6 +84,19 @@ public final class InMemoryConnection implements Connection {
     /** The client stops reading: what is sent from now on is pending. */
     public void stall() {
         stalled = true;
+    }
+
+    /** The stalled client reads up to the given number of pending bytes. */
+    public void read(long bytes) {
+        loop.execute(
+                () -> {
+                    long read = Math.min(bytes, pendingBytes);
+                    writtenBytes += read;
+                    pendingBytes -= read;
+                    if (read > 0 && pendingBytes == 0) {
+                        peer().drained();
+                    }
+                });
     }
 
     /** The client reads again, all that is pending and what follows. */
@@ -164,6 +178,11 @@ public final class InMemoryConnection implements Connection {
     public long pendingBytes() {
         checkLoop();
         return pendingBytes;
+    }
+
+    @Override
+    public long writtenBytes() {
+        return writtenBytes;
     }
 
     @Override

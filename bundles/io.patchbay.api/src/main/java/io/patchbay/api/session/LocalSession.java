@@ -7,6 +7,7 @@ import io.patchbay.wamp.Uri;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -70,6 +71,15 @@ public interface LocalSession extends Session, AutoCloseable {
     @FunctionalInterface
     interface PartHandler {
         void onPart(Dict details, Payload payload);
+
+        /**
+         * Called on the session's loop after each part. If a stage is returned, the router stops
+         * reading from the callee until it completes. That delays the callee's other callers too,
+         * so the stage must complete within a bounded time.
+         */
+        default Optional<CompletionStage<?>> backPressure() {
+            return Optional.empty();
+        }
     }
 
     /** Something held by the session that can be given back. */

@@ -19,6 +19,13 @@ public interface MessageClient {
     /** The bytes that the client was sent and has not got rid of: with many of them it is slow. */
     long pendingBytes();
 
+    /**
+     * Returns a progress counter; see {@link io.patchbay.api.transport.Connection#writtenBytes}.
+     */
+    default long writtenBytes() {
+        return 0;
+    }
+
     /** The client must send nothing for a while, as far as it can help it, or may send again. */
     void setReading(boolean on);
 

@@ -1,6 +1,7 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.api.access.Authorizer;
+import io.patchbay.api.transport.BurstBudget;
 import io.patchbay.core.session.Counters;
 import io.patchbay.core.session.Limits;
 import io.patchbay.core.session.SessionContext;
@@ -27,5 +28,15 @@ record ChannelContext(Routes.Host host) implements SessionContext {
     @Override
     public boolean isDraining() {
         return host.isDraining();
+    }
+
+    @Override
+    public BurstBudget burstBudget() {
+        return host.burstBudget();
+    }
+
+    @Override
+    public boolean sharesQueue() {
+        return true;
     }
 }

@@ -38,6 +38,10 @@ final class ChannelFlow {
         return pending;
     }
 
+    long writtenBytes() {
+        return connection.writtenBytes();
+    }
+
     /** Whether it is time to wait before nodes tell each other more. */
     boolean isCongested() {
         return connection.pendingBytes() > NOTICEABLE;

@@ -68,7 +68,9 @@ public final class Envoy implements Outlet {
      */
     public boolean send(RouterSession caller, Call call) {
         channel.introduce(realm, caller);
-        return channel.writer().send(realm.uri(), caller.id(), call);
+        boolean sent = channel.writer().send(realm.uri(), caller.id(), call);
+        session.queued(call.payload());
+        return sent;
     }
 
     /** The answer to a call is not wanted. */
@@ -78,9 +80,11 @@ public final class Envoy implements Outlet {
 
     /** Brings an event there, unless more waits for the channel than should. */
     void publish(RouterSession publisher, Publish event) {
-        if (session.isOverloaded(publisher)
+        if (session.isOverloaded(publisher, event.payload())
                 || !channel.writer().send(realm.uri(), publisher.id(), event)) {
             channel.counters().nodeEventsDropped.increment();
+        } else {
+            session.queued(event.payload());
         }
     }
 
@@ -98,6 +102,11 @@ public final class Envoy implements Outlet {
     @Override
     public long pendingBytes() {
         return channel.flow().pendingBytes(session);
+    }
+
+    @Override
+    public long writtenBytes() {
+        return channel.flow().writtenBytes();
     }
 
     /** This node does not keep up with all that comes from there. */

@@ -160,6 +160,16 @@ final class Guest implements Outlet {
     }
 
     @Override
+    public long writtenBytes() {
+        return channel.flow().writtenBytes();
+    }
+
+    @Override
+    public boolean isThrottledRemotely() {
+        return holds > 0;
+    }
+
+    @Override
     public void pause() {
         channel.writer().signal(Word.PAUSE, realm, id);
     }

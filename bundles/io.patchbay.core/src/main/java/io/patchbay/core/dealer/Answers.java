@@ -1,6 +1,7 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.Sender;
 import io.patchbay.core.session.Wording;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -15,8 +16,21 @@ import java.util.Map;
 /** What a caller gets for its call: parts of the result, and one final answer. Caller's loop. */
 final class Answers {
     private static final String TOO_LARGE = "the result is larger than this session accepts";
+    private static final String SLOW = "the caller does not keep up with the results";
 
     private Answers() {}
+
+    /** Forwards the callee's final answer, or fails the call if the caller's queue is full. */
+    static void forward(PendingCall call, Delivery.Answer answer, Payload payload) {
+        RouterSession caller = call.caller;
+        if (caller.isUnderPressure()
+                && caller.calls().isOpen(call)
+                && !caller.admitResult(call.callee.answering(caller), payload)) {
+            fail(call, WampError.UNAVAILABLE, SLOW);
+        } else {
+            conclude(call, answer.with(payload));
+        }
+    }
 
     /** Gives the call its final answer, unless it has it already. */
     static void conclude(PendingCall call, ToClient answer) {
@@ -96,12 +110,16 @@ final class Answers {
             return;
         }
         call.isBound = true;
-        if (caller.isOverloaded(call.callee.answering(caller))) {
-            giveUp(call, WampError.UNAVAILABLE, "the caller does not keep up with the results");
+        Sender callee = call.callee.answering(caller);
+        if (caller.isOverloaded(callee, part.payload())) {
+            giveUp(call, WampError.UNAVAILABLE, SLOW);
         } else if (!caller.send(part)) {
             giveUp(call, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
-        } else if (call.timeout != null) {
-            call.timeout.restart();
+        } else {
+            caller.applyBackPressure(call.request, callee);
+            if (call.timeout != null) {
+                call.timeout.restart();
+            }
         }
     }
 }

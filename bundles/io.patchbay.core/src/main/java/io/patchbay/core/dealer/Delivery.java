@@ -59,7 +59,7 @@ final class Delivery {
         RouterSession session = callee.session();
         if (!callee.isHeld()) {
             handBack(call, callee, payload, WampError.NO_SUCH_PROCEDURE, Routing.GONE);
-        } else if (!session.takesInvocation(call.caller)) {
+        } else if (!session.takesInvocation(call.caller, payload)) {
             session.counters().callsOverflowed.increment();
             handBack(call, callee, payload, WampError.UNAVAILABLE, SLOW);
         } else if (send(
@@ -113,7 +113,7 @@ final class Delivery {
         if (!isInvoked(call, callee)) {
             return;
         }
-        if (callee.session().isOverloaded(call.caller)) {
+        if (callee.session().isOverloaded(call.caller, payload)) {
             callee.session().counters().callsOverflowed.increment();
             giveUp(call, callee, WampError.UNAVAILABLE, SLOW);
         } else if (!send(call, callee, call.invocation, progress, payload)) {
@@ -150,12 +150,12 @@ final class Delivery {
     /** Brings the final answer of the callee to the caller. Callee's loop. */
     static void answer(PendingCall call, RouterSession callee, Payload payload, Answer answer) {
         if (call.caller.state() == callee.state()) {
-            Answers.conclude(call, answer.with(payload));
+            Answers.forward(call, answer, payload);
         } else {
             Payload kept = payload.kept();
             call.caller
                     .state()
-                    .run(callee, kept.length(), () -> Answers.conclude(call, answer.with(kept)));
+                    .run(callee, kept.length(), () -> Answers.forward(call, answer, kept));
         }
     }
 

@@ -18,15 +18,21 @@ final class WaitingCalls {
     private final Map<PendingCall, Payload> calls = new LinkedHashMap<>();
     private long bytes;
 
+    /** The largest payload since the queue was empty; it does not count towards the limit. */
+    private int largest;
+
     /**
      * @param payload kept
      * @return whether there is room for one more
      */
     synchronized boolean add(PendingCall call, Payload payload) {
         Limits limits = call.caller.limits();
-        if (calls.size() >= limits.pendingCalls() || bytes > limits.outboundBytes()) {
+        int exempt = Math.max(calls.isEmpty() ? 0 : largest, payload.length());
+        if (calls.size() >= limits.pendingCalls()
+                || bytes + payload.length() - exempt > limits.outboundBytes()) {
             return false;
         }
+        largest = exempt;
         calls.put(call, payload);
         bytes += payload.length();
         return true;

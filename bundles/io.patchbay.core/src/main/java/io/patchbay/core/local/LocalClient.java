@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -487,6 +488,12 @@ final class LocalClient implements LocalSession, Outlet {
     @Override
     public long pendingBytes() {
         return 0;
+    }
+
+    @Override
+    public Optional<CompletionStage<?>> backPressure(long request) {
+        OngoingCall call = calls.get(request);
+        return call == null ? Optional.empty() : call.parts.backPressure();
     }
 
     /** A client in this process sends from tasks of its own: there is no stream to stop. */

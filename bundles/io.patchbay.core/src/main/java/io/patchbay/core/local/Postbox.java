@@ -102,6 +102,11 @@ final class Postbox implements MessageSession, Outlet {
     }
 
     @Override
+    public long writtenBytes() {
+        return client.writtenBytes();
+    }
+
+    @Override
     public void pause() {
         if (pauses++ == 0) {
             client.setReading(false);

@@ -54,6 +54,11 @@ final class ConnectionOutlet implements Outlet {
     }
 
     @Override
+    public long writtenBytes() {
+        return connection.writtenBytes();
+    }
+
+    @Override
     public boolean isOrdered() {
         return connection.isOrdered();
     }

@@ -7,9 +7,8 @@ import java.time.Duration;
  *
  * @param hello how long a connection may take from its first byte to WELCOME
  * @param goodbye how long the router waits for a client's GOODBYE
- * @param outboundBytes how much may wait for a client before events to it are dropped and calls to
- *     it refused
- * @param slow how long a client may stay over that before its session ends
+ * @param outboundBytes how much may always be queued for a client, besides its largest message
+ * @param slow how long a client may stay over that without reading before its session ends
  * @param pendingCalls how many calls a caller may have open, and how many a callee
  * @param callTimeoutMillis after what time a call ends whose caller says nothing about it; 0 for
  *     never

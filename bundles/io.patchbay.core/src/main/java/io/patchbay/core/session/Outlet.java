@@ -5,6 +5,9 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Uri;
 
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
 /** Where a session's messages go: over a connection, or to a client in this process. Loop only. */
 public interface Outlet {
     /**
@@ -19,6 +22,21 @@ public interface Outlet {
 
     /** Bytes that wait for the peer. */
     long pendingBytes();
+
+    /** Returns a counter of the bytes written to the peer, to measure its progress. */
+    default long writtenBytes() {
+        return 0;
+    }
+
+    /** Returns whether the client's own node has requested back-pressure on its senders. */
+    default boolean isThrottledRemotely() {
+        return false;
+    }
+
+    /** Returns a stage until which the callee of a call with progressive results is paused. */
+    default Optional<CompletionStage<?>> backPressure(long request) {
+        return Optional.empty();
+    }
 
     /**
      * Stops reading from the peer until as many {@link #resume} followed, also where another

@@ -1,92 +1,294 @@
 package io.patchbay.core.session;
 
 import io.patchbay.api.transport.Loop;
+import io.patchbay.wamp.Message;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
- * What happens around a session that does not read as fast as it is sent to. Who sends to it is
- * slowed down for a moment; if it does not catch up in that time, it is left behind: from then on
- * events to it are dropped, and after the limit it is closed. Session's loop only.
+ * Flow control for a session with a congested outbound queue. Session's loop only.
+ *
+ * <ul>
+ *   <li>Back-pressure: senders are paused while the client reads at least {@link
+ *       Limits#throttleBytes} per {@link #PATIENCE}. A large message earns the time to read it at
+ *       that rate. A slower client is left behind, so that it cannot set the pace for everyone
+ *       else.
+ *   <li>Admission: the outbound limit plus the largest message always fits. Any excess is capped
+ *       and charged to the burst budget; messages that do not fit are refused.
+ *   <li>Liveness: a client over the limit is closed once it has read nothing for {@link
+ *       Limits#slow}.
+ * </ul>
  */
 final class Pressure {
     private static final Duration PATIENCE = Duration.ofMillis(250);
 
+    // The following factors are multiples of the outbound limit.
+
+    /** Caps the excess of a client that is left behind, and of a cluster channel. */
+    private static final long BACKLOG_FACTOR = 16;
+
+    /** Caps the excess while senders are paused: each may have had a message in flight. */
+    private static final long BURST_FACTOR = 128;
+
+    /** Above this, results pause their callee and the caller's further requests. */
+    private static final long RESULTS_FACTOR = 8;
+
+    /** Caps replies that cannot be refused and that the burst budget does not cover. */
+    private static final long UNRESERVED_FACTOR = 4;
+
+    /** Multiplies the stall timeout while only the last queued message exceeds the limit. */
+    private static final long SINGLE_MESSAGE_TIMEOUTS = 6;
+
+    /** An estimate of a message's size without its payload. */
+    private static final int HEADER_BYTES = 64;
+
     private final RouterSession session;
-    private final List<Sender> slowed = new ArrayList<>(2);
+    private final Outlet outlet;
+    private final Set<Sender> slowed = new LinkedHashSet<>();
+    private final List<Runnable> waiting = new ArrayList<>(0);
     private Loop.@Nullable Timer patience;
-    private Loop.@Nullable Timer limit;
     private boolean leftBehind;
     private boolean heldBack;
-    private final List<Runnable> waiting = new ArrayList<>(0);
+    private boolean overflowed;
 
-    Pressure(RouterSession session) {
+    /** The bytes for whose reading time the senders may still be paused. */
+    private long credit;
+
+    /** What a client that is held back must still read before its requests are read again. */
+    private long heldBytes;
+
+    private long lastPending;
+    private long lastWritten;
+    private long lastProgressNanos;
+    private long largest;
+    private long reserved;
+
+    // Upper estimates of what is queued: in all by this session, as results, as other replies.
+    private long ownBytes;
+    private long resultBytes;
+    private long replyBytes;
+
+    Pressure(RouterSession session, Outlet outlet) {
         this.session = session;
+        this.outlet = outlet;
+        this.lastWritten = outlet.writtenBytes();
+        this.lastProgressNanos = session.state().loop().nanoTime();
+    }
+
+    /** Applies back-pressure to the sender and returns whether its payload fits in the queue. */
+    boolean admit(Sender sender, int bytes) {
+        overflow();
+        slowDown(sender);
+        return tryReserve(bytes);
+    }
+
+    /** Like {@link #admit}, but pauses the callee late, because it serves other callers too. */
+    boolean admitResult(Sender callee, int bytes) {
+        overflow();
+        if (outlet.isThrottledRemotely() || outlet.pendingBytes() > times(RESULTS_FACTOR)) {
+            slowDown(callee);
+        }
+        // Results have some room of their own, so that a backlog of events does not fail calls.
+        return tryReserve(bytes) || charge(bytes) - reserved <= times(UNRESERVED_FACTOR) / 2;
+    }
+
+    /** Accounts for a message that was just queued. */
+    void queued(Message.ToClient message) {
+        switch (message) {
+            case Message.Invocation m -> queued(m.payload().length(), false);
+            case Message.Result m -> queued(m.payload().length(), true);
+            default -> {
+                replyBytes += Math.max(0, outlet.pendingBytes() - lastPending);
+                queued(message instanceof Message.Error m ? m.payload().length() : 0, false);
+            }
+        }
+    }
+
+    /**
+     * Accounts for a payload that was just queued.
+     *
+     * @param requested whether it results from a request of this client
+     */
+    void queued(int bytes, boolean requested) {
+        long pending = outlet.pendingBytes();
+        long size = Math.max(bytes, pending - lastPending);
+        lastPending = pending;
+        largest = Math.max(largest, bytes);
+        ownBytes += bytes + HEADER_BYTES;
+        if (requested) {
+            resultBytes += size;
+        }
+        if (!leftBehind) {
+            credit = Math.max(credit, size);
+        }
+        if (!tryReserve(0) && charge(0) - reserved > times(UNRESERVED_FACTOR)) {
+            session.state().loop().execute(session::tooSlow);
+        }
+    }
+
+    /** Records that a message arrived while the queue was already over the limit. */
+    private void overflow() {
+        overflowed |= session.isOverBudget();
+    }
+
+    private boolean tryReserve(int bytes) {
+        scheduleCheck();
+        boolean isBacklog = leftBehind || session.context().sharesQueue();
+        if (excess(bytes) > times(isBacklog ? BACKLOG_FACTOR : BURST_FACTOR)) {
+            return false;
+        }
+        long missing = charge(bytes) - reserved;
+        if (missing > 0) {
+            if (!session.context().burstBudget().tryReserve(missing, leftBehind)) {
+                return false;
+            }
+            reserved += missing;
+        }
+        return true;
+    }
+
+    /** Returns how far the queue would exceed its guaranteed size with one more payload. */
+    private long excess(int bytes) {
+        return Math.max(0, outlet.pendingBytes() + bytes - Math.max(largest, bytes) - times(1));
+    }
+
+    /** Returns this session's share of the {@link #excess}. */
+    private long charge(int bytes) {
+        return session.context().sharesQueue()
+                ? Math.min(excess(bytes), ownBytes + bytes)
+                : excess(bytes);
+    }
+
+    private long times(long factor) {
+        return factor * session.limits().outboundBytes();
     }
 
     /** The session has more to read than it should; this one sent the latest of it. */
     void slowDown(Sender sender) {
-        if (leftBehind || slowed.contains(sender)) {
-            return;
-        }
-        slowed.add(sender);
-        sender.pause();
-        if (patience == null) {
-            patience = session.state().loop().schedule(this::leaveBehind, PATIENCE);
+        if (session.isOpen()
+                && (!leftBehind || outlet.isThrottledRemotely())
+                && slowed.add(sender)) {
+            sender.pause();
         }
     }
 
-    /** The session does not read its own answers: nothing more is read from it until it does. */
+    /**
+     * Stops reading from a client that does not read its own answers. Events and invocations do not
+     * count: a client that finishes a write before it reads again would deadlock.
+     */
     void holdBack() {
-        if (!heldBack) {
+        if (!heldBack
+                && session.isOpen()
+                && (replyBytes > session.limits().throttleBytes()
+                        || resultBytes > times(RESULTS_FACTOR))) {
             heldBack = true;
-            session.pause();
+            heldBytes = outlet.pendingBytes();
+            outlet.pause();
         }
     }
 
-    /** The session is over its budget: things are being dropped. */
-    void overflow() {
-        if (limit == null) {
-            limit = session.state().loop().schedule(this::judge, session.limits().slow());
+    private void endHoldBack() {
+        if (heldBack) {
+            heldBack = false;
+            replyBytes = 0;
+            resultBytes = 0;
+            outlet.resume();
         }
     }
 
-    /** Runs a task once the session has read all, or has ended. */
+    /** Runs a task once the session has caught up, or has ended. */
     void whenRelieved(Runnable task) {
         waiting.add(task);
     }
 
+    private void scheduleCheck() {
+        if (patience == null) {
+            patience = session.state().loop().schedule(this::judge, PATIENCE);
+        }
+    }
+
     private void judge() {
-        limit = null;
-        if (session.isOverBudget()) {
+        patience = null;
+        if (!session.isOpen()) {
+            relieve();
+            return;
+        }
+        long written = outlet.writtenBytes();
+        long pending = outlet.pendingBytes();
+        long read = Math.max(0, written - lastWritten);
+        long now = session.state().loop().nanoTime();
+        // A paused client may be blocked in a write, and unable to read through no fault of its
+        // own.
+        if (read > 0
+                || pending < lastPending
+                || session.isPaused()
+                || !(heldBack || session.isOverBudget())) {
+            lastProgressNanos = now;
+        }
+        lastWritten = written;
+        lastPending = pending;
+        ownBytes = Math.min(ownBytes, pending);
+        resultBytes = Math.min(resultBytes, pending);
+        replyBytes = Math.min(replyBytes, pending);
+        heldBytes -= read;
+        if (heldBytes <= 0) {
+            endHoldBack();
+        }
+        releaseBudget();
+        updateCredit(read, pending);
+        if (!session.isCongested()) {
+            session.drained();
+            return;
+        }
+        scheduleCheck();
+        long timeouts = overflowed || heldBack || reserved > 0 ? 1 : SINGLE_MESSAGE_TIMEOUTS;
+        if (now - lastProgressNanos >= timeouts * session.limits().slow().toNanos()) {
             session.tooSlow();
         }
     }
 
-    /** All is read, or the session has ended. */
+    private void updateCredit(long read, long pending) {
+        long expected = session.limits().throttleBytes();
+        credit =
+                Math.min(
+                        Math.max(0, credit - expected) + read,
+                        Math.max(expected, Math.min(pending, largest + times(1))));
+        leftBehind = credit < expected;
+        if (leftBehind && !outlet.isThrottledRemotely()) {
+            release();
+        }
+    }
+
+    /** The queue is no longer congested, or the session has ended. */
     void relieve() {
         release();
-        if (heldBack) {
-            heldBack = false;
-            session.resume();
-        }
+        endHoldBack();
         cancel(patience);
-        cancel(limit);
         patience = null;
-        limit = null;
-        leftBehind = false;
+        releaseBudget();
+        if (reserved > 0 && !session.isOpen()) {
+            scheduleCheck(); // the queue of a connection can outlive its session
+        } else if (reserved > 0) {
+            session.context().burstBudget().release(reserved);
+            reserved = 0;
+        }
         List<Runnable> ready = List.copyOf(waiting);
         waiting.clear();
         ready.forEach(Runnable::run);
     }
 
-    private void leaveBehind() {
-        leftBehind = true;
-        release();
+    private void releaseBudget() {
+        long surplus = reserved - charge(0);
+        if (surplus > 0) {
+            session.context().burstBudget().release(surplus);
+            reserved -= surplus;
+        }
     }
 
     private void release() {

@@ -20,6 +20,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.ProtocolViolation;
 
@@ -64,6 +65,7 @@ public final class RouterSession implements Session, Sender {
     private volatile Dict attributes;
     private volatile boolean unannounced;
     private @Nullable Pressure pressure;
+    private int pauses;
     private List<Runnable> farewells = List.of();
     private volatile boolean open = true;
     private volatile boolean swamped;
@@ -284,8 +286,8 @@ public final class RouterSession implements Session, Sender {
             return true;
         }
         boolean sent = outlet.send(message);
-        if (outlet.pendingBytes() > 4L * context.limits().outboundBytes()) {
-            state.loop().execute(this::tooSlow);
+        if (isCongested()) {
+            pressure().queued(message);
         }
         return sent;
     }
@@ -295,38 +297,58 @@ public final class RouterSession implements Session, Sender {
         if (!open) {
             return;
         }
-        long pending = outlet.pendingBytes();
-        if (pending > context.limits().outboundBytes()) {
+        if (isUnderPressure() && !pressure().admit(publisher, event.event().payload().length())) {
             counters().eventsDropped.increment();
-            pressure().overflow();
             return;
         }
         if (!outlet.send(event)) {
             counters().eventsDropped.increment();
+        } else if (isCongested()) {
+            pressure().queued(event.event().payload().length(), publisher == this);
         }
-        if (pending > context.limits().throttleBytes()) {
-            pressure().slowDown(publisher);
+    }
+
+    /** Accounts for a message that was written directly to this session's outlet. */
+    public void queued(Payload payload) {
+        if (open && isCongested()) {
+            pressure().queued(payload.length(), false);
+        }
+    }
+
+    /** Returns whether an earlier message congested the outbound queue and it still is. */
+    public boolean isUnderPressure() {
+        return pressure != null && isCongested();
+    }
+
+    /** Returns whether a final result fits in the queue; pauses the callee if the queue is long. */
+    public boolean admitResult(Sender callee, Payload payload) {
+        return pressure().admitResult(callee, payload.length());
+    }
+
+    /** Pauses a callee if the in-process consumer of its progressive results asks for it. */
+    public void applyBackPressure(long request, Sender callee) {
+        CompletionStage<?> ready = outlet.backPressure(request).orElse(null);
+        if (ready != null) {
+            callee.pause();
+            ready.whenComplete((done, failure) -> callee.state().loop().execute(callee::resume));
         }
     }
 
     /** Whether what is sent here would only pile up; otherwise slows down who sends it. */
-    public boolean isOverloaded(Sender sender) {
-        long pending = outlet.pendingBytes();
-        if (pending <= context.limits().throttleBytes()) {
+    public boolean isOverloaded(Sender sender, Payload payload) {
+        if (!isCongested()) {
             return false;
         }
-        if (pending > context.limits().outboundBytes()) {
-            pressure().overflow();
+        boolean admitted = pressure().admit(sender, payload.length());
+        if (!admitted || isOverBudget()) {
             swamped = true;
-            return true;
         }
-        pressure().slowDown(sender);
-        return false;
+        return !admitted;
     }
 
     /** Whether one more call may be brought here; otherwise slows down who calls. */
-    public boolean takesInvocation(Sender caller) {
-        if (isOverloaded(caller)) {
+    public boolean takesInvocation(Sender caller, Payload payload) {
+        if (isOverloaded(caller, payload)) {
             return false;
         }
         if (invocations.size() >= context.limits().pendingCalls()) {
@@ -346,7 +368,7 @@ public final class RouterSession implements Session, Sender {
         return outlet.pendingBytes() > context.limits().throttleBytes();
     }
 
-    /** Runs a task once the client has read all, or the session has ended. */
+    /** Runs a task once the client has caught up, or the session has ended. */
     public void whenDrained(Runnable task) {
         pressure().whenRelieved(task);
     }
@@ -357,7 +379,7 @@ public final class RouterSession implements Session, Sender {
 
     /** Stops reading from a client that does not read its own answers. */
     public void checkOwnReading() {
-        if (outlet.pendingBytes() > context.limits().throttleBytes()) {
+        if (isUnderPressure()) {
             pressure().holdBack();
         }
     }
@@ -366,7 +388,7 @@ public final class RouterSession implements Session, Sender {
         if (swamped) { // it is written seldom: each time costs a fence
             swamped = false;
         }
-        if (pressure != null) {
+        if (pressure != null && !outlet.isThrottledRemotely()) {
             pressure.relieve();
             pressure = null;
         }
@@ -374,7 +396,7 @@ public final class RouterSession implements Session, Sender {
 
     private Pressure pressure() {
         if (pressure == null) {
-            pressure = new Pressure(this);
+            pressure = new Pressure(this, outlet);
         }
         return pressure;
     }
@@ -417,6 +439,7 @@ public final class RouterSession implements Session, Sender {
     @Override
     public void pause() {
         if (state.loop().inLoop()) {
+            pauses++;
             outlet.pause();
         } else {
             state.loop().execute(this::pause);
@@ -425,7 +448,13 @@ public final class RouterSession implements Session, Sender {
 
     @Override
     public void resume() {
+        pauses--;
         outlet.resume();
+    }
+
+    /** Returns whether this session is paused by back-pressure from a receiver. */
+    boolean isPaused() {
+        return pauses > 0;
     }
 
     void tooSlow() {

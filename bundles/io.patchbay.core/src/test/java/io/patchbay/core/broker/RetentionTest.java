@@ -243,16 +243,19 @@ class RetentionTest {
 
     @Test
     void whoLeavesMeanwhileGetsNothingMore() {
-        for (int i = 0; i < 3000; i++) {
-            retain("com.example.n" + i, i);
+        for (int i = 0; i < 100; i++) {
+            retain("com.example.n" + i, "x".repeat(30_000));
         }
         kit.settle();
-        long subscription = bob.subscribe("com.none.", GET_PREFIX);
+        bob.connection().stall();
+        long subscription = bob.subscribe("com.example.", GET_PREFIX);
+        assertThat(bob.received(Message.Event.class)).hasSizeBetween(1, 99);
 
-        bob.send(new Message.Subscribe(bob.nextRequest(), GET_PREFIX, Uri.of("com.example.")));
         bob.send(new Message.Unsubscribe(bob.nextRequest(), subscription));
-        bob.connection().disconnect();
-        kit.settle();
+        bob.next(Message.Unsubscribed.class);
+        bob.connection().drain();
+
+        assertThat(bob.received()).isEmpty();
     }
 
     @Test

@@ -83,6 +83,7 @@ class SlowSubscriberTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void itIsLeftBehindThenLosesEventsAndIsClosedInTheEnd(int loop) {
+        kit.burstBytes(0);
         TestClient publisher = kit.join(loop);
 
         publish(publisher, 100);

@@ -341,6 +341,7 @@ class ClusterTest {
         far.subscribe(TOPIC);
         far.register(PROCEDURE);
         nodes.get(0).channelBytes(20_000);
+        nodes.get(0).burstBytes(0);
         nodes.get(0).channels().forEach(channel -> channel.other().freeze());
         TestClient publisher = nodes.client(0);
 
@@ -353,7 +354,7 @@ class ClusterTest {
 
         assertThat(publisher.connection().isReading()).isTrue();
         assertThat(nodes.get(0).counters().nodeEventsDropped.sum()).isBetween(75L, 85L);
-        publisher.call(PROCEDURE);
+        publisher.call(PROCEDURE, "x".repeat(1000));
         assertThat(publisher.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
 
         nodes.get(0).channels().forEach(channel -> channel.other().thaw());

@@ -428,6 +428,7 @@ class DealerTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void aCalleeThatDoesNotReadRefusesCallsAtOnce(int loop) {
+        kit.burstBytes(0);
         kit.limits(limits(20_000, 1000));
         TestClient callee = kit.join(loop);
         callee.register(PROCEDURE);

@@ -324,6 +324,7 @@ class ProgressiveCallsTest {
 
     @Test
     void aCallerIsSlowedDownToItsCalleeAndThenItsCallEnds() {
+        kit.burstBytes(0);
         kit.limits(DealerTest.limits(kit.limits(), 20_000, 1000));
         TestClient callee = callee(1);
         TestClient caller = kit.join();

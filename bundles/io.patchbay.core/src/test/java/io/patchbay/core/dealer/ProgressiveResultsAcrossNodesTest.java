@@ -19,6 +19,7 @@ class ProgressiveResultsAcrossNodesTest extends ProgressiveResultsTest {
     @Override
     @Test
     void aCalleeIsSlowedDownToItsCallerAndThenItsCallEnds() {
+        kit.burstBytes(0);
         kit.limits(DealerTest.limits(kit.limits(), 20_000, 1000));
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE);

@@ -207,6 +207,7 @@ class ProgressiveResultsTest {
 
     @Test
     void aCalleeIsSlowedDownToItsCallerAndThenItsCallEnds() {
+        kit.burstBytes(0);
         kit.limits(DealerTest.limits(kit.limits(), 20_000, 1000));
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE);

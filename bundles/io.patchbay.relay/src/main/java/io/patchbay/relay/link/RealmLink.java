@@ -243,6 +243,11 @@ public final class RealmLink {
         }
 
         @Override
+        public long writtenBytes() {
+            return remote == null ? 0 : remote.writtenBytes();
+        }
+
+        @Override
         public void setReading(boolean on) {
             isHeld = !on;
             if (remote != null) {

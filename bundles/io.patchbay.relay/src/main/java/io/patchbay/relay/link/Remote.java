@@ -136,6 +136,10 @@ final class Remote implements Peer, Side.Wire {
         return connection.pendingBytes();
     }
 
+    long writtenBytes() {
+        return connection.writtenBytes();
+    }
+
     void setReading(boolean on) {
         connection.setReading(on);
     }
