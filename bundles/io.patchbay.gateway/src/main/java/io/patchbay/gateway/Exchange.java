@@ -167,7 +167,8 @@ final class Exchange {
                         session,
                         operation.isShaped(),
                         trace.options(),
-                        stream.map(one -> part -> one.write("part", body(part))));
+                        stream.map(one -> part -> one.write("part", body(part))),
+                        () -> stream.flatMap(PartStream::backPressure));
         return operation.traffic().breaker().isPresent()
                 ? guarded(request, operation.traffic().breaker().get())
                 : action.type().perform(request);

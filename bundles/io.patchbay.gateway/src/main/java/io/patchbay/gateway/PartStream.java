@@ -2,12 +2,15 @@ package io.patchbay.gateway;
 
 import io.patchbay.api.http.BodyWriter;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.transport.BurstBudget;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * An answer that comes in parts: as server-sent events, {@code part}, {@code result} and {@code
@@ -18,7 +21,8 @@ final class PartStream {
 
     private final Bodies bodies;
     private final boolean isEvents;
-    private final BodyWriter body = new BodyWriter(WAITING_BYTES);
+    private final StreamBuffer buffer = new StreamBuffer(WAITING_BYTES, BurstBudget.SHARED);
+    private final BodyWriter body = buffer.body();
     private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
 
     PartStream(Bodies bodies, String type) {
@@ -44,7 +48,7 @@ final class PartStream {
         }
         piece.writeBytes(json);
         piece.writeBytes((isEvents ? "\n\n" : "\n").getBytes(StandardCharsets.UTF_8));
-        boolean isRead = body.write(piece.toByteArray());
+        boolean isRead = buffer.write(piece.toByteArray());
         if (!isRead) {
             body.fail(new IllegalStateException("the client reads too slowly"));
         }
@@ -57,5 +61,9 @@ final class PartStream {
 
     void end() {
         body.end();
+    }
+
+    Optional<CompletionStage<?>> backPressure() {
+        return buffer.backPressure();
     }
 }

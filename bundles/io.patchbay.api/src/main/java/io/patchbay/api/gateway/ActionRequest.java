@@ -6,7 +6,9 @@ import io.patchbay.wamp.Dict;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * An action that is to be done.
@@ -18,6 +20,8 @@ import java.util.function.Predicate;
  * @param trace options of a call by which it can be told where the call comes from
  * @param parts takes results that come before the last one, if the client wants them; false says
  *     that it does not any more
+ * @param backPressure queried after each part; a stage asks the action to delay further parts until
+ *     it completes
  */
 public record ActionRequest(
         Map<String, Object> action,
@@ -25,4 +29,5 @@ public record ActionRequest(
         LocalSession session,
         boolean isShaped,
         Dict trace,
-        Optional<Predicate<Map<String, Object>>> parts) {}
+        Optional<Predicate<Map<String, Object>>> parts,
+        Supplier<Optional<CompletionStage<?>>> backPressure) {}

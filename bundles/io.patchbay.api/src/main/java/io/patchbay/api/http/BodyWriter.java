@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
 /**
@@ -16,6 +18,7 @@ public final class BodyWriter implements Flow.Publisher<ByteBuffer> {
     private final int limitBytes;
     private Flow.@Nullable Subscriber<? super ByteBuffer> reader;
     private @Nullable Throwable failure;
+    private @Nullable CompletableFuture<Void> drained;
     private long wanted;
     private int waitingBytes;
     private boolean isTaken;
@@ -45,6 +48,34 @@ public final class BodyWriter implements Flow.Publisher<ByteBuffer> {
         }
         drain();
         return true;
+    }
+
+    /** Returns the bytes that were written but not yet passed to the subscriber. */
+    public synchronized int waitingBytes() {
+        return waitingBytes;
+    }
+
+    /** Returns a stage that completes once no piece is queued, which includes cancellation. */
+    public synchronized CompletionStage<Void> whenDrained() {
+        if (waiting.isEmpty()) {
+            return CompletableFuture.allOf();
+        }
+        if (drained == null) {
+            drained = new CompletableFuture<>();
+        }
+        return drained;
+    }
+
+    private void notifyIfDrained() {
+        CompletableFuture<Void> due;
+        synchronized (this) {
+            due = drained;
+            if (due == null || !waiting.isEmpty()) {
+                return;
+            }
+            drained = null;
+        }
+        due.complete(null);
     }
 
     /** Ends the body after what was written. */
@@ -119,6 +150,7 @@ public final class BodyWriter implements Flow.Publisher<ByteBuffer> {
         }
         if (next != null) {
             to.onNext(next);
+            notifyIfDrained();
         } else if (failure != null) {
             to.onError(failure);
         } else {
@@ -143,6 +175,7 @@ public final class BodyWriter implements Flow.Publisher<ByteBuffer> {
                 waiting.clear();
                 waitingBytes = 0;
             }
+            notifyIfDrained();
         }
     }
 }

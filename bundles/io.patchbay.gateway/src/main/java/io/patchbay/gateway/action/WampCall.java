@@ -10,6 +10,7 @@ import io.patchbay.wamp.Payload;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -59,7 +60,7 @@ public final class WampCall implements ActionType {
     }
 
     /** A call and whether its results in parts are still wanted. */
-    private static final class Ongoing {
+    private static final class Ongoing implements LocalSession.PartHandler {
         private final ActionRequest request;
         private volatile boolean isUnwanted;
 
@@ -70,7 +71,7 @@ public final class WampCall implements ActionType {
         CompletionStage<Outcome> begin(Members members, Dict options) {
             LocalSession.Call call =
                     request.session()
-                            .begin(members.uri(PROCEDURE), options, members.payload(), this::part);
+                            .begin(members.uri(PROCEDURE), options, members.payload(), this);
             request.http().exchange().onGone(call::cancel);
             if (isUnwanted) {
                 call.cancel();
@@ -84,7 +85,13 @@ public final class WampCall implements ActionType {
                                             : Members.failed(failure));
         }
 
-        private void part(Dict details, Payload payload) {
+        @Override
+        public Optional<CompletionStage<?>> backPressure() {
+            return request.backPressure().get();
+        }
+
+        @Override
+        public void onPart(Dict details, Payload payload) {
             if (request.parts().isPresent()
                     && !isUnwanted
                     && !request.parts().get().test(view(details, payload))) {

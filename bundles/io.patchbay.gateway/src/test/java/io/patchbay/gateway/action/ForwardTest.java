@@ -96,7 +96,15 @@ class ForwardTest {
                                         "if-none-match", "\"2\"",
                                         "range", "bytes=5-9"));
         // whoever asks does not matter to the other server: there is no session
-        var request = new ActionRequest(action, http, null, isShaped, Dict.EMPTY, Optional.empty());
+        var request =
+                new ActionRequest(
+                        action,
+                        http,
+                        null,
+                        isShaped,
+                        Dict.EMPTY,
+                        Optional.empty(),
+                        Optional::empty);
         return forward.perform(request).toCompletableFuture();
     }
 
