@@ -7,11 +7,15 @@ import io.patchbay.api.transport.BurstBudget;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Flow;
 
 class StreamBufferTest {
     private final BurstBudget budget = new BurstBudget(10_000);
-    private final StreamBuffer buffer = new StreamBuffer(1000, budget);
+    private final Queue<Runnable> checks = new ArrayDeque<>();
+    private final StreamBuffer buffer = new StreamBuffer(1000, budget, checks::add);
+    private Flow.Subscription reader;
 
     @Test
     void largePartAndItsSuccessorNeedNoBudget() {
@@ -27,12 +31,44 @@ class StreamBufferTest {
         assertThat(buffer.write(new byte[50_000])).isFalse();
         assertThat(budget.usedBytes()).isEqualTo(3000);
 
+        subscribe();
+        reader.request(2);
+
+        assertThat(budget.usedBytes()).isZero();
+        assertThat(buffer.backPressure()).isEmpty();
+    }
+
+    @Test
+    void producerIsPausedOnlyWhileTheClientKeepsUp() {
+        subscribe();
+        for (int i = 0; i < 10; i++) {
+            assertThat(buffer.write(new byte[1000])).isTrue();
+        }
+        for (int i = 0; i < 5; i++) {
+            reader.request(1);
+            checks.remove().run();
+            assertThat(buffer.backPressure()).isPresent();
+        }
+        checks.remove().run();
+        checks.remove().run();
+        assertThat(buffer.backPressure()).isEmpty();
+
+        reader.request(1);
+        checks.remove().run();
+        assertThat(buffer.backPressure()).isPresent();
+
+        reader.cancel();
+        assertThat(buffer.backPressure()).isEmpty();
+        assertThat(budget.usedBytes()).isZero();
+    }
+
+    private void subscribe() {
         buffer.body()
                 .subscribe(
                         new Flow.Subscriber<ByteBuffer>() {
                             @Override
                             public void onSubscribe(Flow.Subscription subscription) {
-                                subscription.request(2);
+                                reader = subscription;
                             }
 
                             @Override
@@ -44,8 +80,5 @@ class StreamBufferTest {
                             @Override
                             public void onComplete() {}
                         });
-
-        assertThat(budget.usedBytes()).isZero();
-        assertThat(buffer.backPressure()).isEmpty();
     }
 }
