@@ -74,11 +74,23 @@ class ClusterTest {
 
         seed.with(user);
         for (int i = 1; i < all.length; i++) {
-            all[i].with(new RecordingUser("x", 1));
+            var peer = new RecordingUser("x", 1);
+            all[i].with(peer);
+            Line toSeed = peer.nextLine();
+            while (!toSeed.node().equals(seed.self())) {
+                toSeed = peer.nextLine();
+            }
+            toSeed.send(new byte[] {(byte) i});
         }
 
+        var senders = new ArrayList<>(List.of(seed.self()));
         for (int i = 1; i < all.length; i++) {
-            assertThat(user.nextLine().connection().pendingBytes()).isNotNegative();
+            Line line = user.nextLine();
+            assertThat(all[line.next()[0]].self()).isEqualTo(line.node());
+            senders.add(line.node());
+        }
+        for (StartedNode node : all) {
+            assertThat(node.cluster().present()).containsExactlyInAnyOrderElementsOf(senders);
         }
     }
 
