@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.RecordMap;
 import io.patchbay.api.store.Store;
+import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.bridge.spec.BridgeFile;
 import io.patchbay.bridge.spec.InvalidSpec;
 import io.patchbay.bridge.spec.LinkSpec;
@@ -100,7 +101,7 @@ final class Specs {
         }
         if (known.isEmpty()) {
             byte[] made = origin().getBytes(UTF_8);
-            store.commit(List.of(Change.put(ORIGIN, ORIGIN, made)));
+            store.commit(List.of(Change.put(ORIGIN, ORIGIN, made)), WriteOrigin.GENERATED);
         }
     }
 

@@ -2,6 +2,7 @@ package io.patchbay.cluster;
 
 import io.patchbay.api.cluster.ChannelUser;
 import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.cluster.ClusterIdentity;
 import io.patchbay.api.cluster.Expulsion;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.config.InvalidSetting;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** This node as one of a cluster. */
 @Component(
@@ -76,6 +78,9 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
         @AttributeDefinition(description = "After so long without finding anybody it serves alone")
         int search_timeout_ms() default 30_000;
+
+        @AttributeDefinition(description = "Initialise a new cluster even if seeds are unreachable")
+        boolean bootstrap_force() default false;
 
         @AttributeDefinition(
                 description =
@@ -123,7 +128,9 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     private final List<Expulsion> expulsions = new CopyOnWriteArrayList<>();
     private Map<String, Object> properties = Map.of();
     private @Nullable ClusterSettings settings;
-    private @Nullable Membership membership;
+    private volatile @Nullable Membership membership;
+    private volatile boolean isStandalone;
+    private final AtomicReference<@Nullable ClusterIdentity> identity = new AtomicReference<>();
     private volatile String problem = "";
 
     @Activate
@@ -169,6 +176,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                 membership.close();
                 membership = null;
             }
+            isStandalone = false;
             problem = "";
             next.listener()
                     .ifPresentOrElse(
@@ -191,6 +199,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                             folder(),
                             users,
                             watchers,
+                            this::identity,
                             this::conflict,
                             this::tooLongAway);
         } catch (InvalidSetting e) {
@@ -209,6 +218,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     /** There are no others, and none are looked for. */
     private void beAlone() {
+        isStandalone = true;
         watchers.change(new View(Set.of(self), false, false));
     }
 
@@ -289,6 +299,40 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     void removeExpulsion(Expulsion expulsion) {
         expulsions.remove(expulsion);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    synchronized void addIdentity(ClusterIdentity added) {
+        identity.set(added);
+        if (membership != null && settings != null) {
+            membership.lookAt(settings.seeds().and(joined));
+        }
+    }
+
+    void removeIdentity(ClusterIdentity removed) {
+        identity.compareAndSet(removed, null);
+    }
+
+    /** Empty while the store is not loaded; no new links are made then. */
+    Optional<ClusterIdentity> identity() {
+        return Optional.ofNullable(identity.get());
+    }
+
+    @Override
+    public Optional<String> bootstrapBlocker(Set<String> emptyNodes) {
+        Membership running = membership;
+        if (running != null) {
+            return running.links().bootstrapBlocker(emptyNodes);
+        }
+        return isStandalone ? Optional.empty() : Optional.of("the cluster listener is not open");
+    }
+
+    @Override
+    public void announceIdentity() {
+        Membership running = membership;
+        if (running != null) {
+            running.links().announceBootstrapState();
+        }
     }
 
     /** Those to nodes that cannot be reached now, too. */

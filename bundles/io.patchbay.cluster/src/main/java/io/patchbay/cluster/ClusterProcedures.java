@@ -78,6 +78,8 @@ public final class ClusterProcedures implements ManagementProcedures {
     private CompletionStage<Payload> info(ManagementCall call) {
         var info = new LinkedHashMap<String, Object>();
         info.put("nodename", cluster.self().name());
+        info.put(
+                "cluster_id", cluster.identity().map(identity -> identity.claim().id()).orElse(""));
         info.put("run", Long.toString(cluster.self().run()));
         info.put(ADDRESS, cluster.address().orElse(""));
         info.put("nodes", cluster.present().size());

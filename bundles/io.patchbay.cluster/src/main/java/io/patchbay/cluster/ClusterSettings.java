@@ -23,6 +23,7 @@ import java.util.Set;
  * @param minimum of nodes that this one must reach to serve clients
  * @param absence after so long a node that is gone is forgotten; 0 = never
  * @param searchTimeout after so long without an answer of any seed the node serves alone
+ * @param forceBootstrap whether a cluster may be initialised although seeds are unreachable
  */
 record ClusterSettings(
         String cluster,
@@ -32,7 +33,8 @@ record ClusterSettings(
         LinkSettings links,
         Reach.Minimum minimum,
         Duration absence,
-        Duration searchTimeout) {
+        Duration searchTimeout,
+        boolean forceBootstrap) {
 
     static final int PORT = 18_086;
 
@@ -63,7 +65,8 @@ record ClusterSettings(
                         settings.integer("nodes.min", 0, NODES_MAX),
                         millis(settings, "nodes.min.timeout.ms")),
                 Duration.ofSeconds(settings.integer("absence.limit.s", 0, Integer.MAX_VALUE)),
-                Duration.ofMillis(settings.integer("search.timeout.ms", 0, DAY_MS)));
+                Duration.ofMillis(settings.integer("search.timeout.ms", 0, DAY_MS)),
+                settings.flag("bootstrap.force"));
     }
 
     /** With more places where other nodes may be. */
@@ -76,7 +79,8 @@ record ClusterSettings(
                 links,
                 minimum,
                 absence,
-                searchTimeout);
+                searchTimeout,
+                forceBootstrap);
     }
 
     /** Whether the links that there are can stay. */
@@ -90,7 +94,8 @@ record ClusterSettings(
                         other.links,
                         other.minimum,
                         other.absence,
-                        other.searchTimeout));
+                        other.searchTimeout,
+                        other.forceBootstrap));
     }
 
     private static Seeds seeds(Settings settings, Path base) {

@@ -30,7 +30,7 @@ final class Control implements Peer {
             } else {
                 links.heard(link, Words.decode(data, offset, length));
             }
-        } catch (IOException e) {
+        } catch (IOException | Refused e) {
             LOG.warn("Cluster: {} is cut off: {}", link.name(), e.toString());
             connection.abort();
         }

@@ -8,6 +8,8 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -69,7 +71,9 @@ final class Finder {
     }
 
     private void greet() {
-        if (!closed && !(seeds.entries().isEmpty() && links.all().isEmpty())) {
+        if (seeds.entries().isEmpty() && links.all().isEmpty()) {
+            links.seedsResolved(Map.of());
+        } else if (!closed) {
             Thread.ofVirtual().name("patchbay-cluster-find").start(this::greetAll);
         }
     }
@@ -81,7 +85,11 @@ final class Finder {
     }
 
     private Set<String> missing() {
-        var missing = new LinkedHashSet<>(seeds.addresses(this::tellTrouble));
+        Map<String, List<String>> hosts = seeds.addresses(this::tellTrouble);
+        links.seedsResolved(hosts);
+        var missing = new LinkedHashSet<String>();
+        hosts.values().forEach(missing::addAll);
+        own.retainAll(missing);
         var present = new LinkedHashSet<String>();
         for (Link link : links.all()) {
             (link.node() == null ? missing : present).add(link.address());

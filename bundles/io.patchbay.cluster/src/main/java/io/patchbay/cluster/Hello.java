@@ -1,5 +1,6 @@
 package io.patchbay.cluster;
 
+import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.cluster.Refused.Reason;
 
@@ -10,8 +11,9 @@ import io.patchbay.cluster.Refused.Reason;
  * @param address where the node can be reached, as {@code host:port}
  * @param user whose channel it is, or {@link #CONTROL}
  * @param index which of the user's channels
+ * @param claim the cluster identity of the node
  */
-record Hello(String cluster, Node node, String address, String user, int index) {
+record Hello(String cluster, Node node, String address, String user, int index, Claim claim) {
     /** The connection by which two nodes know of each other. No user has such a name. */
     static final String CONTROL = ".control";
 
@@ -27,25 +29,43 @@ record Hello(String cluster, Node node, String address, String user, int index) 
      */
     Words words(String nonce) {
         return Words.of(
-                "oldest", Integer.toString(OLDEST),
-                "newest", Integer.toString(NEWEST),
-                "nonce", nonce,
-                "cluster", cluster,
-                "name", node.name(),
-                "run", Long.toString(node.run()),
-                "address", address,
-                "user", user,
-                "index", Integer.toString(index));
+                "oldest",
+                Integer.toString(OLDEST),
+                "newest",
+                Integer.toString(NEWEST),
+                "nonce",
+                nonce,
+                "cluster",
+                cluster,
+                "name",
+                node.name(),
+                "run",
+                Long.toString(node.run()),
+                "address",
+                address,
+                "user",
+                user,
+                "identity",
+                claim.encode(),
+                "index",
+                Integer.toString(index));
     }
 
     /** The answer to one who may come in. */
     Words welcome(int version) {
         return Words.of(
-                "version", Integer.toString(version),
-                "cluster", cluster,
-                "name", node.name(),
-                "run", Long.toString(node.run()),
-                "address", address);
+                "version",
+                Integer.toString(version),
+                "cluster",
+                cluster,
+                "name",
+                node.name(),
+                "run",
+                Long.toString(node.run()),
+                "identity",
+                claim.encode(),
+                "address",
+                address);
     }
 
     /**
@@ -65,7 +85,17 @@ record Hello(String cluster, Node node, String address, String user, int index) 
                 new Node(name, run),
                 address,
                 words.get("user"),
-                Math.clamp(words.number("index"), 0, Integer.MAX_VALUE));
+                Math.clamp(words.number("index"), 0, Integer.MAX_VALUE),
+                claimOf(words));
+    }
+
+    /** Reads a peer's cluster identity. Versions that predate cluster IDs send none. */
+    static Claim claimOf(Words words) throws Refused {
+        try {
+            return words.has("identity") ? Claim.decode(words.get("identity")) : Claim.LEGACY;
+        } catch (IllegalArgumentException e) {
+            throw new Refused(Reason.MALFORMED, "malformed cluster identity");
+        }
     }
 
     /**

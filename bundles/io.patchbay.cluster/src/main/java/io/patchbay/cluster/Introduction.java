@@ -34,7 +34,8 @@ final class Introduction extends Greeting {
     @Override
     void heard(Words words) throws Refused {
         if (words.has("refused")) {
-            throw new Refused(Reason.of(words.get("refused")), words.get("because"));
+            throw new Refused(
+                    Reason.of(words.get("refused")), words.get("because"), words.get("name"));
         }
         if (!greeted) {
             if (!words.get("patchbay").equals("cluster")) {

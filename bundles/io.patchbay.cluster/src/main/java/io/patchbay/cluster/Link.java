@@ -37,6 +37,7 @@ final class Link {
     private @Nullable LinkConnection control;
     private @Nullable Node node;
     private Set<String> users = Set.of();
+    private BootstrapVote vote = BootstrapVote.WAIT;
     private int failures;
     private long skewMillis;
 
@@ -99,7 +100,16 @@ final class Link {
         control = null;
         node = null;
         users = Set.of();
+        vote = BootstrapVote.WAIT;
         List.copyOf(channels.values()).forEach(Link::abort);
+    }
+
+    BootstrapVote vote() {
+        return vote;
+    }
+
+    void vote(BootstrapVote received) {
+        vote = received;
     }
 
     /** Which users the other node has. */

@@ -1,6 +1,7 @@
 package io.patchbay.cluster;
 
 import io.patchbay.api.cluster.ChannelUser;
+import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Peer;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +47,7 @@ final class Links implements Reception.Host {
     private final LinkSettings settings;
     private final Reach reach;
     private final KnownNodes memory;
+    private final Bootstrap bootstrap;
     private final UserChannels channels;
     private final Map<String, Link> links = new TreeMap<>();
     private final Map<String, CompletableFuture<LinkConnection>> awaited = new HashMap<>();
@@ -55,6 +58,8 @@ final class Links implements Reception.Host {
 
     private @Nullable Swim swim;
     private volatile Hello self;
+    private Claim announcedClaim = Claim.EMPTY;
+    private BootstrapVote announcedVote = BootstrapVote.WAIT;
     private boolean warned;
     private boolean forgetful;
     private boolean closed;
@@ -66,7 +71,8 @@ final class Links implements Reception.Host {
             Caller caller,
             LinkSettings settings,
             Reach reach,
-            KnownNodes memory) {
+            KnownNodes memory,
+            Bootstrap bootstrap) {
         this.self = self;
         this.loops = loops;
         this.clock = clock;
@@ -74,27 +80,90 @@ final class Links implements Reception.Host {
         this.settings = settings;
         this.reach = reach;
         this.memory = memory;
+        this.bootstrap = bootstrap;
         this.channels = new UserChannels(this, caller, settings);
     }
 
     @Override
     public Hello self() {
-        return self;
+        return hello("", 0);
     }
 
     /** Where others are to dial this node. */
     void listensAt(String address) {
-        self = new Hello(self.cluster(), self.node(), address, "", 0);
+        self = new Hello(self.cluster(), self.node(), address, "", 0, self.claim());
     }
 
     /** What this node says when it opens a connection. */
     Hello hello(String user, int index) {
-        return new Hello(self.cluster(), self.node(), self.address(), user, index);
+        return new Hello(
+                self.cluster(), self.node(), self.address(), user, index, bootstrap.claim());
     }
 
     /** There may be a node at that address. */
     void introduce(String address, Consumer<Refused> refused) {
-        caller.call(address, hello(Hello.CONTROL, 0), this::welcomed, refused);
+        if (!bootstrap.isIdentityLoaded()) {
+            return; // the finder retries
+        }
+        caller.call(
+                address,
+                hello(Hello.CONTROL, 0),
+                (host, connection) -> {
+                    seedAnswered(address, host.node().name());
+                    return welcomed(host, connection);
+                },
+                refusal -> {
+                    seedAnswered(address, refusal.responder());
+                    refused.accept(refusal);
+                });
+    }
+
+    private synchronized void seedAnswered(String address, String node) {
+        bootstrap.seeds().answered(address, node);
+        announceBootstrapState();
+    }
+
+    synchronized void seedsResolved(Map<String, List<String>> addressesByHost) {
+        bootstrap.seeds().resolved(addressesByHost);
+        announceBootstrapState();
+    }
+
+    synchronized Optional<String> bootstrapBlocker(Set<String> emptyNodes) {
+        return closed
+                ? Optional.of("the cluster listener is closed")
+                : bootstrap.blocker(self, links.values(), emptyNodes);
+    }
+
+    /** Sends a status message to all peers if this node's claim or vote has changed. */
+    synchronized void announceBootstrapState() {
+        Claim claim = bootstrap.claim();
+        BootstrapVote vote = bootstrap.vote(self, links.values());
+        if (!closed && (!claim.equals(announcedClaim) || vote != announcedVote)) {
+            announcedClaim = claim;
+            announcedVote = vote;
+            tellStatus();
+        }
+    }
+
+    /** Refuses a peer whose records belong to another cluster. Called with the lock held. */
+    void checkIdentity(String name, String address, Claim claim) throws Refused {
+        switch (bootstrap.negotiate(claim)) {
+            case ACCEPT -> announceBootstrapState();
+            case RETRY -> throw new Refused(Reason.NOT_NOW, "the store is not available yet");
+            case PEER_MUST_RESET -> {
+                // A refusal is not authenticated, so present the claim in a new handshake.
+                if (Addresses.isValid(address)) {
+                    later(() -> introduce(address, refused -> {}), 1);
+                }
+                throw new Refused(Reason.NOT_NOW, name + " must discard its defaults first");
+            }
+            case MISMATCH ->
+                    throw new Refused(
+                            Reason.CLUSTER,
+                            "cluster ID mismatch: %s has %s, %s has %s; see docs/replication.md"
+                                    .formatted(
+                                            name, claim.id(), self.node(), bootstrap.claim().id()));
+        }
     }
 
     /** Others have found that run of a node. */
@@ -259,6 +328,7 @@ final class Links implements Reception.Host {
         if (hello.node().name().equals(self.node().name())) {
             throw namesake(hello);
         }
+        checkIdentity(hello.node().name(), hello.address(), hello.claim());
         return hello.user().equals(Hello.CONTROL)
                 ? admitControl(hello, connection)
                 : channels.admit(links.get(hello.node().name()), hello, connection);
@@ -307,6 +377,7 @@ final class Links implements Reception.Host {
 
     /** The other node welcomes the control connection. */
     private synchronized Peer welcomed(Hello host, LinkConnection connection) throws Refused {
+        checkIdentity(host.node().name(), host.address(), host.claim());
         Link link = link(host.node().name(), host.address());
         refuseSecond(link, host.node());
         if (closed) {
@@ -346,11 +417,15 @@ final class Links implements Reception.Host {
     }
 
     /** The other node has said something on the control connection. */
-    synchronized void heard(Link link, Words words) {
+    synchronized void heard(Link link, Words words) throws Refused {
+        if (words.has("identity") && bootstrap.isIdentityLoaded()) {
+            checkIdentity(link.name(), link.address(), Hello.claimOf(words));
+        }
         if (words.has("leaving") && link.node() != null) {
             left(link.name(), link.node().run());
         }
         if (words.has("users")) {
+            link.vote(BootstrapVote.parse(words.get("bootstrap")));
             link.offers(Set.copyOf(List.of(words.get("users").split(","))));
             channels.open(link);
         }
@@ -378,6 +453,7 @@ final class Links implements Reception.Host {
                 && links.get(link.name()) == link
                 && link.node() == null
                 && dials(link)
+                && bootstrap.isIdentityLoaded()
                 && link.reserve(CONTROL)) {
             caller.call(
                     link.address(),
@@ -442,9 +518,16 @@ final class Links implements Reception.Host {
                         .filter(link -> link.node() != null)
                         .map(link -> link.name() + "=" + link.address());
         return Words.of(
-                "users", channels.names(),
-                "nodes", String.join(",", nodes.toList()),
-                "time", Long.toString(System.currentTimeMillis()));
+                "users",
+                channels.names(),
+                "identity",
+                bootstrap.claim().encode(),
+                "bootstrap",
+                announcedVote.name(),
+                "nodes",
+                String.join(",", nodes.toList()),
+                "time",
+                Long.toString(System.currentTimeMillis()));
     }
 
     private void tellChange() {
@@ -457,6 +540,7 @@ final class Links implements Reception.Host {
         }
         reach.changed(Set.copyOf(present), links.size() + 1);
         remember();
+        announceBootstrapState();
     }
 
     private void remember() {

@@ -2,6 +2,8 @@ package io.patchbay.cluster;
 
 import io.netty.channel.Channel;
 import io.patchbay.api.cluster.ChannelUser;
+import io.patchbay.api.cluster.ClusterIdentity;
+import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.config.InvalidSetting;
 import io.patchbay.api.metrics.MetricSource.Sink;
@@ -24,6 +26,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** This node among others, while one configuration is in force. Any thread. */
 final class Membership {
@@ -42,6 +45,7 @@ final class Membership {
     private final Links links;
     private final Finder finder;
     private final Consumer<String> conflict;
+    private final Supplier<Optional<ClusterIdentity>> identity;
     private final boolean secure;
     private long takenSince;
     private boolean isConflictTold;
@@ -64,6 +68,7 @@ final class Membership {
             Path data,
             Collection<ChannelUser> users,
             Watchers watchers,
+            Supplier<Optional<ClusterIdentity>> identity,
             Consumer<String> conflict,
             Consumer<String> away) {
         this.loops = loops;
@@ -75,8 +80,10 @@ final class Membership {
         var dialer = new Dialer(loops, listening.name(), tls);
         var caller = new Caller(loops, dialer, tls.isPresent(), settings.links());
         var memory = new KnownNodes(data.resolve("nodes"));
-        var hello = new Hello(settings.cluster(), self, settings.address(), "", 0);
-        this.links = new Links(hello, loops, clock, caller, settings.links(), reach, memory);
+        var hello = new Hello(settings.cluster(), self, settings.address(), "", 0, Claim.EMPTY);
+        var bootstrap = new Bootstrap(settings, identity);
+        this.links =
+                new Links(hello, loops, clock, caller, settings.links(), reach, memory, bootstrap);
         this.listener = Listener.open(loops, listening, this::accept);
         this.secure = tls.isPresent();
         links.listensAt(address());
@@ -84,7 +91,8 @@ final class Membership {
         this.finder = new Finder(links, settings.seeds(), clock, this::nameTaken);
         Map<String, String> before = memory.read();
         reach.begin(self, !before.isEmpty() || !settings.seeds().entries().isEmpty());
-        clock.schedule(this::giveUpSearching, settings.searchTimeout());
+        this.identity = identity;
+        startSearchTimeout();
         before.forEach(links::meet);
         finder.start();
         if (settings.absence().isPositive()) {
@@ -131,13 +139,23 @@ final class Membership {
         return Addresses.isValid(given) ? given : Addresses.of(given, port);
     }
 
+    /** No link is possible before the store is loaded, so that time does not count. */
+    private void startSearchTimeout() {
+        if (identity.get().isPresent()) {
+            clock.schedule(this::giveUpSearching, settings.searchTimeout());
+        } else if (!closed) {
+            clock.schedule(this::startSearchTimeout, GRACE);
+        }
+    }
+
     private void giveUpSearching() {
         if (closed) {
             return; // another configuration is in force, and searches anew
         }
+        boolean hasClusterId = !links.self().claim().id().isEmpty();
         if (isNameInQuestion()) {
             clock.schedule(this::giveUpSearching, GRACE);
-        } else if (reach.giveUpSearching()) {
+        } else if (reach.giveUpSearching() && hasClusterId) {
             LOG.warn(
                     "Cluster: nobody answered for {} s at the seeds ({}) nor where others were"
                             + " before; this node serves alone, and keeps asking",

@@ -73,7 +73,11 @@ final class Reception extends Greeting {
         connection()
                 .send(
                         Words.of(
-                                "refused", refused.reason().label(),
-                                "because", String.valueOf(refused.getMessage())));
+                                "refused",
+                                refused.reason().label(),
+                                "name",
+                                refused.reason().isFault() ? "" : host.self().node().name(),
+                                "because",
+                                String.valueOf(refused.getMessage())));
     }
 }

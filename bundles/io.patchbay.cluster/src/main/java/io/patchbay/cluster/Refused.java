@@ -45,10 +45,16 @@ final class Refused extends Exception {
     }
 
     private final Reason reason;
+    private final String responder;
 
     Refused(Reason reason, String message) {
+        this(reason, message, "");
+    }
+
+    Refused(Reason reason, String message, String responder) {
         super(message, null, false, false);
         this.reason = reason;
+        this.responder = responder;
     }
 
     /** The two sides could not agree on TLS. */
@@ -61,5 +67,10 @@ final class Refused extends Exception {
 
     Reason reason() {
         return reason;
+    }
+
+    /** Returns the name of the remote node that refused the connection; empty if unknown. */
+    String responder() {
+        return responder;
     }
 }

@@ -6,10 +6,9 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Consumer;
 
 import javax.naming.NamingException;
@@ -45,16 +44,20 @@ record Seeds(List<String> entries, int defaultPort, Path base) {
     }
 
     /**
-     * The addresses, as {@code ip:port}. Asks the name service and reads files, which may block.
+     * The addresses, as {@code ip:port}, grouped by {@code host:port}. A host, service or file that
+     * yields none has an empty list. Asks the name service and reads files, which may block.
      *
      * @param trouble is told in words what cannot be looked up
      */
-    Set<String> addresses(Consumer<String> trouble) {
-        var found = new LinkedHashSet<String>();
+    Map<String, List<String>> addresses(Consumer<String> trouble) {
+        var found = new LinkedHashMap<String, List<String>>();
         for (String entry : entries) {
             if (entry.startsWith(FILE)) {
-                lines(base.resolve(entry.substring(FILE.length())), trouble)
-                        .forEach(line -> lookUp(line, found, trouble));
+                List<String> lines = lines(base.resolve(entry.substring(FILE.length())), trouble);
+                if (lines.isEmpty()) {
+                    found.put(entry, List.of());
+                }
+                lines.forEach(line -> lookUp(line, found, trouble));
             } else {
                 lookUp(entry, found, trouble);
             }
@@ -62,22 +65,27 @@ record Seeds(List<String> entries, int defaultPort, Path base) {
         return found;
     }
 
-    private void lookUp(String entry, Collection<String> found, Consumer<String> trouble) {
+    private void lookUp(String entry, Map<String, List<String>> found, Consumer<String> trouble) {
         if (entry.startsWith(SERVICE)) {
-            services(entry.substring(SERVICE.length()), trouble)
-                    .forEach(host -> resolve(host, found, trouble));
+            List<String> hosts = services(entry.substring(SERVICE.length()), trouble);
+            if (hosts.isEmpty()) {
+                found.put(entry, List.of());
+            }
+            hosts.forEach(host -> resolve(host, found, trouble));
         } else {
             resolve(entry, found, trouble);
         }
     }
 
-    private void resolve(String entry, Collection<String> found, Consumer<String> trouble) {
+    private void resolve(String entry, Map<String, List<String>> found, Consumer<String> trouble) {
         boolean ported = Addresses.isValid(entry);
         String host = ported ? Addresses.host(entry) : entry;
         int port = ported ? Addresses.port(entry) : defaultPort;
+        var addresses = new ArrayList<String>();
+        found.put(Addresses.of(host, port), addresses);
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {
-                found.add(Addresses.of(address.getHostAddress(), port));
+                addresses.add(Addresses.of(address.getHostAddress(), port));
             }
         } catch (UnknownHostException e) {
             trouble.accept(host + " is not known");

@@ -1,7 +1,6 @@
 package io.patchbay.cluster;
 
 import io.patchbay.api.cluster.ChannelUser;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.transport.Peer;
 import io.patchbay.cluster.Link.Slot;
 import io.patchbay.cluster.Refused.Reason;
@@ -83,19 +82,20 @@ final class UserChannels {
                 link.address(),
                 links.hello(slot.user(), slot.index()),
                 (host, connection) -> {
-                    welcomed(link, user, slot, host.node(), connection);
+                    welcomed(link, user, slot, host, connection);
                     return user.open(connection, host.node(), slot.index());
                 },
                 refused -> failed(link, slot, refused));
     }
 
     private void welcomed(
-            Link link, ChannelUser user, Slot slot, Node host, LinkConnection connection)
+            Link link, ChannelUser user, Slot slot, Hello host, LinkConnection connection)
             throws Refused {
         synchronized (links) {
-            if (!host.equals(link.node()) || users.get(user.name()) != user) {
+            if (!host.node().equals(link.node()) || users.get(user.name()) != user) {
                 throw new Refused(Reason.NOT_NOW, "the channel is not needed any more");
             }
+            links.checkIdentity(link.name(), host.address(), host.claim());
             opened(link, slot, connection);
         }
     }

@@ -20,12 +20,16 @@ class SeedsTest {
         return new Seeds(List.of(entries), 18_086, folder);
     }
 
+    private List<String> resolve(Seeds seeds) {
+        return seeds.addresses(troubles::add).values().stream().flatMap(List::stream).toList();
+    }
+
     @Test
     void allAddressesOfAHostAreSeeds() {
-        assertThat(seeds(TestNames.HOST, TestNames.HOST + ":7").addresses(troubles::add))
+        assertThat(resolve(seeds(TestNames.HOST, TestNames.HOST + ":7")))
                 .containsExactly(
                         "127.0.0.1:18086", "127.0.0.2:18086", "127.0.0.1:7", "127.0.0.2:7");
-        assertThat(seeds("unknown.invalid").addresses(troubles::add)).isEmpty();
+        assertThat(resolve(seeds("unknown.invalid"))).isEmpty();
         assertThat(troubles).containsExactly("unknown.invalid is not known");
     }
 
@@ -48,9 +52,7 @@ class SeedsTest {
     @Test
     void aServiceOfTheDnsSaysHostAndPort() throws Exception {
         try (var dns = new ServiceRecords(TestNames.HOST, 4711)) {
-            assertThat(
-                            seeds("srv:_patchbay._tcp.example.com@" + dns.address())
-                                    .addresses(troubles::add))
+            assertThat(resolve(seeds("srv:_patchbay._tcp.example.com@" + dns.address())))
                     .containsExactly("127.0.0.1:4711", "127.0.0.2:4711");
         }
     }
@@ -59,12 +61,12 @@ class SeedsTest {
     void aFileIsReadEachTime() throws Exception {
         Path file = folder.resolve("seeds");
         Seeds seeds = seeds("file:seeds");
-        assertThat(seeds.addresses(troubles::add)).isEmpty();
+        assertThat(resolve(seeds)).isEmpty();
 
         Files.writeString(file, "# two\n127.0.0.1:1\n\n127.0.0.1:2 # the second\n");
-        assertThat(seeds.addresses(troubles::add)).containsExactly("127.0.0.1:1", "127.0.0.1:2");
+        assertThat(resolve(seeds)).containsExactly("127.0.0.1:1", "127.0.0.1:2");
         Files.writeString(file, "127.0.0.1:3");
-        assertThat(seeds.addresses(troubles::add)).containsExactly("127.0.0.1:3");
+        assertThat(resolve(seeds)).containsExactly("127.0.0.1:3");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.cluster.ChannelUser;
+import io.patchbay.api.cluster.ClusterIdentity;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.cluster.Refused.Reason;
@@ -19,7 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.DoubleAdder;
 
 /** A node that runs on loops of its own, at any free port. */
-final class StartedNode implements AutoCloseable {
+final class StartedNode implements ClusterIdentity, AutoCloseable {
     /** Generous: the machine may be busy. */
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -27,6 +28,7 @@ final class StartedNode implements AutoCloseable {
     private final Map<String, Object> properties = new HashMap<>();
     private final AtomicBoolean gaveUp = new AtomicBoolean();
     private final ClusterComponent cluster;
+    private volatile Claim claim = Claim.EMPTY;
 
     /**
      * @param settings keys and values in turn
@@ -36,6 +38,24 @@ final class StartedNode implements AutoCloseable {
         put(settings);
         cluster =
                 new ClusterComponent(loops, base.resolve(name), properties, () -> gaveUp.set(true));
+        cluster.addIdentity(this);
+    }
+
+    @Override
+    public Claim claim() {
+        return claim;
+    }
+
+    void claim(Claim next) {
+        claim = next;
+        cluster.announceIdentity();
+    }
+
+    @Override
+    public Verdict negotiate(Claim peer) {
+        return claim.id().isEmpty() || peer.id().isEmpty() || claim.equals(peer)
+                ? Verdict.ACCEPT
+                : Verdict.MISMATCH;
     }
 
     ClusterComponent cluster() {

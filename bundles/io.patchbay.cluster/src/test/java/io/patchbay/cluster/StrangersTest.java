@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
+import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.cluster.Refused.Reason;
 
@@ -56,7 +57,7 @@ class StrangersTest {
     }
 
     private Hello hello(String cluster, Node node) {
-        return new Hello(cluster, node, "127.0.0.1:1", Hello.CONTROL, 0);
+        return new Hello(cluster, node, "127.0.0.1:1", Hello.CONTROL, 0, Claim.EMPTY);
     }
 
     /** Greets properly, but for what the test changes. */

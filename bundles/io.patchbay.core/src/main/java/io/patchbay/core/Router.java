@@ -283,6 +283,11 @@ public final class Router
 
     void removeStore(Store store) {
         archive.forget(store);
+        if (store.isDiscarded()) {
+            // Sessions admitted by the discarded credentials must not continue in the new cluster.
+            List.copyOf(watches.keySet()).forEach(this::removeDirectory);
+            realms.followingDirectory().all(List.of());
+        }
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -1,6 +1,7 @@
 package io.patchbay.gateway;
 
 import io.patchbay.api.config.FileWatch;
+import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.gateway.spec.Api;
 import io.patchbay.gateway.spec.InvalidSpec;
 import io.patchbay.json.InvalidJson;
@@ -71,7 +72,7 @@ final class ApiFile {
                 records.get(api.id()).filter(loaded -> loaded.spec().equals(spec)).isPresent();
         if (!isThere) {
             procedures
-                    .store(api, spec, AUTHOR)
+                    .store(api, spec, AUTHOR, WriteOrigin.FILE)
                     .whenComplete(
                             (loaded, failure) -> {
                                 if (failure != null) {

@@ -5,6 +5,7 @@ import static io.patchbay.api.management.ManagementProcedure.onMaster;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.gateway.ApiRecords.Loaded;
 import io.patchbay.gateway.openapi.OpenApiExport;
 import io.patchbay.gateway.openapi.OpenApiImport;
@@ -76,7 +77,7 @@ final class ApiProcedures {
 
     private CompletionStage<Payload> load(Map<String, Object> spec, String author) {
         Api api = checked(spec);
-        return store(api, spec, author)
+        return store(api, spec, author, WriteOrigin.USER)
                 .thenApply(
                         loaded -> {
                             Map<String, Object> summary = loaded.summary();
@@ -86,9 +87,10 @@ final class ApiProcedures {
     }
 
     /** It is served here once the stage is complete. */
-    CompletionStage<Loaded> store(Api api, Map<String, Object> spec, String author) {
+    CompletionStage<Loaded> store(
+            Api api, Map<String, Object> spec, String author, WriteOrigin origin) {
         warnings(api).forEach(warning -> LOG.warn("API {}: {}", api.id(), warning));
-        return records.put(api.id(), spec, author)
+        return records.put(api.id(), spec, author, origin)
                 .thenApply(
                         loaded -> {
                             apis.refresh(false);

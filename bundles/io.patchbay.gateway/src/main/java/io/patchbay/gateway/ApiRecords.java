@@ -3,6 +3,7 @@ package io.patchbay.gateway;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.DamagedRecord;
 import io.patchbay.api.store.Store;
+import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.json.InvalidJson;
 import io.patchbay.json.Json;
 
@@ -132,7 +133,8 @@ final class ApiRecords {
         return prefix(id) + "%012d".formatted(revision);
     }
 
-    CompletionStage<Loaded> put(String id, Map<String, Object> spec, String author) {
+    CompletionStage<Loaded> put(
+            String id, Map<String, Object> spec, String author, WriteOrigin origin) {
         List<Loaded> before = history(id);
         long revision = before.isEmpty() ? 1 : before.getFirst().revision() + 1;
         var loaded = new Loaded(spec, revision, author, System.currentTimeMillis());
@@ -142,7 +144,7 @@ final class ApiRecords {
         before.stream()
                 .skip(KEPT - 1)
                 .forEach(old -> changes.add(Change.remove(HISTORY, key(id, old.revision()))));
-        return store.commit(changes).thenApply(done -> loaded);
+        return store.commit(changes, origin).thenApply(done -> loaded);
     }
 
     /** Its history stays, so that it can be had again. */

@@ -1,5 +1,6 @@
 package io.patchbay.replication;
 
+import io.patchbay.api.cluster.ClusterIdentity;
 import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -20,7 +22,20 @@ import java.util.function.Consumer;
  * first; one that was away has none until it knows what the others have changed, as nobody must
  * come in who may not any more. Any thread; nothing blocks.
  */
-final class Replication implements AutoCloseable {
+final class Replication implements ClusterIdentity, AutoCloseable {
+    /**
+     * The services that cluster initialisation needs. Never called with this object's monitor held.
+     */
+    interface BootstrapContext {
+        /** See {@link io.patchbay.api.cluster.Cluster#bootstrapBlocker}. */
+        Optional<String> blocker(Set<String> emptyNodes);
+
+        void announceIdentity();
+
+        /** Unregisters the store service and returns when its users have stopped. */
+        void withdrawStore();
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
 
     private static final String EXPELLED =
@@ -31,7 +46,20 @@ final class Replication implements AutoCloseable {
     private final String node;
     private final Consumer<Store> opener;
     private final Consumer<String> giveUp;
-    private final SharedStore store;
+    private final BootstrapContext context;
+    private final StoredIdentity identity;
+
+    /** Whether the node started with records, which it may use without asking its seeds. */
+    private final boolean hasOwnRecords;
+
+    /** Orders the registration and withdrawal of the store service. */
+    private final Object publication = new Object();
+
+    private volatile SharedStore store;
+    private volatile Set<String> peers = Set.of();
+    private volatile boolean isResetting;
+    private boolean awaitsDefaults;
+
     private final Channels channels = new Channels();
     private final CatchUp catchUp;
     private volatile boolean isOpen;
@@ -42,7 +70,7 @@ final class Replication implements AutoCloseable {
 
     /**
      * @param node the name of this node
-     * @param opener is given the store once, when it can be used
+     * @param opener is given the store when it can be used, and a new one after a withdrawal
      * @param giveUp is told why the router must end: the others have expelled it while in use
      */
     Replication(
@@ -50,19 +78,23 @@ final class Replication implements AutoCloseable {
             MergeRules rules,
             String node,
             Consumer<Store> opener,
-            Consumer<String> giveUp) {
+            Consumer<String> giveUp,
+            BootstrapContext context) {
         this.giveUp = giveUp;
         this.local = local;
         this.rules = rules;
         this.node = node;
         this.opener = opener;
-        this.store = new SharedStore(local);
+        this.context = context;
+        this.identity = new StoredIdentity(local);
+        this.store = new SharedStore(local, identity);
         var disk = new StoreDisk(local);
         boolean wasShared = Replica.wasShared(disk);
+        this.hasOwnRecords = wasShared && Replica.isUsed(disk);
         this.catchUp = new CatchUp(wasShared);
         if (wasShared) {
             replicate();
-        } else if (Replica.isUsed(disk)) {
+        } else if (Replica.isUsed(disk) || claim().state() == State.PROVISIONAL) {
             open();
         }
     }
@@ -73,9 +105,15 @@ final class Replication implements AutoCloseable {
      * @param isSearching whether others may be there of whom nothing is known yet
      */
     void present(Set<String> others, boolean isSearching) {
-        if (replicator == null && others.isEmpty() && !isSearching) {
-            open();
-        } else if (!isOpen && !others.isEmpty()) {
+        peers = others;
+        if (replicator == null
+                && others.isEmpty()
+                && !isSearching
+                && mayBootstrap(others)
+                && bootstrapStandalone()) {
+            context.announceIdentity();
+            publish();
+        } else if (needsReplica() && (!others.isEmpty() || !isSearching)) {
             // Before that there are no changes to number: what this node may have to begin with
             // counts less than what others have had before.
             replicate();
@@ -87,6 +125,78 @@ final class Replication implements AutoCloseable {
                 });
     }
 
+    private synchronized boolean needsReplica() {
+        return !isOpen && !isResetting;
+    }
+
+    private boolean mayBootstrap(Set<String> emptyNodes) {
+        return hasOwnRecords
+                || (claim().state() == State.EMPTY && context.blocker(emptyNodes).isEmpty());
+    }
+
+    private synchronized boolean bootstrapStandalone() {
+        if (replicator != null || !identity.create()) {
+            return false;
+        }
+        // Without a cluster bundle the node has no name, and no peer needs the marker.
+        if (!node.isEmpty()) {
+            local.commit(List.of(BootstrapMarker.put(node)));
+        }
+        isOpen = true;
+        return true;
+    }
+
+    /** Adds the cluster ID and the marker to the step that starts a new history. */
+    private void bootstrapReplica(Replica replica) {
+        if (claim().state() == State.EMPTY && replica.isSoleWriter() && identity.create()) {
+            replica.write(List.of(BootstrapMarker.put(node)));
+            tell(committed -> context.announceIdentity());
+        }
+    }
+
+    @Override
+    public Claim claim() {
+        return identity.claim();
+    }
+
+    @Override
+    public synchronized Verdict negotiate(Claim peer) {
+        if (isResetting) {
+            return Verdict.RETRY;
+        }
+        Verdict verdict = identity.negotiate(peer);
+        if (verdict == Verdict.RETRY) {
+            LOG.warn(
+                    "Discarding this node's generated administrator and keys to join cluster {}",
+                    peer.id());
+            isResetting = true;
+            Thread.ofPlatform().name("patchbay-replication-reset").start(this::reset);
+        }
+        return verdict;
+    }
+
+    /**
+     * Empties a provisional node. It has no links and no replicator, and accepts none meanwhile.
+     */
+    private void reset() {
+        try {
+            store.discard();
+            synchronized (publication) {
+                waiting = "the records of another node";
+                context.withdrawStore();
+            }
+            local.commit(List.of()).toCompletableFuture().join(); // flush earlier writes
+            identity.discardRecords().toCompletableFuture().join();
+            synchronized (this) {
+                store = new SharedStore(local, identity);
+                isOpen = false;
+                isResetting = false;
+            }
+        } catch (RuntimeException e) {
+            giveUp.accept("failed to discard the generated defaults: " + e);
+        }
+    }
+
     private void open() {
         synchronized (this) {
             if (isOpen) {
@@ -94,8 +204,16 @@ final class Replication implements AutoCloseable {
             }
             isOpen = true;
         }
-        waiting = "";
-        opener.accept(store);
+        publish();
+    }
+
+    private void publish() {
+        synchronized (publication) {
+            if (claim().state() != State.JOINING) {
+                waiting = "";
+                opener.accept(store);
+            }
+        }
     }
 
     /** From now on changes are numbered, so that others can tell what they miss. */
@@ -103,7 +221,17 @@ final class Replication implements AutoCloseable {
         Replicator running = replicator;
         if (running == null) {
             LOG.info("The records of this node are shared with others from now on");
-            running = new Replicator(local, rules, channels, node, isOpen, this::observe);
+            identity.markLinked();
+            running =
+                    new Replicator(
+                            local,
+                            rules,
+                            channels,
+                            node,
+                            isOpen,
+                            this::bootstrapReplica,
+                            this::observe);
+            running.tell(replica -> replica.guardBootstrap(this::mayBootstrap));
             replicator = running;
             store.share(running);
             running.start();
@@ -122,12 +250,25 @@ final class Replication implements AutoCloseable {
             if (!wasExpelled) {
                 fence();
             }
-        } else if (!isOpening && state.isBegun() && catchUp.isDone()) {
+        } else if (!isOpening && !isOpen) {
+            openWhenInitialised();
+        }
+    }
+
+    private void openWhenInitialised() {
+        Optional<String> initialiser =
+                BootstrapMarker.read(local).filter(name -> !name.equals(node));
+        // The removal of the marker can arrive before the defaults that preceded it.
+        awaitsDefaults = initialiser.isPresent() || (awaitsDefaults && state.behind() > 0);
+        if (state.isBegun() && catchUp.isDone() && !awaitsDefaults && !claim().id().isEmpty()) {
             isOpening = true;
             // Whoever waits for the store may wait for changes next, which this thread makes.
             Thread.ofPlatform().name("patchbay-replication-open").start(this::open);
-        } else if (!isOpening) {
-            waiting = "the records of another node";
+        } else {
+            waiting =
+                    initialiser
+                            .map(name -> "node " + name + " to finish initialising the cluster")
+                            .orElse("the records of another node");
         }
     }
 
@@ -185,7 +326,16 @@ final class Replication implements AutoCloseable {
         Optional<String> missed = catchUp.waitingFor();
         return missed.isPresent() || waiting.isEmpty()
                 ? missed
-                : Optional.of("the store waits for " + waiting);
+                : Optional.of("the store waits for " + waiting + bootstrapDetail());
+    }
+
+    private String bootstrapDetail() {
+        if (claim().state() == State.EMPTY) {
+            return context.blocker(peers).map(reason -> " (" + reason + ")").orElse("");
+        }
+        return peers.isEmpty()
+                ? " (a cluster exists but is unreachable; if it is lost, remove data/store and see docs/replication.md)"
+                : "";
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.patchbay.replication;
 
 import io.patchbay.api.cluster.ChannelUser;
 import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.cluster.ClusterIdentity;
 import io.patchbay.api.cluster.Expulsion;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.health.ReadyCheck;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,7 +47,11 @@ public final class ReplicationComponent
     private final MergeRules rules = new MergeRules();
     private final Map<Cluster, Cluster.Watch> watches = new ConcurrentHashMap<>();
     private volatile @Nullable Replication replication;
-    private volatile @Nullable ServiceRegistration<Store> registration;
+    private final AtomicReference<@Nullable ServiceRegistration<Store>> registration =
+            new AtomicReference<>();
+    private final AtomicReference<@Nullable Cluster> currentCluster = new AtomicReference<>();
+    private volatile @Nullable ServiceRegistration<ClusterIdentity> identityRegistration;
+    private volatile boolean isStandalone;
 
     @Activate
     public ReplicationComponent(BundleContext bundle, @Reference LocalStore local) {
@@ -58,6 +64,7 @@ public final class ReplicationComponent
     synchronized void activate() {
         if (replication == null
                 && Stream.of(bundle.getBundles()).noneMatch(ReplicationComponent::hasCluster)) {
+            isStandalone = true;
             begin("").present(Set.of(), false);
         }
     }
@@ -70,8 +77,10 @@ public final class ReplicationComponent
     private synchronized Replication begin(String node) {
         Replication begun = replication;
         if (begun == null) {
-            begun = new Replication(local, rules, node, this::open, this::giveUp);
+            begun = new Replication(local, rules, node, this::open, this::giveUp, new Context());
             replication = begun;
+            identityRegistration =
+                    bundle.registerService(ClusterIdentity.class, begun, new Hashtable<>());
         }
         return begun;
     }
@@ -81,7 +90,37 @@ public final class ReplicationComponent
     }
 
     private void open(Store store) {
-        registration = bundle.registerService(Store.class, store, new Hashtable<>());
+        registration.set(bundle.registerService(Store.class, store, new Hashtable<>()));
+    }
+
+    private void unregisterStore() {
+        ServiceRegistration<Store> registered = registration.getAndSet(null);
+        if (registered != null) {
+            registered.unregister();
+        }
+    }
+
+    private final class Context implements Replication.BootstrapContext {
+        @Override
+        public Optional<String> blocker(Set<String> emptyNodes) {
+            Cluster cluster = currentCluster.get();
+            if (cluster != null) {
+                return cluster.bootstrapBlocker(emptyNodes);
+            }
+            return isStandalone
+                    ? Optional.empty()
+                    : Optional.of("the cluster bundle is not active");
+        }
+
+        @Override
+        public void announceIdentity() {
+            Optional.ofNullable(currentCluster.get()).ifPresent(Cluster::announceIdentity);
+        }
+
+        @Override
+        public void withdrawStore() {
+            unregisterStore();
+        }
     }
 
     @Reference(
@@ -89,6 +128,7 @@ public final class ReplicationComponent
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void addCluster(Cluster cluster) {
+        currentCluster.set(cluster);
         String self = cluster.self().name();
         Replication begun = begin(self);
         Cluster.Watch watch =
@@ -104,6 +144,7 @@ public final class ReplicationComponent
     }
 
     void removeCluster(Cluster cluster) {
+        currentCluster.compareAndSet(cluster, null);
         Cluster.Watch watch = watches.remove(cluster);
         if (watch != null) {
             watch.close();
@@ -154,7 +195,8 @@ public final class ReplicationComponent
     /** Whoever uses the store is gone before it ends. */
     @Deactivate
     void deactivate() {
-        ServiceRegistration<Store> registered = registration;
+        unregisterStore();
+        ServiceRegistration<ClusterIdentity> registered = identityRegistration;
         if (registered != null) {
             registered.unregister();
         }

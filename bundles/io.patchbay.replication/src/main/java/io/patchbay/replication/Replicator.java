@@ -5,6 +5,7 @@ import io.patchbay.api.store.Change;
 import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.store.StoreFailure;
+import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.replication.replica.Figures;
 import io.patchbay.replication.replica.Message;
 import io.patchbay.replication.replica.Replica;
@@ -48,6 +49,7 @@ final class Replicator implements AutoCloseable {
     private final Channels channels;
     private final String node;
     private final Consumer<Replica> observer;
+    private final Consumer<Replica> beforeCommit;
     private final Figures figures = new Figures();
     private final Alarms alarms = new Alarms(figures);
     private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
@@ -70,6 +72,7 @@ final class Replicator implements AutoCloseable {
 
     /**
      * @param isInUse whether the records of this node are in use already
+     * @param beforeCommit may add changes to each step, on the replicator thread
      * @param observer is shown the replica after each step, on its thread
      */
     Replicator(
@@ -78,11 +81,13 @@ final class Replicator implements AutoCloseable {
             Channels channels,
             String node,
             boolean isInUse,
+            Consumer<Replica> beforeCommit,
             Consumer<Replica> observer) {
         this.store = store;
         this.rules = rules;
         this.channels = channels;
         this.node = node;
+        this.beforeCommit = beforeCommit;
         this.observer = observer;
         this.thread = new Thread(() -> run(isInUse), "patchbay-replication");
         thread.setDaemon(true);
@@ -136,7 +141,7 @@ final class Replicator implements AutoCloseable {
         left.forEach(task -> finish(task, stopped()));
     }
 
-    CompletionStage<Void> commit(List<Change> changes) {
+    CompletionStage<Void> commit(List<Change> changes, WriteOrigin origin) {
         long bytes = weight(changes);
         if (waitingBytes.addAndGet(bytes) > Math.max(bytes, WAITING_BYTES)) {
             waitingBytes.addAndGet(-bytes);
@@ -146,7 +151,7 @@ final class Replicator implements AutoCloseable {
                             waitingBytes + " bytes wait to be written",
                             null));
         }
-        CompletableFuture<Void> done = ask(replica -> replica.write(changes));
+        CompletableFuture<Void> done = ask(replica -> replica.write(changes, origin));
         done.whenComplete((nothing, refusal) -> waitingBytes.addAndGet(-bytes));
         return done.minimalCompletionStage();
     }
@@ -270,6 +275,7 @@ final class Replicator implements AutoCloseable {
      * @param kept is run once what has happened so far is on the disk
      */
     private void proceed(Replica replica, Runnable kept) throws InterruptedException {
+        beforeCommit.accept(replica);
         Step step = replica.take();
         keep(step.changes());
         kept.run();

@@ -1,19 +1,24 @@
 package io.patchbay.replication;
 
+import io.patchbay.api.cluster.ClusterIdentity.State;
 import io.patchbay.api.store.BackupSummary;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.RecordMap;
 import io.patchbay.api.store.Store;
+import io.patchbay.api.store.StoreFailure;
+import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.replication.replica.Replica;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
 
 /**
  * The store that everybody uses. Reading is always reading the store of this node; so is writing
@@ -22,10 +27,35 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 final class SharedStore implements Store {
     private final LocalStore local;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final StoredIdentity identity;
     private @Nullable Replicator replicator;
+    private volatile boolean isDiscarded;
 
-    SharedStore(LocalStore local) {
+    SharedStore(LocalStore local, StoredIdentity identity) {
         this.local = local;
+        this.identity = identity;
+    }
+
+    /** Rejects all further writes. Earlier writes are queued in the local store on return. */
+    void discard() {
+        lock.writeLock().lock();
+        try {
+            isDiscarded = true;
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    @Override
+    public boolean isDiscarded() {
+        return isDiscarded;
+    }
+
+    @Override
+    public CompletionStage<Void> completeBootstrap() {
+        return BootstrapMarker.read(local).isEmpty()
+                ? CompletableFuture.completedStage(null)
+                : write(List.of(BootstrapMarker.remove()), WriteOrigin.GENERATED);
     }
 
     /** From now on changes go that way. What was begun before is done before. */
@@ -45,19 +75,55 @@ final class SharedStore implements Store {
 
     @Override
     public CompletionStage<Void> commit(List<Change> changes) {
+        return commit(changes, WriteOrigin.USER);
+    }
+
+    @Override
+    public CompletionStage<Void> commit(List<Change> changes, WriteOrigin origin) {
         for (Change change : changes) {
             if (Replica.isOwn(change.map())) {
                 throw new IllegalArgumentException("the map " + change.map() + " is taken");
             }
         }
         local.check(changes.stream().map(Replica::beside).toList());
+        return write(changes, origin);
+    }
+
+    private CompletionStage<Void> write(List<Change> changes, WriteOrigin origin) {
+        boolean isUserData =
+                origin == WriteOrigin.USER
+                        && changes.stream().map(Change::map).anyMatch(Replica::isShared);
+        return ifWritable(
+                isUserData,
+                () -> {
+                    if (replicator == null) {
+                        return local.commit(changes);
+                    }
+                    local.check(changes);
+                    return replicator.commit(List.copyOf(changes), origin);
+                });
+    }
+
+    /** User data makes the identity permanent first, so that it can never be discarded. */
+    private <T> CompletionStage<T> ifWritable(
+            boolean isUserData, Supplier<CompletionStage<T>> write) {
         lock.readLock().lock();
         try {
-            if (replicator == null) {
-                return local.commit(changes);
+            if (isUserData && !isDiscarded && !identity.establish()) {
+                return CompletableFuture.failedStage(
+                        new StoreFailure(
+                                StoreFailure.Reason.OVERLOADED,
+                                "the cluster identity could not be stored",
+                                null));
             }
-            local.check(changes);
-            return replicator.commit(List.copyOf(changes));
+            if (isDiscarded || identity.claim().state() == State.JOINING) {
+                return CompletableFuture.failedStage(
+                        new StoreFailure(
+                                StoreFailure.Reason.STOPPED,
+                                "this node is joining another cluster",
+                                null));
+            }
+            return write.get();
         } finally {
             lock.readLock().unlock();
         }
@@ -91,11 +157,10 @@ final class SharedStore implements Store {
 
     @Override
     public CompletionStage<BackupSummary> restore(Path file) {
-        lock.readLock().lock();
-        try {
-            return replicator == null ? local.restore(file) : replicator.restore(file);
-        } finally {
-            lock.readLock().unlock();
-        }
+        // The node stays in its cluster even if the backup was taken in another one.
+        return ifWritable(
+                        true,
+                        () -> replicator == null ? local.restore(file) : replicator.restore(file))
+                .thenCompose(summary -> identity.save().thenApply(saved -> summary));
     }
 }

@@ -178,27 +178,6 @@ class ReplicationTest {
         assertThat(again.get("users", "alice")).isEqualTo("1");
     }
 
-    /** Say one whose seeds were mistyped, and which has made an administrator of its own. */
-    @Test
-    void whatANodeBeganWithThatFoundNobodyCountsLessThanWhatOthersHad() throws Exception {
-        a = nodes.start("a");
-        a.replication().present(Set.of(), false);
-        a.put("users", "admin", "known");
-        b = nodes.start("b");
-        nodes.join();
-        b.awaitValue("users", "admin", "known");
-        nodes.part();
-        Member late = nodes.start("c");
-        late.replication().present(Set.of(), true);
-        late.replication().present(Set.of(), false);
-        late.put("users", "admin", "made up");
-
-        nodes.join();
-
-        late.awaitValue("users", "admin", "known");
-        assertThat(a.get("users", "admin")).isEqualTo("known");
-    }
-
     @Test
     void aNodeThatGotAnotherNameIsAnotherOneAndKeepsItsRecords() throws Exception {
         startTwoThatPart();

@@ -2,6 +2,7 @@ package io.patchbay.replication;
 
 import static org.awaitility.Awaitility.await;
 
+import io.patchbay.api.cluster.ClusterIdentity.Verdict;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
 import io.patchbay.testkit.MemoryStore;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,12 +31,15 @@ final class Together implements AutoCloseable {
     private int messageLimit = 32 << 20;
 
     /** One node. */
-    static final class Member {
+    static final class Member implements Replication.BootstrapContext {
         private final String name;
         private final MemoryStore disk;
-        private final CompletableFuture<Store> store = new CompletableFuture<>();
+        private volatile CompletableFuture<Store> store = new CompletableFuture<>();
         private final Replication replication;
         private volatile boolean hasGivenUp;
+        private volatile Runnable announcer = () -> {};
+        volatile Optional<String> blocker = Optional.empty();
+        volatile boolean completesBootstrap = true;
 
         Member(String name, MemoryStore disk) {
             this.name = name;
@@ -44,8 +49,31 @@ final class Together implements AutoCloseable {
                             disk,
                             new MergeRules(),
                             name,
-                            store::complete,
-                            why -> hasGivenUp = true);
+                            this::opened,
+                            why -> hasGivenUp = true,
+                            this);
+        }
+
+        private void opened(Store opened) {
+            if (completesBootstrap) {
+                opened.completeBootstrap();
+            }
+            store.complete(opened);
+        }
+
+        @Override
+        public Optional<String> blocker(Set<String> emptyNodes) {
+            return blocker;
+        }
+
+        @Override
+        public void announceIdentity() {
+            announcer.run();
+        }
+
+        @Override
+        public void withdrawStore() {
+            store = new CompletableFuture<>();
         }
 
         MemoryStore disk() {
@@ -119,6 +147,18 @@ final class Together implements AutoCloseable {
 
     /** All can reach each other. */
     void join() {
+        List<Member> all = List.copyOf(members.values());
+        for (Member one : all) {
+            one.announcer =
+                    () ->
+                            all.forEach(
+                                    other -> other.replication.negotiate(one.replication.claim()));
+            for (Member other : all) {
+                if (one != other) {
+                    handshake(one, other);
+                }
+            }
+        }
         for (Member one : members.values()) {
             var others = new TreeSet<>(members.keySet());
             others.remove(one.name);
@@ -132,6 +172,17 @@ final class Together implements AutoCloseable {
                                 wire -> two.replication.open(wire, one.name)));
             }
         }
+    }
+
+    private static void handshake(Member one, Member other) {
+        await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> {
+                            Verdict first = one.replication.negotiate(other.replication.claim());
+                            Verdict second = other.replication.negotiate(one.replication.claim());
+                            return first == Verdict.ACCEPT && second == Verdict.ACCEPT;
+                        });
     }
 
     /** Nobody reaches anybody. */

@@ -11,6 +11,7 @@ import io.patchbay.api.realm.Login;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
+import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.dynamic.Arbiter;
 import io.patchbay.security.dynamic.Authenticator;
@@ -171,6 +172,7 @@ public final class Security
         int oauth2_user_max() default 25;
     }
 
+    private final Store store;
     private final Records records;
     private final Path base;
     private final Decoys decoys;
@@ -203,6 +205,7 @@ public final class Security
     /** Starts with the defaults if the configuration is not in order. */
     @Activate
     public Security(BundleContext bundle, Map<String, Object> properties, @Reference Store store) {
+        this.store = store;
         this.records = new Records(store);
         this.base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
         this.decoys = new Decoys(decoyKey());
@@ -286,7 +289,7 @@ public final class Security
         }
         byte[] key = new byte[DECOY_KEY_BYTES];
         new SecureRandom().nextBytes(key);
-        records.commit(List.of(DECOY_KEY.put(key)))
+        records.commit(List.of(DECOY_KEY.put(key)), WriteOrigin.GENERATED)
                 .whenComplete(
                         (done, failure) -> {
                             if (failure != null) {
@@ -361,6 +364,9 @@ public final class Security
         }
         try {
             firstStart.check(settings.adminPasswordFile().map(base::resolve), gate.passwords());
+            if (firstStart.waitingFor().isEmpty()) {
+                store.completeBootstrap(); // a failure is retried by the next check
+            }
         } catch (RuntimeException e) {
             LOG.error("The first administrator could not be made", e);
         }

@@ -22,8 +22,14 @@ class BridgeClusterIT {
 
     @TempDir private Path folder;
 
-    private ManagedRouter node(String name, WebServer server) throws IOException {
-        ManagedRouter node = ManagedRouter.start(folder.resolve(name), "PATCHBAY_NODE_NAME", name);
+    private ManagedRouter node(String name, String seeds, WebServer server) throws IOException {
+        ManagedRouter node =
+                ManagedRouter.start(
+                        folder.resolve(name),
+                        "PATCHBAY_NODE_NAME",
+                        name,
+                        "PATCHBAY_CLUSTER_SEEDS",
+                        seeds);
         Files.writeString(
                 node.process().etc("bridges.json"),
                 """
@@ -50,14 +56,14 @@ class BridgeClusterIT {
     @Test
     void eachEventIsSentOnceByTheNodeOnWhichItWasPublished() throws Exception {
         try (var server = new WebServer();
-                ManagedRouter n1 = node("n1", server);
-                ManagedRouter n2 = node("n2", server);
+                ManagedRouter n1 = node("n1", "", server);
+                ManagedRouter n2 = node("n2", "127.0.0.1:" + n1.process().port("cluster"), server);
                 Caller admin2 = n2.admin();
                 Caller boss2 = n2.boss()) {
             try (Caller admin1 = n1.admin();
                     Caller boss1 = n1.boss()) {
                 boss2.subscribe(TOPIC);
-                admin1.result("bondy.cluster.join", "127.0.0.1:" + n2.process().port("cluster"));
+
                 patiently()
                         .until(
                                 () ->

@@ -26,8 +26,9 @@ class GatewayClusterIT {
 
     private final HttpClient http = HttpClient.newHttpClient();
 
-    private ManagedRouter node(String name) throws IOException {
-        return ManagedRouter.start(folder.resolve(name), "PATCHBAY_NODE_NAME", name);
+    private ManagedRouter node(String name, String seeds) throws IOException {
+        return ManagedRouter.start(
+                folder.resolve(name), "PATCHBAY_NODE_NAME", name, "PATCHBAY_CLUSTER_SEEDS", seeds);
     }
 
     /** Nodes that miss something ask for it every ten seconds or so. */
@@ -43,13 +44,12 @@ class GatewayClusterIT {
 
     @Test
     void whatIsLoadedOnOneNodeIsServedByAll() throws Exception {
-        try (ManagedRouter n1 = node("n1");
-                ManagedRouter n2 = node("n2");
+        try (ManagedRouter n1 = node("n1", "");
+                ManagedRouter n2 = node("n2", "127.0.0.1:" + n1.process().port("cluster"));
                 Caller admin1 = n1.admin();
                 Caller admin2 = n2.admin()) {
             patiently().until(() -> admin1.call(API + "list").error() == null);
             patiently().until(() -> admin2.call(API + "list").error() == null);
-            admin1.result("bondy.cluster.join", "127.0.0.1:" + n2.process().port("cluster"));
 
             soon().until(() -> admin2.result("bondy.cluster.members").equals(List.of("n1", "n2")));
 

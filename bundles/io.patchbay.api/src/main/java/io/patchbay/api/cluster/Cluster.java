@@ -3,6 +3,7 @@ package io.patchbay.api.cluster;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -18,10 +19,24 @@ public interface Cluster {
     Set<Node> present();
 
     /**
-     * Whether this node was told of others and has not found any of them since it started. Whoever
-     * would begin something that the others may have already waits until this is over.
+     * Whether this node was told of others and has not found any of them since it started. The
+     * search also ends on a timeout, which does not prove that no other node exists: see {@link
+     * #bootstrapBlocker}.
      */
     boolean isSearching();
+
+    /**
+     * Returns why this node must not initialise a new cluster now, as text for an operator, or
+     * empty if it may. The result can change without a call to the listeners.
+     *
+     * @param emptyNodes names of the nodes that have confirmed that they are not initialised
+     */
+    default Optional<String> bootstrapBlocker(Set<String> emptyNodes) {
+        return isSearching() ? Optional.of("no other node has answered yet") : Optional.empty();
+    }
+
+    /** Sends the current {@link ClusterIdentity#claim} to all linked nodes if it has changed. */
+    default void announceIdentity() {}
 
     /**
      * The node that is to do what only one may do, of those that can be reached now: all agree

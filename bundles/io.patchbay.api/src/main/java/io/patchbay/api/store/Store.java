@@ -5,6 +5,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -42,6 +43,28 @@ public interface Store {
      * @throws IllegalArgumentException if a name, key or value is not allowed; nothing is changed
      */
     CompletionStage<Void> commit(List<Change> changes);
+
+    /** Like {@link #commit(List)}, which uses {@link WriteOrigin#USER}, with an explicit origin. */
+    default CompletionStage<Void> commit(List<Change> changes, WriteOrigin origin) {
+        return commit(changes);
+    }
+
+    /**
+     * Reports that the master realm and its administrator are stored. Until then, only the node
+     * that initialises a cluster offers this service, so they are generated once. Called by the
+     * security bundle; idempotent. The stage fails like that of {@link #commit(List)}.
+     */
+    default CompletionStage<Void> completeBootstrap() {
+        return CompletableFuture.completedStage(null);
+    }
+
+    /**
+     * Returns whether this node has discarded the records of this instance to join another cluster.
+     * Commits then fail, the service is unregistered, and a new one offers the cluster's records.
+     */
+    default boolean isDiscarded() {
+        return false;
+    }
 
     /** Tells the listener of every commit from now on, in order, once it is durable. */
     Listening listen(ChangeListener listener);

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** What one replica says to the others, and what it makes of what they say. */
 final class Exchange {
@@ -30,6 +31,7 @@ final class Exchange {
     private List<Step.Letter> letters = new ArrayList<>();
     private Set<String> others = Set.of();
     private boolean isSearching = true;
+    private Predicate<Set<String>> bootstrapGuard = emptyNodes -> true;
     private boolean isExpelled;
     private long nextExchange;
     private String lastAsked;
@@ -133,6 +135,10 @@ final class Exchange {
         others = present;
         isSearching = searching;
         seekRecords();
+    }
+
+    void guardBootstrap(Predicate<Set<String>> guard) {
+        bootstrapGuard = guard;
     }
 
     void opened(String node, int limit) {
@@ -254,7 +260,8 @@ final class Exchange {
                 && !isSearching
                 && holders.isEmpty()
                 && peers.values().stream().allMatch(this::isAfterThis)
-                && peers.keySet().containsAll(others)) {
+                && peers.keySet().containsAll(others)
+                && bootstrapGuard.test(peers.keySet())) {
             replica.begin();
             askAll();
         }

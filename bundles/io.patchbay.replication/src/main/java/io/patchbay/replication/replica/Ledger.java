@@ -1,6 +1,7 @@
 package io.patchbay.replication.replica;
 
 import io.patchbay.api.store.Change;
+import io.patchbay.api.store.WriteOrigin;
 
 import org.jspecify.annotations.Nullable;
 
@@ -122,17 +123,31 @@ final class Ledger {
 
     /** Makes changes of this node's own. */
     void write(Actor self, List<Change> changes, Set<Name> touched) {
+        write(self, changes, WriteOrigin.USER, touched);
+    }
+
+    void write(Actor self, List<Change> changes, WriteOrigin origin, Set<Name> touched) {
         for (Change change : changes) {
             Name name = Name.of(change);
             records.put(name, change.value());
             if (isShared(name.map())) {
                 Entry before = records.entry(name);
                 if (change.value() != null || !before.isGone()) {
-                    number(self, name, before, stamps.next(), change.value() == null);
+                    number(self, name, before, stamp(origin, before), change.value() == null);
                     touched.add(name);
                 }
             }
         }
+    }
+
+    /** A generated value is no newer than the value it replaces, so concurrent edits win. */
+    private long stamp(WriteOrigin origin, Entry replaced) {
+        return origin == WriteOrigin.GENERATED
+                ? replaced.versions().stream()
+                        .mapToLong(Version::stamp)
+                        .max()
+                        .orElseGet(stamps::adoption)
+                : stamps.next();
     }
 
     private void number(Actor self, Name name, Entry before, long stamp, boolean isRemoval) {

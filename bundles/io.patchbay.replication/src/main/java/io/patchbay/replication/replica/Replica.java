@@ -1,6 +1,7 @@
 package io.patchbay.replication.replica;
 
 import io.patchbay.api.store.Change;
+import io.patchbay.api.store.WriteOrigin;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -95,6 +97,11 @@ public final class Replica {
                 || map.startsWith(Ledger.LOCAL + "replication.");
     }
 
+    /** Returns whether the records of a map are replicated. */
+    public static boolean isShared(String map) {
+        return Ledger.isShared(map);
+    }
+
     /** Where is kept how a record came about that is changed so; to ask whether it can be. */
     public static Change beside(Change change) {
         return Records.versions(Name.of(change)).change(null);
@@ -111,9 +118,9 @@ public final class Replica {
         return items.stream().map(item -> item.name().change(null)).toList();
     }
 
-    /** Whether the records on the disk were ever shared. */
+    /** Whether the records on the disk were ever shared, or are an incomplete copy. */
     public static boolean wasShared(Disk disk) {
-        return Self.read(disk) != null;
+        return Self.read(disk) != null || !new Holders(new Records(disk)).isEmpty();
     }
 
     /** Whether there are any records on the disk that would be shared. */
@@ -192,6 +199,25 @@ public final class Replica {
     /** Changes that are made here. */
     public void write(List<Change> changes) {
         ledger.write(self.actor(), changes, touched);
+    }
+
+    /** Applies local changes with an explicit origin. */
+    public void write(List<Change> changes, WriteOrigin origin) {
+        ledger.write(self.actor(), changes, origin, touched);
+    }
+
+    /**
+     * Adds a condition for starting a new history.
+     *
+     * @param guard receives the names of the peers, all of which are uninitialised
+     */
+    public void guardBootstrap(Predicate<Set<String>> guard) {
+        exchange.guardBootstrap(guard);
+    }
+
+    /** Returns whether this replica started the history and is its only writer so far. */
+    public boolean isSoleWriter() {
+        return isBegun() && ledger.clock().actors().equals(List.of(self.actor()));
     }
 
     /** The node is gone for good: nothing waits for it any more, and it must not come back. */

@@ -2,6 +2,7 @@ package io.patchbay.security.file;
 
 import io.patchbay.api.config.FileWatch;
 import io.patchbay.api.store.Change;
+import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.InvalidRecord;
 import io.patchbay.security.record.PasswordKeeper;
 import io.patchbay.security.record.RealmTree;
@@ -75,7 +76,7 @@ public final class RealmWatcher {
     private void apply(List<Change> changes) {
         if (!changes.isEmpty()) {
             List<RecordId> users = withOtherCredentials(changes);
-            records.commit(changes).toCompletableFuture().join();
+            records.commit(changes, WriteOrigin.FILE).toCompletableFuture().join();
             users.forEach(user -> listener.accept(user.realm(), user.name()));
         }
     }

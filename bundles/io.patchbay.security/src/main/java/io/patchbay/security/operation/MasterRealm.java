@@ -70,7 +70,7 @@ public final class MasterRealm {
      * @return whether there was no administrator, who now has that password
      */
     public CompletionStage<Boolean> make(Map<String, Object> password) {
-        return operations.submit(
+        return operations.submitGenerated(
                 (draft, happenings) -> {
                     boolean hadAdministrator =
                             draft.bytes(MADE).isPresent()

@@ -1,6 +1,7 @@
 package io.patchbay.security.operation;
 
 import io.patchbay.api.store.StoreFailure;
+import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.Draft;
 import io.patchbay.security.record.InvalidRecord;
 import io.patchbay.security.record.JsonCursor;
@@ -64,9 +65,11 @@ public final class Operations implements AutoCloseable {
 
     private static final class Task<T> {
         private final Operation<T> operation;
+        private final WriteOrigin origin;
         private final CompletableFuture<T> done = new CompletableFuture<>();
 
-        Task(Operation<T> operation) {
+        Task(Operation<T> operation, WriteOrigin origin) {
+            this.origin = origin;
             this.operation = operation;
         }
 
@@ -91,7 +94,16 @@ public final class Operations implements AutoCloseable {
      * Complete once the changes last and are in force; or failed, with {@link Refusal} if refused.
      */
     public <T> CompletionStage<T> submit(Operation<T> operation) {
-        var task = new Task<>(operation);
+        return submit(operation, WriteOrigin.USER);
+    }
+
+    /** Submits an operation whose changes are {@link WriteOrigin#GENERATED}. */
+    <T> CompletionStage<T> submitGenerated(Operation<T> operation) {
+        return submit(operation, WriteOrigin.GENERATED);
+    }
+
+    private <T> CompletionStage<T> submit(Operation<T> operation, WriteOrigin origin) {
+        var task = new Task<>(operation, origin);
         if (!waiting.offer(task)) {
             task.done.completeExceptionally(
                     new Refusal(
@@ -139,12 +151,19 @@ public final class Operations implements AutoCloseable {
             while (true) {
                 var tasks = new ArrayList<Task<?>>();
                 tasks.add(waiting.take());
-                waiting.drainTo(tasks, AT_ONCE - 1);
+                while (tasks.size() < AT_ONCE && nextHasOrigin(tasks.getFirst().origin)) {
+                    tasks.add(waiting.remove());
+                }
                 perform(tasks);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // closed
         }
+    }
+
+    private boolean nextHasOrigin(WriteOrigin origin) {
+        Task<?> next = waiting.peek();
+        return next != null && next.origin == origin;
     }
 
     private void perform(List<Task<?>> tasks) {
@@ -155,7 +174,9 @@ public final class Operations implements AutoCloseable {
         listeners.forEach(listener -> listener.expect(happenings));
         try {
             if (!draft.changes().isEmpty()) {
-                records.commit(draft.changes()).toCompletableFuture().join();
+                records.commit(draft.changes(), tasks.getFirst().origin)
+                        .toCompletableFuture()
+                        .join();
             }
         } catch (RuntimeException e) {
             if (e.getCause() instanceof StoreFailure failure) {

@@ -50,7 +50,7 @@ public final class SigningKeys {
     }
 
     private CompletionStage<SigningKey> make(Uri uri) {
-        return operations.submit(
+        return operations.submitGenerated(
                 (draft, happenings) -> {
                     RealmRecord realm = withKey(Operations.realm(draft, uri));
                     draft.put(RecordId.realm(uri), realm.json());

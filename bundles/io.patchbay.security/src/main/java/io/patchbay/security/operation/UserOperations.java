@@ -284,16 +284,20 @@ public final class UserOperations {
     /** Keeps the same password another way, unless it is another one by now. */
     public CompletionStage<Void> renewPassword(
             Uri realm, String username, Map<String, Object> before, Map<String, Object> renewed) {
-        return operations.perform(
-                (draft, happenings) ->
-                        draft.find(realm, username)
-                                .filter(user -> user.password().equals(before))
-                                .ifPresent(
-                                        user ->
-                                                draft.put(
-                                                        RecordId.user(realm, username),
-                                                        user.withRehashedPassword(renewed)
-                                                                .json())));
+        return operations
+                .submitGenerated(
+                        (draft, happenings) -> {
+                            draft.find(realm, username)
+                                    .filter(user -> user.password().equals(before))
+                                    .ifPresent(
+                                            user ->
+                                                    draft.put(
+                                                            RecordId.user(realm, username),
+                                                            user.withRehashedPassword(renewed)
+                                                                    .json()));
+                            return draft;
+                        })
+                .thenAccept(draft -> {});
     }
 
     /** Removes a user with the sources and grants that are for it alone. */

@@ -3,6 +3,7 @@ package io.patchbay.security.record;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.DamagedRecord;
 import io.patchbay.api.store.Store;
+import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
@@ -34,6 +35,11 @@ public final class Records implements RecordView {
     /** Makes all of the changes or none; complete once they last and are taken into account. */
     public CompletionStage<Void> commit(List<Change> changes) {
         return store.commit(changes);
+    }
+
+    /** See {@link Store#commit(List, WriteOrigin)}. */
+    public CompletionStage<Void> commit(List<Change> changes, WriteOrigin origin) {
+        return store.commit(changes, origin);
     }
 
     @Override

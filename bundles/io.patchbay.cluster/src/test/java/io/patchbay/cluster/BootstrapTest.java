@@ -1,0 +1,121 @@
+package io.patchbay.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.patchbay.api.cluster.ClusterIdentity.Claim;
+import io.patchbay.api.cluster.ClusterIdentity.State;
+import io.patchbay.cluster.Refused.Reason;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+class BootstrapTest {
+    private static final String DEAD_SEED = "127.0.0.1:1";
+
+    @TempDir Path folder;
+    private final List<StartedNode> nodes = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        nodes.forEach(StartedNode::close);
+    }
+
+    private StartedNode start(String name, String... settings) {
+        var node = new StartedNode(folder, name, settings);
+        nodes.add(node);
+        return node;
+    }
+
+    private static String blocker(StartedNode node) {
+        return node.cluster().bootstrapBlocker(node.present()).orElse("");
+    }
+
+    private static void awaitUnblocked(StartedNode node) {
+        await().atMost(StartedNode.PATIENCE)
+                .untilAsserted(() -> assertThat(blocker(node)).isEmpty());
+    }
+
+    @Test
+    void nodeWithoutSeedsMayBootstrapImmediately() {
+        assertThat(blocker(start("a"))).isEmpty();
+    }
+
+    @Test
+    void searchTimeoutDoesNotPermitBootstrap() {
+        StartedNode a = start("a", "seeds", DEAD_SEED, "search.timeout.ms", "0");
+        await().atMost(StartedNode.PATIENCE).until(() -> !a.cluster().isSearching());
+
+        assertThat(blocker(a)).contains(DEAD_SEED, "bootstrap.force");
+    }
+
+    @Test
+    void unreachableSeedBlocksAllPeersUntilOneIsForced() {
+        StartedNode a = start("a", "seeds", DEAD_SEED);
+        StartedNode b = start("b", "seeds", a.address());
+        b.awaitPresent(a);
+        assertThat(blocker(a)).contains(DEAD_SEED);
+        assertThat(blocker(b)).endsWith("waiting for other nodes: a");
+
+        start("c", "seeds", a.address() + "," + b.address(), "bootstrap.force", "true");
+
+        nodes.forEach(BootstrapTest::awaitUnblocked);
+        assertThat(a.cluster().bootstrapBlocker(Set.of("c")).orElseThrow()).endsWith("status of b");
+    }
+
+    @Test
+    void seedsAreRecognisedUnderAddressesThatNodesDoNotAdvertise() throws Exception {
+        Path seeds = folder.resolve("seeds");
+        for (String name : List.of("a", "b", "c")) {
+            assertThat(blocker(start(name, "seeds", "file:" + seeds, "address", "localhost")))
+                    .contains("unresolved");
+        }
+
+        Files.write(
+                seeds,
+                nodes.stream()
+                        .map(node -> node.address().replace("localhost", "127.0.0.1"))
+                        .toList());
+
+        nodes.forEach(BootstrapTest::awaitUnblocked);
+    }
+
+    @Test
+    void hostNeedsAnswersFromAllAddressesOfOneFamily() {
+        var tracker = new SeedTracker(new Seeds(List.of(), 1, folder));
+        tracker.resolved(
+                Map.of(
+                        "all:1",
+                        List.of("10.0.0.1:1", "10.0.0.2:1", "[::1]:1"),
+                        "down:1",
+                        List.of()));
+        Map<String, String> linked = Map.of("a", "a:1", "b", "b:1");
+
+        tracker.answered("10.0.0.1:1", "a");
+        assertThat(tracker.unreached(linked)).containsExactly("all:1", "down:1 (unresolved)");
+        tracker.answered("10.0.0.2:1", "b");
+        assertThat(tracker.unreached(linked)).containsExactly("down:1 (unresolved)");
+        assertThat(tracker.unreached(Map.of("a", "a:1"))).contains("all:1");
+    }
+
+    @Test
+    void nodesThatJoinDifferentClustersDisconnectAndAreRefused() {
+        StartedNode a = start("a");
+        StartedNode b = start("b", "seeds", a.address());
+        a.awaitPresent(b);
+
+        a.claim(Claim.LEGACY);
+        b.claim(new Claim(State.ESTABLISHED, "000000000001-0000000000000001"));
+
+        await().atMost(StartedNode.PATIENCE).until(() -> b.refused(Reason.CLUSTER) > 0);
+        assertThat(a.present()).containsExactly("a");
+    }
+}
