@@ -89,7 +89,7 @@ public record Credentials(Dict hello, String answer) {
         Optional<String> json = decoded(Base64.getUrlDecoder(), part);
         try {
             return json.isPresent()
-                            && Json.read(json.get().getBytes(StandardCharsets.UTF_8))
+                            && Json.readUntrusted(json.get().getBytes(StandardCharsets.UTF_8))
                                     instanceof Map<?, ?> claims
                     ? claims
                     : Map.of();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 
 import org.jspecify.annotations.Nullable;
@@ -31,15 +32,44 @@ public final class Json {
     private static final JsonFactory JSON =
             JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
+    /** The estimated heap size of the objects created for one token. */
+    private static final int TOKEN_BYTES = 80;
+
+    private static final JsonFactory LIMITED_JSON =
+            JSON.rebuild()
+                    .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+                    .streamReadConstraints(
+                            StreamReadConstraints.builder()
+                                    .maxTokenCount(
+                                            Runtime.getRuntime().maxMemory() / 8 / TOKEN_BYTES)
+                                    .build())
+                    .build();
+
     /** How the parser tells another place in the document. */
     private static final Pattern PLACE =
             Pattern.compile("\\[Source: .*?line: (\\d+), column: (\\d+)]");
 
     private Json() {}
 
+    /**
+     * Reads a document received from a peer. Unlike {@link #read(byte[])}, it does not cache member
+     * names and limits the number of objects to about one eighth of the maximum heap size. The
+     * caller limits the encoded length.
+     *
+     * @throws InvalidJson if the document is malformed or exceeds the limit
+     */
+    public static @Nullable Object readUntrusted(byte[] json) throws InvalidJson {
+        // A factory retains thousands of member names of any length, so each document gets a copy.
+        return read(LIMITED_JSON.copy(), json);
+    }
+
     /** Reads a document; a member that comes twice is an error. */
     public static @Nullable Object read(byte[] json) throws InvalidJson {
-        try (JsonParser parser = JSON.createParser(json)) {
+        return read(JSON, json);
+    }
+
+    private static @Nullable Object read(JsonFactory factory, byte[] json) throws InvalidJson {
+        try (JsonParser parser = factory.createParser(json)) {
             if (parser.nextToken() == null) {
                 throw invalid(parser.currentTokenLocation(), "the document is empty");
             }
@@ -51,7 +81,7 @@ public final class Json {
         } catch (JacksonException e) {
             throw invalid(e.getLocation(), e.getOriginalMessage());
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // an array can be read
+            throw invalid(null, "invalid character encoding");
         }
     }
 

@@ -69,4 +69,12 @@ class JsonTest {
     private static String text(byte[] json) {
         return new String(json, StandardCharsets.UTF_8);
     }
+
+    @Test
+    void limitsTheValuesOfUntrustedDocumentsOnly() throws InvalidJson {
+        int count = (int) (Runtime.getRuntime().maxMemory() / 512);
+        byte[] json = ("[" + "0,".repeat(count) + "0]").getBytes(StandardCharsets.UTF_8);
+        assertThatThrownBy(() -> Json.readUntrusted(json)).isInstanceOf(InvalidJson.class);
+        assertThat(((List<?>) Json.read(json)).size()).isEqualTo(count + 1);
+    }
 }

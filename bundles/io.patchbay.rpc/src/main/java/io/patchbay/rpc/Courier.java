@@ -261,7 +261,7 @@ final class Courier {
     private static Object body(HttpResponse<byte[]> response) {
         String type = response.headers().firstValue("content-type").orElse("");
         try {
-            Object json = type.contains("json") ? Json.read(response.body()) : null;
+            Object json = type.contains("json") ? Json.readUntrusted(response.body()) : null;
             if (json != null) {
                 return json;
             }

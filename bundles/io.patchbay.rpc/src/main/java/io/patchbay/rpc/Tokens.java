@@ -112,7 +112,7 @@ final class Tokens {
                 throw new IllegalStateException(
                         response == null ? "no answer" : "status " + response.statusCode());
             }
-            Object said = Json.read(response.body());
+            Object said = Json.readUntrusted(response.body());
             Object token = at(said, fetch.text("token_path", "access_token"));
             if (!(token instanceof String text)) {
                 throw new IllegalStateException("there is none in the answer");

@@ -10,6 +10,8 @@ import io.patchbay.testkit.WireVectors.Vector;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.DecodeBudget;
+import io.patchbay.wamp.codec.DecodeLimitException;
 import io.patchbay.wamp.codec.InternTable;
 import io.patchbay.wamp.codec.MalformedDocument;
 import io.patchbay.wamp.codec.MessageCodec;
@@ -47,6 +49,20 @@ public abstract class SerializerContract {
 
     protected SerializerContract(Serializer serializer) {
         this.serializer = serializer;
+    }
+
+    @Test
+    void limitsTheDecodedSize() {
+        List<Object> value = Collections.nCopies(1000, Map.of("", List.of()));
+        ValueWriter writer = serializer.newWriter();
+        writer.reset();
+        writer.write(value);
+        ValueReader reader = serializer.newReader();
+        reader.reset(writer.buffer(), 0, writer.length());
+        assertThatThrownBy(() -> reader.read(new DecodeBudget(100_000, bytes -> true)))
+                .isInstanceOf(DecodeLimitException.class);
+        reader.reset(writer.buffer(), 0, writer.length());
+        assertThat(reader.read(new DecodeBudget(1_000_000, bytes -> true))).isEqualTo(value);
     }
 
     @TestFactory

@@ -124,7 +124,11 @@ public final class Payload {
         return reader.hasNext();
     }
 
-    /** The same payload held as values. */
+    /**
+     * The same payload held as values.
+     *
+     * @throws io.patchbay.wamp.codec.DecodeLimitException if the values would need too much memory
+     */
     public Payload decoded() {
         if (format == null) {
             return this;

@@ -50,7 +50,7 @@ final class Arguments {
                     "content-type is '" + type + "', expected application/json");
         }
         try {
-            if (Json.read(request.body()) instanceof Map<?, ?> object) {
+            if (Json.readUntrusted(request.body()) instanceof Map<?, ?> object) {
                 return object;
             }
         } catch (InvalidJson e) {

@@ -30,6 +30,8 @@ public record HttpRequest(
         ConnectionInfo connection,
         HttpExchange exchange) {
 
+    private static final int FORM_FIELDS_MAX = 100;
+
     /** One that did not come over a connection. */
     public HttpRequest(
             String method,
@@ -67,7 +69,7 @@ public record HttpRequest(
     /**
      * The fields of a form that is the whole body, {@code application/x-www-form-urlencoded}.
      *
-     * @throws IllegalArgumentException if the body is none
+     * @throws IllegalArgumentException if the body is none, or has more than 100 fields
      */
     public Map<String, List<String>> form() {
         String type = String.join(",", header("content-type")).split(";", 2)[0].strip();
@@ -75,7 +77,11 @@ public record HttpRequest(
             throw new IllegalArgumentException("expected application/x-www-form-urlencoded");
         }
         var fields = new LinkedHashMap<String, List<String>>();
-        for (String pair : new String(body, StandardCharsets.UTF_8).split("&")) {
+        String[] pairs = new String(body, StandardCharsets.UTF_8).split("&", FORM_FIELDS_MAX + 1);
+        if (pairs.length > FORM_FIELDS_MAX) {
+            throw new IllegalArgumentException("expected at most " + FORM_FIELDS_MAX + " fields");
+        }
+        for (String pair : pairs) {
             int sign = pair.indexOf('=');
             String name = sign < 0 ? pair : pair.substring(0, sign);
             if (!name.isEmpty()) {

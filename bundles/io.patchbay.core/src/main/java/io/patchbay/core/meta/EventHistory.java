@@ -3,6 +3,7 @@ package io.patchbay.core.meta;
 import io.patchbay.api.access.Action;
 import io.patchbay.core.broker.History;
 import io.patchbay.core.broker.HistoryQuery;
+import io.patchbay.core.broker.PastEvent;
 import io.patchbay.core.broker.Position;
 import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.realm.Realm;
@@ -14,6 +15,9 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.DecodeBudget;
+import io.patchbay.wamp.codec.DecodeLimitException;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -160,10 +164,31 @@ final class EventHistory {
                         call.caller(),
                         query,
                         events ->
-                                call.answer(
-                                        events.stream()
-                                                .limit(query.limit())
-                                                .map(e -> EventPage.told(e, subscription, match))
-                                                .toArray()));
+                                answer(
+                                        call,
+                                        events.stream().limit(query.limit()).toList(),
+                                        subscription,
+                                        match));
+    }
+
+    /** Decodes all events of the result within one budget. */
+    private static void answer(
+            MetaCall call, List<PastEvent> events, long subscription, MatchPolicy match) {
+        var budget = new DecodeBudget();
+        var page = new ArrayList<Object>();
+        try {
+            for (PastEvent event : events) {
+                Object decoded = EventPage.told(event, subscription, match);
+                budget.charge(DecodeBudget.sizeOf(decoded));
+                page.add(decoded);
+            }
+        } catch (DecodeLimitException e) {
+            call.request()
+                    .refuse(
+                            WampError.PAYLOAD_SIZE_EXCEEDED,
+                            "the decoded events are too large; use a lower limit");
+            return;
+        }
+        call.answer(page.toArray());
     }
 }

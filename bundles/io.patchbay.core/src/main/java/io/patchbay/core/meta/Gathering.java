@@ -8,6 +8,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +138,14 @@ final class Gathering {
         if (refused != null && (results.isEmpty() || !IGNORANT.contains(refused.error()))) {
             return error(details, refused.error(), refused.payload());
         }
-        return new Message.Result(question.request(), details, combination.of(results, page));
+        try {
+            return new Message.Result(question.request(), details, combination.of(results, page));
+        } catch (DecodeLimitException e) {
+            return error(
+                    details,
+                    WampError.PAYLOAD_SIZE_EXCEEDED,
+                    Payload.of("the decoded result is too large"));
+        }
     }
 
     private Message.Error error(Dict details, Uri error, Payload payload) {

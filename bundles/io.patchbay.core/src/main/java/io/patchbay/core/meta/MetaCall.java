@@ -10,6 +10,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,16 @@ final class MetaCall {
         this.caller = caller;
         this.request = request;
         this.id = message.request();
-        Payload payload = message.payload().decoded();
+        Payload payload;
+        try {
+            payload = message.payload().decoded();
+        } catch (DecodeLimitException e) {
+            throw new InvalidArgument(
+                    WampError.PAYLOAD_SIZE_EXCEEDED,
+                    "payload",
+                    message.payload().toString(),
+                    "fewer values");
+        }
         this.args = payload.args();
         this.kwargs = payload.kwargs();
     }

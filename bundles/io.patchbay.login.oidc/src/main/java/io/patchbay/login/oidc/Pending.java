@@ -59,7 +59,7 @@ record Pending(String provider, String state, String nonce, String verifier, Str
     /** Empty if it is none. */
     static Optional<Pending> read(String text, HttpRequest request) {
         try {
-            if (Json.read(Base64.getUrlDecoder().decode(text)) instanceof Map<?, ?> said) {
+            if (Json.readUntrusted(Base64.getUrlDecoder().decode(text)) instanceof Map<?, ?> said) {
                 return Optional.of(
                         new Pending(
                                 String.valueOf(said.get("provider")),

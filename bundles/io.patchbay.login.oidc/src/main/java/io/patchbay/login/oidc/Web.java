@@ -76,7 +76,7 @@ final class Web implements AutoCloseable {
     private static Map<String, Object> read(HttpResponse<byte[]> response) {
         try {
             if (response.statusCode() == 200
-                    && Json.read(response.body()) instanceof Map<?, ?> map) {
+                    && Json.readUntrusted(response.body()) instanceof Map<?, ?> map) {
                 var object = new LinkedHashMap<String, Object>();
                 map.forEach((key, value) -> object.put(String.valueOf(key), value));
                 return object;

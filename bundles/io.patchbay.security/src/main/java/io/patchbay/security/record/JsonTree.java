@@ -31,6 +31,16 @@ public final class JsonTree {
         }
     }
 
+    /** Reads a document received from a peer; see {@link Json#readUntrusted}. */
+    public static @Nullable Object readUntrusted(String document, byte[] json)
+            throws InvalidRecord {
+        try {
+            return Json.readUntrusted(json);
+        } catch (InvalidJson e) {
+            throw new InvalidRecord(document + ", " + e.getMessage());
+        }
+    }
+
     /** The same bytes for the same contents. */
     public static byte[] write(Object value) {
         return Json.canonical(value);

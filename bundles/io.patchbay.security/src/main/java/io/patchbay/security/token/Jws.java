@@ -73,7 +73,7 @@ public final class Jws {
     }
 
     private static JsonCursor json(String name, String part) throws InvalidRecord {
-        return JsonCursor.root(name, JsonTree.read(name, DECODER.decode(part)));
+        return JsonCursor.root(name, JsonTree.readUntrusted(name, DECODER.decode(part)));
     }
 
     /** The key that it names. */

@@ -5,6 +5,7 @@ import static io.patchbay.serializer.flatbuffers.TableReader.ABSENT;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.DecodeLimitException;
 import io.patchbay.wamp.codec.Format;
 import io.patchbay.wamp.codec.MalformedDocument;
 import io.patchbay.wamp.codec.MessageCodec;
@@ -14,6 +15,7 @@ import io.patchbay.wamp.codec.ValueWriter;
 
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -178,7 +180,13 @@ final class TableCodec implements MessageCodec {
 
     /** In payload passthru mode, the only argument has a place of its own. */
     private static void passThrough(Map<String, Object> fields, Payload payload) {
-        if (payload.args().size() == 1 && payload.args().getFirst() instanceof byte[] bytes) {
+        List<Object> args;
+        try {
+            args = payload.args();
+        } catch (DecodeLimitException e) {
+            return; // the arguments are sent in their encoded form
+        }
+        if (args.size() == 1 && args.getFirst() instanceof byte[] bytes) {
             fields.remove(Schema.ARGS);
             fields.put(Schema.PAYLOAD, new Slice(bytes, 0, bytes.length));
         }

@@ -3,7 +3,7 @@ package io.patchbay.wamp.codec;
 /**
  * Bytes are not well-formed in their format, or break one of its limits. Carries no stack trace.
  */
-public final class MalformedDocument extends RuntimeException {
+public sealed class MalformedDocument extends RuntimeException permits DecodeLimitException {
     private static final long serialVersionUID = 1;
 
     /**
@@ -11,5 +11,9 @@ public final class MalformedDocument extends RuntimeException {
      */
     public MalformedDocument(String what, int position) {
         super(what + " at byte " + position, null, false, false);
+    }
+
+    MalformedDocument(String message) {
+        super(message, null, false, false);
     }
 }

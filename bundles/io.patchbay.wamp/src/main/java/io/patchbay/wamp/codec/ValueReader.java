@@ -93,39 +93,64 @@ public interface ValueReader {
     /** Checks that the document ends here. */
     void end();
 
+    /** Decodes the next value within the default {@link DecodeBudget}. */
     default @Nullable Object read() {
-        return switch (peek()) {
-            case NULL -> {
-                readNull();
-                yield null;
-            }
-            case BOOLEAN -> readBoolean();
-            case INTEGER -> readLong();
-            case BIG_INTEGER -> readBigInteger();
-            case DECIMAL -> readDouble();
-            case STRING -> readString();
-            case BINARY -> readBinary();
-            case LIST -> readList();
-            case MAP -> readMap();
-        };
+        return read(new DecodeBudget());
+    }
+
+    /**
+     * Decodes the next value and charges it to the budget.
+     *
+     * @throws DecodeLimitException if the budget is exceeded
+     */
+    default @Nullable Object read(DecodeBudget budget) {
+        Object value =
+                switch (peek()) {
+                    case NULL -> {
+                        readNull();
+                        yield null;
+                    }
+                    case BOOLEAN -> readBoolean();
+                    case INTEGER -> readLong();
+                    case BIG_INTEGER -> readBigInteger();
+                    case DECIMAL -> readDouble();
+                    case STRING -> readString();
+                    case BINARY -> readBinary();
+                    case LIST -> readList(budget);
+                    case MAP -> readMap(budget);
+                };
+        budget.chargeValue(value);
+        return value;
+    }
+
+    /** Decodes a list within the default {@link DecodeBudget}. */
+    default List<Object> readList() {
+        return readList(new DecodeBudget());
     }
 
     @SuppressWarnings("NullAway") // lists of application values hold nulls; callers expect them
-    default List<Object> readList() {
+    private List<Object> readList(DecodeBudget budget) {
         var list = new ArrayList<Object>();
         beginList();
         while (hasNext()) {
-            list.add(read());
+            list.add(read(budget));
         }
         return list;
     }
 
-    @SuppressWarnings("NullAway") // as above
+    /** Decodes a map within the default {@link DecodeBudget}. */
     default Map<String, Object> readMap() {
+        return readMap(new DecodeBudget());
+    }
+
+    @SuppressWarnings("NullAway") // as above
+    private Map<String, Object> readMap(DecodeBudget budget) {
         beginMap();
         var map = new LinkedHashMap<String, Object>();
         while (hasNext()) {
-            map.put(readKey(), read());
+            String key = readKey();
+            budget.chargeEntry(key);
+            map.put(key, read(budget));
         }
         return map;
     }
