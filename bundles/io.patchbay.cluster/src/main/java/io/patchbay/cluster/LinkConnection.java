@@ -55,6 +55,7 @@ final class LinkConnection extends NettyConnection {
      * @param interval how long the other may be silent before it is asked whether it is there
      */
     void admit(Traffic counts, Duration interval, Duration timeout) {
+        trust();
         receiveLimit = settings.messageLimitBytes();
         traffic = counts.of(loop());
         heartbeat = new Heartbeat(this, interval, timeout, () -> signal(PING), this::silent);
@@ -115,7 +116,9 @@ final class LinkConnection extends NettyConnection {
 
     /** A {@link #PING} or {@link #PONG}. */
     void signal(int kind) {
-        if (!isClosing()) {
+        // An unauthenticated peer that does not read must not accumulate PONG buffers.
+        boolean isAdmitted = traffic != null;
+        if (!isClosing() && (isAdmitted || pendingBytes() == 0)) {
             room(HEADER_BYTES).writeInt(kind);
         }
     }

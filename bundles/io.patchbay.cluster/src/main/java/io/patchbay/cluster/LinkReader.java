@@ -171,7 +171,7 @@ final class LinkReader extends ChannelInboundHandlerAdapter {
         if (needed > kept.length) {
             int whole =
                     keptLength >= LinkConnection.HEADER_BYTES ? Math.max(needed, end(kept, 0)) : 0;
-            kept = connection.loop().frameBuffers().grow(kept, keptLength, needed, whole);
+            kept = connection.growFrameBuffer(kept, keptLength, needed, whole);
         }
     }
 

@@ -2,9 +2,16 @@ package io.patchbay.http;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The memory that the request bodies of all connections of a listener share. Any thread. */
+/**
+ * The memory that the request bodies of all connections of a listener share. Authenticated and
+ * unauthenticated requests are limited separately, so that the latter cannot starve the former. Any
+ * thread.
+ */
 final class BodyBudget {
+    private static final int SMALL_BODY_DIVISOR = 1024;
+
     private final AtomicLong used = new AtomicLong();
+    private final AtomicLong usedUnauthenticated = new AtomicLong();
     private volatile long limit;
 
     BodyBudget(long limit) {
@@ -15,20 +22,29 @@ final class BodyBudget {
         limit = bytes;
     }
 
-    /** Takes that many bytes, to be given back, or none and returns false. */
-    boolean take(int bytes) {
-        if (used.addAndGet(bytes) <= limit) {
+    /**
+     * Grows a body's reservation, or returns false. Small unauthenticated bodies such as login
+     * forms are always admitted: {@link RequestMemory} bounds their total.
+     */
+    boolean take(int reserved, int capacity, boolean trusted) {
+        int bytes = capacity - reserved;
+        if (counter(trusted).addAndGet(bytes) <= limit
+                || (!trusted && capacity <= limit / SMALL_BODY_DIVISOR)) {
             return true;
         }
-        used.addAndGet(-bytes);
+        giveBack(bytes, trusted);
         return false;
     }
 
-    void giveBack(int bytes) {
-        used.addAndGet(-bytes);
+    void giveBack(int bytes, boolean trusted) {
+        counter(trusted).addAndGet(-bytes);
     }
 
     long used() {
-        return used.get();
+        return used.get() + usedUnauthenticated.get();
+    }
+
+    private AtomicLong counter(boolean trusted) {
+        return trusted ? used : usedUnauthenticated;
     }
 }

@@ -3,17 +3,22 @@ package io.patchbay.http;
 import io.patchbay.api.http.BodyWriter;
 import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.transport.Loop;
+import io.patchbay.transport.netty.ChannelMemory;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** What a route sees of a request that it answers. */
 final class Exchange implements HttpExchange {
@@ -27,12 +32,23 @@ final class Exchange implements HttpExchange {
 
     private final Loop loop;
     private final boolean isHead;
+    private final RequestMemory memory;
+    private final ChannelMemory channelMemory;
+    private Consumer<CompletableFuture<byte[]>> bodyReader;
     private final List<Runnable> tasks = new ArrayList<>(0);
     private final AtomicLong written = new AtomicLong();
     private State state = State.OPEN;
     private volatile @Nullable IncomingBody stream;
 
-    Exchange(Loop loop, boolean isHead) {
+    Exchange(
+            Loop loop,
+            boolean isHead,
+            RequestMemory memory,
+            ChannelMemory channelMemory,
+            Consumer<CompletableFuture<byte[]>> bodyReader) {
+        this.memory = memory;
+        this.channelMemory = channelMemory;
+        this.bodyReader = bodyReader;
         this.loop = loop;
         this.isHead = isHead;
     }
@@ -51,6 +67,42 @@ final class Exchange implements HttpExchange {
         var empty = new BodyWriter(0);
         empty.end();
         return empty;
+    }
+
+    @Override
+    public CompletionStage<byte[]> readBody() {
+        if (stream == null) {
+            return HttpExchange.super.readBody();
+        }
+        var body = new CompletableFuture<byte[]>();
+        loop.execute(() -> bodyReader.accept(body));
+        return body;
+    }
+
+    @Override
+    public void trust() {
+        memory.trust();
+        if (loop.inLoop()) {
+            trustChannel();
+        } else {
+            loop.execute(this::trustChannel);
+        }
+    }
+
+    /** After the request has ended, the channel may belong to another protocol. */
+    private void trustChannel() {
+        if (isOpen()) {
+            channelMemory.trust();
+        }
+    }
+
+    private synchronized boolean isOpen() {
+        return state == State.OPEN;
+    }
+
+    @Override
+    public boolean reserveMemory(long bytes) {
+        return memory.reserve(bytes);
     }
 
     @Override
@@ -89,6 +141,7 @@ final class Exchange implements HttpExchange {
     /** The client has its answer. */
     synchronized void answered() {
         state = State.ANSWERED;
+        bodyReader = Exchange::failRead;
         tasks.clear();
     }
 
@@ -100,6 +153,7 @@ final class Exchange implements HttpExchange {
                 return;
             }
             state = State.GONE;
+            bodyReader = Exchange::failRead;
             due = List.copyOf(tasks);
             tasks.clear();
         }
@@ -112,5 +166,10 @@ final class Exchange implements HttpExchange {
         } catch (RuntimeException | LinkageError e) {
             LOG.error("A task that ends the work for a client that left failed", e);
         }
+    }
+
+    /** Replaces the body reader, so that an ended exchange does not retain its request. */
+    private static void failRead(CompletableFuture<byte[]> body) {
+        body.completeExceptionally(new IOException("the request has ended"));
     }
 }

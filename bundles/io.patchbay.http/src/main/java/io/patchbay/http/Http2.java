@@ -10,6 +10,7 @@ import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -27,12 +28,14 @@ import org.slf4j.LoggerFactory;
 final class Http2 extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Http2.class);
     private static final Paths PATHS = new Paths();
+    private static final int QUEUED_CONTROL_FRAMES_MAX = 512;
 
     private final Channel channel;
     private final HttpService service;
     private final HttpService ofStreams;
     private final boolean tooMany;
     private final Deadline deadline;
+    private final Http2Memory memory;
     private @Nullable ConnectionInfo info;
     private int open;
     private int served;
@@ -42,6 +45,7 @@ final class Http2 extends ChannelInboundHandlerAdapter {
         this.service = service;
         this.ofStreams = service.describedBy(stream -> info());
         this.tooMany = tooMany;
+        this.memory = new Http2Memory(channel, service.limits());
         this.deadline = new Deadline(channel.eventLoop(), channel::close);
     }
 
@@ -64,7 +68,9 @@ final class Http2 extends ChannelInboundHandlerAdapter {
                                         .maxConcurrentStreams(limits.streamsMax())
                                         .maxHeaderListSize(limits.headerBytes()))
                         .gracefulShutdownTimeoutMillis(limits.answerTimeout().toMillis())
+                        .encoderEnforceMaxQueuedControlFrames(QUEUED_CONTROL_FRAMES_MAX)
                         .build(),
+                connection.memory,
                 new Http2MultiplexHandler(connection.new Streams()),
                 connection);
     }
@@ -147,6 +153,7 @@ final class Http2 extends ChannelInboundHandlerAdapter {
         @Override
         protected void initChannel(Channel stream) {
             begun(stream);
+            memory.register((Http2StreamChannel) stream);
             stream.pipeline()
                     .addLast(
                             PATHS,

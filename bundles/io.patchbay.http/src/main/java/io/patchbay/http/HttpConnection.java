@@ -21,6 +21,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.transport.netty.ChannelMemory;
 import io.patchbay.transport.netty.ShutDown;
 
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     private final Deadline deadline;
     private final Responder responder;
     private final Inbox inbox;
+    private final ChannelMemory memory;
+    private long lingerEndNanos;
     private @Nullable ConnectionInfo info;
     private @Nullable Reception reception;
     private Phase phase = Phase.IDLE;
@@ -85,6 +88,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         this.deadline = new Deadline(channel.eventLoop(), this::timeOut);
         this.responder = new Responder(channel, service, deadline, this);
         this.inbox = new Inbox(channel, this);
+        this.memory = ChannelMemory.of(channel);
     }
 
     @Override
@@ -96,6 +100,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     public void handlerRemoved(ChannelHandlerContext ctx) {
         deadline.end();
         inbox.drop();
+        if (reception != null) {
+            reception.close();
+        }
     }
 
     @Override
@@ -109,7 +116,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) {
-        if (phase == Phase.LEAVING || !(msg instanceof HttpObject part)) {
+        if (phase == Phase.LEAVING
+                && msg instanceof HttpContent
+                && System.nanoTime() - lingerEndNanos < 0) {
+            // Many clients read the response only after they have sent the whole body.
+            deadline.set(LINGER);
+        }
+        if (phase == Phase.LEAVING || memory.isShed() || !(msg instanceof HttpObject part)) {
             ReferenceCountUtil.release(msg);
             return;
         }
@@ -118,6 +131,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (reception != null && responder.isStreaming() && !channel.isWritable()) {
+            reception.chargeResponseBacklog();
+        }
         responder.proceed();
         ctx.fireChannelWritabilityChanged();
     }
@@ -139,7 +155,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         if (reception == null
                 && cause instanceof DecoderException
                 && channel instanceof Http2StreamChannel) {
-            reception = new Reception(service, RequestHead.unknown(), channel.eventLoop());
+            reception = newReception(RequestHead.unknown());
             refuse(HttpResponseStatus.BAD_REQUEST);
         } else {
             onFailed(cause);
@@ -181,7 +197,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     public void take(HttpObject part) {
         bytesArrived();
         if (part instanceof HttpRequest head) {
-            reception = new Reception(service, RequestHead.of(head), channel.eventLoop());
+            reception = newReception(RequestHead.of(head));
+            if (reception.memory().isDenied()) {
+                reception.close();
+                reception = null;
+                abort();
+                return;
+            }
         }
         if (part.decoderResult().isFailure()) {
             refuse(statusOf(part.decoderResult().cause()));
@@ -193,6 +215,35 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         if (part instanceof HttpContent content) {
             collect(reception(), content);
         }
+    }
+
+    private Reception newReception(RequestHead head) {
+        if (reception != null) {
+            reception.close();
+        }
+        return new Reception(service, head, channel.eventLoop(), memory, this::shed);
+    }
+
+    /** Ends the current request if the memory budget has shed it. */
+    private void shed() {
+        Reception current = reception;
+        if (current == null || !current.memory().isShed()) {
+            return;
+        }
+        if (phase == Phase.RECEIVING || phase == Phase.ANSWERING) {
+            refuse(current.memory().shedStatus());
+        }
+        if (phase == Phase.LEAVING && current.memory().isMostlyBody()) {
+            lingerEndNanos = System.nanoTime();
+        } else {
+            abort();
+        }
+    }
+
+    /** Closes the connection or stream without waiting for the client to read. */
+    private void abort() {
+        phase = Phase.LEAVING;
+        channel.unsafe().close(channel.newPromise());
     }
 
     private static HttpResponseStatus statusOf(Throwable failure) {
@@ -233,6 +284,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     /** The one who answers reads on in the body. */
     private void bodyWanted() {
         if (phase == Phase.ANSWERING || phase == Phase.WRITING) {
+            if (reception().isReadingDeferredBody()) {
+                deadline.set(reception().bodyTimeout());
+            }
             received(reception());
             inbox.proceed();
         }
@@ -255,7 +309,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         } else if (phase == Phase.RECEIVING) {
             receiving.extendOnProgress(deadline);
         } else if (phase == Phase.ANSWERING && receiving.waitsForClient()) {
-            deadline.set(receiving.bodyTimeout());
+            if (receiving.isReadingDeferredBody()) {
+                receiving.extendOnProgress(deadline);
+            } else {
+                deadline.set(receiving.bodyTimeout());
+            }
             invite(receiving);
         } else if (phase == Phase.ANSWERING) {
             deadline.set(receiving.answerTimeout());
@@ -296,8 +354,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
 
     private void ask(Reception whole) {
         long question = ++asked;
-        whole.handler()
-                .handle(whole.request())
+        whole.handle()
                 .whenComplete(
                         (response, failure) -> inLoop(() -> answered(question, response, failure)));
     }
@@ -316,6 +373,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
             if (response != null) {
                 OutgoingBody.discard(response);
             }
+        } else if (reception().memory().isDenied()) {
+            if (response != null) {
+                OutgoingBody.discard(response);
+            }
+            refuse(reception().memory().shedStatus());
         } else if (response != null) {
             respond(response, true);
         } else {
@@ -331,6 +393,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     }
 
     private void respond(HttpResponse response, boolean keepAlive) {
+        if (!memory.admitsOutput(response.body().length)) {
+            OutgoingBody.discard(response);
+            abort();
+            return;
+        }
         Reception answered = reception();
         served++;
         last = last || served == service.limits().requestsMax();
@@ -365,6 +432,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     }
 
     private void next() {
+        reception().close();
         reception = null;
         phase = Phase.IDLE;
         deadline.set(service.limits().idleTimeout());
@@ -376,9 +444,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         phase = Phase.LEAVING;
         inbox.drop();
         inbox.read(true);
+        lingerEndNanos =
+                System.nanoTime()
+                        + (reception().isWhole() ? 0 : service.limits().requestTimeout().toNanos());
         if (channel instanceof DuplexChannel duplex
                 && channel.pipeline().get(SslHandler.class) == null) {
             duplex.shutdownOutput();
+            deadline.set(LINGER);
+            return;
+        }
+        if (channel instanceof DuplexChannel && !reception().isWhole()) {
             deadline.set(LINGER);
             return;
         }
@@ -410,7 +485,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         }
         service.counters().timedOut();
         if (reception == null) {
-            reception = new Reception(service, RequestHead.unknown(), channel.eventLoop());
+            reception = newReception(RequestHead.unknown());
         }
         boolean isClientLate = phase == Phase.RECEIVING || reception.waitsForClient();
         refuse(

@@ -3,6 +3,7 @@ package io.patchbay.http;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.util.ReferenceCountUtil;
+import io.patchbay.transport.netty.ChannelMemory;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -20,10 +21,11 @@ final class Inbox {
         void take(HttpObject part);
     }
 
-    private final Queue<HttpObject> waiting = new ArrayDeque<>();
+    private Queue<HttpObject> waiting = new ArrayDeque<>();
     private final Channel channel;
     private final Owner owner;
     private boolean isTaking;
+    private long chargedBytes;
 
     Inbox(Channel channel, Owner owner) {
         this.channel = channel;
@@ -33,6 +35,11 @@ final class Inbox {
     void add(HttpObject part) {
         waiting.add(part);
         proceed();
+        if (!waiting.isEmpty()) {
+            long bytes = RequestMemory.sizeOf(part);
+            chargedBytes += bytes;
+            ChannelMemory.of(channel).adjust(bytes);
+        }
     }
 
     boolean isEmpty() {
@@ -54,6 +61,7 @@ final class Inbox {
             }
         }
         isTaking = false;
+        releaseIfEmpty();
         read(waiting.isEmpty());
     }
 
@@ -61,6 +69,15 @@ final class Inbox {
     void drop() {
         while (!waiting.isEmpty()) {
             ReferenceCountUtil.release(waiting.remove());
+        }
+        releaseIfEmpty();
+    }
+
+    private void releaseIfEmpty() {
+        if (chargedBytes > 0 && waiting.isEmpty()) {
+            ChannelMemory.of(channel).adjust(-chargedBytes);
+            chargedBytes = 0;
+            waiting = new ArrayDeque<>(); // a deque never shrinks
         }
     }
 

@@ -7,8 +7,11 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpIntake;
 import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.Loop;
+import io.patchbay.transport.netty.ChannelMemory;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,6 +19,9 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /** The request that is under way: who answers it, and what of it is there. On the loop. */
 final class Reception {
@@ -27,11 +33,19 @@ final class Reception {
     /** Each time this much of a body has arrived, the body timeout restarts. */
     private static final int PROGRESS_BYTES_MIN = 16 * 1024;
 
+    /** The output that a route may queue for a client that does not read a streamed response. */
+    private static final int RESPONSE_BACKLOG_BYTES = 1 << 20;
+
     private final HttpService service;
     private final RequestHead head;
     private final RequestBody body;
     private final Exchange exchange;
     private final EventLoop loop;
+    private final RequestMemory memory;
+    private Runnable onBodyWanted = () -> {};
+    private @Nullable CompletableFuture<byte[]> deferredBody;
+    private @Nullable CompletableFuture<Boolean> handlerDone;
+    private boolean isBacklogCharged;
     private @Nullable HttpResponseStatus refusal;
     private @Nullable HttpRequest request;
     private @Nullable HttpIntake intake;
@@ -41,12 +55,71 @@ final class Reception {
     private boolean isInvited;
     private long lengthAtExtension;
 
-    Reception(HttpService service, RequestHead head, EventLoop loop) {
+    Reception(
+            HttpService service,
+            RequestHead head,
+            EventLoop loop,
+            ChannelMemory channelMemory,
+            Runnable onShed) {
         this.service = service;
         this.head = head;
         this.loop = loop;
-        this.body = new RequestBody(service.budget());
-        this.exchange = new Exchange(service.loops().loop(loop), head.isHead());
+        Loop owner = service.loops().loop(loop);
+        this.memory =
+                new RequestMemory(
+                        service.loops().unauthenticatedBudget(), head, () -> owner.execute(onShed));
+        this.body =
+                new RequestBody(
+                        service.budget(),
+                        memory,
+                        head.head().decoderResult().isSuccess() ? head.contentLength() : 0);
+        this.exchange = new Exchange(owner, head.isHead(), memory, channelMemory, this::readBody);
+    }
+
+    RequestMemory memory() {
+        return memory;
+    }
+
+    /** Calls the handler. The request stays charged while it runs, even if the client leaves. */
+    CompletionStage<HttpResponse> handle() {
+        CompletionStage<HttpResponse> response = handler().handle(request());
+        var done = new CompletableFuture<Boolean>();
+        handlerDone = done;
+        response.whenComplete((result, failure) -> done.complete(true));
+        return response;
+    }
+
+    /** Charges the output that accumulates while the client does not read. */
+    void chargeResponseBacklog() {
+        if (!isBacklogCharged) {
+            isBacklogCharged = true;
+            memory.reserve(RESPONSE_BACKLOG_BYTES);
+        }
+    }
+
+    /** Releases the request's memory once its handler has completed or timed out. */
+    @SuppressWarnings("FutureReturnValueIgnored") // releasing cannot fail
+    void close() {
+        if (handlerDone != null && !handlerDone.isDone()) {
+            handlerDone
+                    .completeOnTimeout(false, answerTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                    .thenRun(memory.retain());
+        }
+        memory.close();
+    }
+
+    private void readBody(CompletableFuture<byte[]> result) {
+        if (isWhole) {
+            result.complete(body.take());
+        } else {
+            deferredBody = result;
+            onBodyWanted.run();
+        }
+    }
+
+    /** Returns whether the handler is waiting for the whole body. */
+    boolean isReadingDeferredBody() {
+        return deferredBody != null;
     }
 
     /** Finds out who answers. */
@@ -101,14 +174,20 @@ final class Reception {
     void stream(Runnable onWanted) {
         stream = new IncomingBody(loop, onWanted, bodyLimit());
         exchange.stream(stream);
+        onBodyWanted = onWanted;
     }
 
     /** Takes a part of the body in. Returns the reason if that is not possible. */
     Optional<HttpResponseStatus> take(HttpContent content) {
-        Optional<HttpResponseStatus> refusal = stream == null ? keep(content) : push(content);
+        Optional<HttpResponseStatus> refusal =
+                stream == null || deferredBody != null ? keep(content) : push(content);
         if (refusal.isEmpty() && content instanceof LastHttpContent) {
             isWhole = true;
-            if (stream != null) {
+            CompletableFuture<byte[]> waiting = deferredBody;
+            deferredBody = null;
+            if (waiting != null) {
+                waiting.complete(body.take());
+            } else if (stream != null) {
                 stream.finish();
             }
         }
@@ -125,9 +204,7 @@ final class Reception {
         if (body.length() + content.content().readableBytes() > bodyLimit()) {
             return Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
         }
-        return body.append(content.content())
-                ? Optional.empty()
-                : Optional.of(HttpResponseStatus.SERVICE_UNAVAILABLE);
+        return body.append(content.content()) ? Optional.empty() : Optional.of(memory.shedStatus());
     }
 
     /** A part that nobody wants any more. */
@@ -140,12 +217,13 @@ final class Reception {
         return stream != null
                 && !isWhole
                 && (stream.isWanted()
+                        || deferredBody != null
                         || (next instanceof LastHttpContent end && !end.content().isReadable()));
     }
 
     /** Whether the one who answers waits for more of the body. */
     boolean waitsForClient() {
-        return stream != null && !isWhole && stream.isWanted();
+        return stream != null && !isWhole && (stream.isWanted() || deferredBody != null);
     }
 
     /** Whether the client waits to be told that its body is wanted; says so once. */
@@ -216,7 +294,7 @@ final class Reception {
     /** The client has its answer. */
     void answered() {
         exchange.answered();
-        body.drop();
+        dropBody();
     }
 
     /** The client has left, or was given up. */
@@ -225,7 +303,17 @@ final class Reception {
             stream.fail(why);
         }
         exchange.gone();
+        if (deferredBody != null) {
+            deferredBody.completeExceptionally(why);
+        }
+        dropBody();
+    }
+
+    private void dropBody() {
         body.drop();
+        if (handlerDone == null || handlerDone.isDone()) {
+            memory.releaseBody();
+        }
     }
 
     private static <T> T there(@Nullable T part) {

@@ -9,11 +9,16 @@ final class RequestBody {
     private static final byte[] NOTHING = {};
 
     private final BodyBudget budget;
+    private final RequestMemory memory;
+    private final long maxCapacity;
+    private boolean trusted;
     private byte[] bytes = NOTHING;
     private int length;
     private int reserved;
 
-    RequestBody(BodyBudget budget) {
+    RequestBody(BodyBudget budget, RequestMemory memory, long contentLength) {
+        this.memory = memory;
+        this.maxCapacity = contentLength > 0 ? contentLength : Integer.MAX_VALUE;
         this.budget = budget;
     }
 
@@ -44,18 +49,27 @@ final class RequestBody {
     }
 
     void drop() {
-        budget.giveBack(reserved);
+        budget.giveBack(reserved, trusted);
         reserved = 0;
         bytes = NOTHING;
         length = 0;
     }
 
     private boolean grow(int needed) {
-        return reserve(Math.max(needed, 2 * bytes.length)) || reserve(needed);
+        return reserve(Math.max(needed, (int) Math.min(2L * bytes.length, maxCapacity)))
+                || reserve(needed);
     }
 
     private boolean reserve(int capacity) {
-        if (!budget.take(capacity - reserved)) {
+        if (reserved == 0) {
+            trusted = memory.isTrusted();
+        }
+        if (!budget.take(reserved, capacity, trusted)) {
+            return false;
+        }
+        // Charged twice, because growing and decoding both copy the body.
+        if (!memory.reserve(2L * (capacity - reserved))) {
+            budget.giveBack(capacity - reserved, trusted);
             return false;
         }
         reserved = capacity;

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.transport.netty.ChannelMemory;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,10 +78,19 @@ final class Responder implements OutgoingBody.Owner {
         } else if (response.body().length <= COMPRESSED_INLINE_BYTES) {
             transmit(request, compressed(response, headers), null, keep);
         } else {
+            ChannelMemory memory = ChannelMemory.of(channel);
+            memory.adjust(response.body().length);
+            Runnable releaseMemory = memory.retain();
             Thread.startVirtualThread(
                     () -> {
                         HttpResponse smaller = compressed(response, headers);
-                        channel.eventLoop().execute(() -> transmit(request, smaller, null, keep));
+                        channel.eventLoop()
+                                .execute(
+                                        () -> {
+                                            releaseMemory.run();
+                                            memory.adjust(-response.body().length);
+                                            transmit(request, smaller, null, keep);
+                                        });
                     });
         }
     }
@@ -151,6 +161,10 @@ final class Responder implements OutgoingBody.Owner {
         } catch (RuntimeException | LinkageError e) {
             onBroken(e);
         }
+    }
+
+    boolean isStreaming() {
+        return stream != null;
     }
 
     /** The client has read something. */

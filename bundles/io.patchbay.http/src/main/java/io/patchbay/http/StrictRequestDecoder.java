@@ -4,13 +4,17 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.util.AsciiString;
 import io.netty.util.ByteProcessor;
+import io.patchbay.transport.netty.ChannelMemory;
 
 import java.util.List;
 
@@ -21,6 +25,15 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
             value -> value < 0 || (value >= ' ' && value != DELETE);
 
     private final Runnable bytesArrived;
+    private final int headersMax;
+
+    /** The header or trailer fields decoded since the last complete part of a message. */
+    private int pendingFields;
+
+    private long pendingBytes;
+
+    /** An upper bound for the line buffer of the superclass, which never shrinks. */
+    private long lineBufferBytes;
 
     /** Whether what comes next is a part of a head, and whether its first line is read. */
     private boolean isInHead = true;
@@ -38,12 +51,30 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
                         .setValidateHeaders(true)
                         .setInitialBufferSize(256));
         this.bytesArrived = bytesArrived;
+        this.headersMax = limits.headersMax();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) throws Exception {
         bytesArrived.run();
         super.channelRead(ctx, msg);
+        if (!ctx.isRemoved()) {
+            ChannelMemory.of(ctx.channel())
+                    .setInput(
+                            internalBuffer().capacity()
+                                    + lineBufferBytes
+                                    + pendingBytes
+                                    + (long) pendingFields * RequestMemory.OBJECT_BYTES);
+        }
+    }
+
+    /** Enforces the number of fields while decoding, before the head is complete. */
+    @Override
+    protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+        if (++pendingFields > headersMax) {
+            throw new TooLongHttpHeaderException("more than " + headersMax + " header fields");
+        }
+        return super.splitHeaderName(line, start, length);
     }
 
     @Override
@@ -60,8 +91,16 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
             return;
         }
         int before = out.size();
+        int start = in.readerIndex();
         super.decode(ctx, in, out);
+        pendingBytes += in.readerIndex() - start;
+        if (out.size() > before && out.getLast() instanceof HttpContent content) {
+            pendingBytes -= content.content().readableBytes();
+        }
+        lineBufferBytes = Math.max(lineBufferBytes, pendingBytes);
         if (out.size() > before) {
+            pendingFields = 0;
+            pendingBytes = 0;
             isInHead = out.get(out.size() - 1) instanceof LastHttpContent;
             hasFirstLine = false;
         }

@@ -261,7 +261,8 @@ class HttpListenerTest {
             assertThat(client.read(5)).asString().isEqualTo("EARLY");
             client.send("late");
             assertThat(client.read(4)).asString().isEqualTo("LATE");
-            assertThat(upgrade.pipelines.poll(10, TimeUnit.SECONDS)).hasSize(2);
+            // Only the memory accounting, the new protocol and the tail remain.
+            assertThat(upgrade.pipelines.poll(10, TimeUnit.SECONDS)).hasSize(3);
 
             kit.listener().unbindUpgrade(upgrade);
             assertThat(client.readToEnd()).isEqualTo("BYE");

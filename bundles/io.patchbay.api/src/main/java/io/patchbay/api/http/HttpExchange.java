@@ -6,6 +6,8 @@ import org.osgi.annotation.versioning.ProviderType;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
 /** A request and its answer while they are under way. Any thread. */
@@ -34,6 +36,35 @@ public interface HttpExchange {
      * request the stream is empty.
      */
     Flow.Publisher<ByteBuffer> body();
+
+    /**
+     * Reads the whole body of a {@link HttpIntake#streamed} request, so that a handler can
+     * authenticate first. May be called once, instead of {@link #body}. The limits and the timeout
+     * for whole bodies apply.
+     *
+     * @return the body, which is empty for any other request; fails if the client disconnects or
+     *     the listener rejects the request
+     */
+    default CompletionStage<byte[]> readBody() {
+        return CompletableFuture.completedStage(new byte[0]);
+    }
+
+    /**
+     * Reports that the client has authenticated. The request and its connection no longer count
+     * against the memory budget for unauthenticated peers.
+     */
+    default void trust() {}
+
+    /**
+     * Charges memory to the budget for unauthenticated peers until the request ends. Does nothing
+     * after {@link #trust}.
+     *
+     * @return false if the handler must drop the data and complete; the listener then replaces its
+     *     response with 413 or 503
+     */
+    default boolean reserveMemory(long bytes) {
+        return true;
+    }
 
     /**
      * Whether the client asks by {@code HEAD}, and so gets no body, whatever the answer has. The

@@ -53,6 +53,30 @@ public interface Connection {
      */
     default void trust() {}
 
+    /** Reverts {@link #trust}: the session has ended and the peer has to authenticate again. */
+    default void distrust() {}
+
+    /**
+     * Charges data derived from the peer's messages to the memory budget for unauthenticated peers,
+     * until the connection is trusted or closed. Does nothing on a trusted connection.
+     *
+     * @return false if the transport is closing the connection for lack of memory; the caller must
+     *     drop the data
+     */
+    default boolean reserveMemory(long bytes) {
+        return true;
+    }
+
+    /**
+     * Keeps the reserved memory charged while asynchronous work references it, even if the
+     * connection closes.
+     *
+     * @return the task to run exactly once, on any thread, when the work has ended
+     */
+    default Runnable retainMemory() {
+        return () -> {};
+    }
+
     /** Stops or resumes reading from the peer. */
     void setReading(boolean on);
 

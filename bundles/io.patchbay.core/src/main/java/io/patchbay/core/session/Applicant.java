@@ -31,4 +31,9 @@ public interface Applicant {
 
     /** Does not come in, as the router failed. */
     void crash(RuntimeException bug);
+
+    /** See {@link io.patchbay.api.transport.Connection#retainMemory}. */
+    default Runnable retainMemory() {
+        return () -> {};
+    }
 }

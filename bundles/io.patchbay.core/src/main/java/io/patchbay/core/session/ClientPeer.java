@@ -17,6 +17,7 @@ import io.patchbay.wamp.Message.Welcome;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.DecodeBudget;
 import io.patchbay.wamp.codec.Format;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolation;
@@ -155,6 +156,9 @@ public final class ClientPeer implements Peer, Applicant {
                             + Counters.nameOf(message.type())
                             + " before a session was established");
         }
+        if (!reserveMemory(hello.details())) {
+            return;
+        }
         state = State.ESTABLISHING;
         handshake = doorman.greet(this, hello);
         handshake.start();
@@ -167,7 +171,26 @@ public final class ClientPeer implements Peer, Applicant {
                             + Counters.nameOf(message.type())
                             + " while the session was being established");
         }
-        handshake.answer(answer);
+        Handshake current = handshake;
+        if (reserveMemory(answer.extra())) {
+            current.answer(answer);
+        }
+    }
+
+    /** Charges a dictionary that the handshake holds; aborts if the budget has no room for it. */
+    private boolean reserveMemory(Dict decoded) {
+        boolean reserved = connection.reserveMemory(DecodeBudget.sizeOf(decoded.asMap()));
+        if (!reserved) {
+            abort(
+                    WampError.UNAVAILABLE,
+                    "the memory budget for unauthenticated clients is exhausted");
+        }
+        return reserved;
+    }
+
+    @Override
+    public Runnable retainMemory() {
+        return connection.retainMemory();
     }
 
     private void awaitGoodbye(Message message) {
@@ -181,6 +204,7 @@ public final class ClientPeer implements Peer, Applicant {
         outlet.send(new Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
         endSession();
         state = State.CLOSED;
+        connection.distrust();
         setDeadline(context.limits().hello(), this::noSessionFollows);
     }
 

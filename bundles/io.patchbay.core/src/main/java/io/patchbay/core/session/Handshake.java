@@ -232,8 +232,10 @@ public final class Handshake {
         } catch (RuntimeException e) {
             stage = CompletableFuture.failedStage(e);
         }
+        Runnable releaseMemory = applicant.retainMemory();
         stage.whenComplete(
                 (answer, failure) -> {
+                    releaseMemory.run();
                     if (applicant.loop().inLoop()) {
                         answered(answer, failure, then);
                     } else {

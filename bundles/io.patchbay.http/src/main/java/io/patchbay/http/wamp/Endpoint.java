@@ -7,6 +7,7 @@ import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.serializer.Subprotocol;
+import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.Peer;
 import io.patchbay.api.transport.RouterDoor;
@@ -92,8 +93,17 @@ final class Endpoint implements HttpRoute {
     @Override
     public HttpIntake intake(HttpRequest head) {
         Wanted wanted = wanted(head);
+        RequestConnection connection = connections.get(wanted.id());
+        int limit = settings.messageLimitBytes();
+        if (connection != null && connection.isTrusted()) {
+            head.exchange().trust();
+        } else if (connection != null) {
+            limit = Math.min(limit, Connection.GREETING_BYTES);
+        }
         if (wanted.is("send")) {
-            return HttpIntake.whole(this).withBodyLimit(settings.messageLimitBytes());
+            // A request for an unknown connection is rejected without reading its body.
+            return (connection == null ? HttpIntake.streamed(this) : HttpIntake.whole(this))
+                    .withBodyLimit(limit);
         }
         return HttpIntake.whole(this)
                 .withBodyLimit(OPEN_BYTES_MAX)
@@ -183,7 +193,7 @@ final class Endpoint implements HttpRoute {
         }
         List<String> names;
         try {
-            names = protocols(Json.read(request.body()));
+            names = protocols(Json.readUntrusted(request.body()));
         } catch (InvalidJson | IllegalArgumentException e) {
             return refuse("invalid_json", Answers.error(400, "invalid_json"));
         }
@@ -237,6 +247,7 @@ final class Endpoint implements HttpRoute {
                         downstream,
                         settings,
                         counters.traffic(),
+                        loops.unauthenticatedBudget(),
                         () -> ended(id));
         var answer = new CompletableFuture<HttpResponse>();
         connection

@@ -11,9 +11,11 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.Peer;
 import io.patchbay.http.Deadline;
+import io.patchbay.transport.netty.MemoryBudget;
 import io.patchbay.transport.netty.NettyLoop;
 import io.patchbay.transport.netty.Traffic;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.DecodeBudget;
 import io.patchbay.wamp.codec.MalformedDocument;
 
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,10 @@ final class RequestConnection implements Connection {
     /** A client that downloads this much per timeout is still busy with its last response. */
     private static final int PROGRESS_BYTES_MIN = 32 * 1024;
 
+    /** The estimated heap size of an idle connection and its peer. */
+    private static final int CONNECTION_BYTES = 4096;
+
+    private final MemoryBudget budget;
     private final NettyLoop loop;
     private final ConnectionInfo info;
     private final Subprotocol subprotocol;
@@ -63,6 +69,8 @@ final class RequestConnection implements Connection {
     private boolean delivering;
     private boolean flushing;
     private boolean ended;
+    private volatile boolean trusted;
+    private MemoryBudget.@Nullable Account account;
 
     /**
      * @param onEnd run once when no request can reach it any more
@@ -75,7 +83,9 @@ final class RequestConnection implements Connection {
             Downstream downstream,
             EndpointSettings settings,
             Traffic traffic,
+            MemoryBudget budget,
             Runnable onEnd) {
+        this.budget = budget;
         this.loop = loop;
         this.info = info;
         this.subprotocol = subprotocol;
@@ -90,6 +100,51 @@ final class RequestConnection implements Connection {
     void attach(Peer accepted) {
         peer = accepted;
         deadline.set(settings.reconnectTimeout());
+        if (!trusted) {
+            distrust();
+        }
+    }
+
+    /** Returns whether the client has authenticated. Thread-safe. */
+    boolean isTrusted() {
+        return trusted;
+    }
+
+    @Override
+    public void trust() {
+        trusted = true;
+        closeAccount();
+        download.trust();
+    }
+
+    @Override
+    public void distrust() {
+        trusted = false;
+        if (account == null && !ended) {
+            account = budget.open(() -> loop.execute(this::end));
+            reserveMemory(
+                    CONNECTION_BYTES
+                            + DecodeBudget.sizeOf(info.cookies())
+                            + outbox.waitingBytes()
+                            + uploadBytes);
+        }
+    }
+
+    @Override
+    public boolean reserveMemory(long bytes) {
+        return account == null || account.reserve(bytes);
+    }
+
+    @Override
+    public Runnable retainMemory() {
+        return account == null ? () -> {} : account.retain();
+    }
+
+    private void closeAccount() {
+        if (account != null) {
+            account.close();
+            account = null;
+        }
     }
 
     @Override
@@ -121,6 +176,7 @@ final class RequestConnection implements Connection {
         byte[] message = Arrays.copyOf(head, headLength + tailLength);
         System.arraycopy(tail, tailOffset, message, headLength, tailLength);
         outbox.add(message);
+        reserveMemory(message.length);
         traffic.sent(message.length);
         flushLater();
     }
@@ -157,7 +213,7 @@ final class RequestConnection implements Connection {
 
     /** A request that brings messages; it is answered once they are delivered. */
     void take(byte[] body, CompletableFuture<HttpResponse> answer) {
-        if (closing != null) {
+        if (closing != null || !reserveMemory(2L * body.length)) {
             answer.complete(Answers.notFound());
             return;
         }
@@ -253,6 +309,10 @@ final class RequestConnection implements Connection {
         earlierDownloadBytes = writtenBytes();
         writtenAtCheck = earlierDownloadBytes;
         download = request.exchange();
+
+        if (trusted) {
+            download.trust();
+        }
         request.exchange().onGone(() -> loop.execute(() -> lost(begun.get())));
         if (closing == null) {
             deadline.set(downstream.patience());
@@ -276,6 +336,7 @@ final class RequestConnection implements Connection {
     }
 
     private void asksNoMore() {
+
         receiver = null;
         if (closing == null) {
             deadline.set(settings.reconnectTimeout());
@@ -335,6 +396,7 @@ final class RequestConnection implements Connection {
             return;
         }
         ended = true;
+        closeAccount();
         closing = closing == null ? CloseReason.NORMAL : closing;
         deadline.end();
         refuseUploads();

@@ -68,6 +68,8 @@ final class Poll implements Receiver {
     /** It gets them by its next request, unless it has got later ones meanwhile. */
     @Override
     public boolean lost(Outbox outbox) {
+        idle(); // the request is charged to the memory budget until it completes
+
         return before == last || (outbox.lastTaken() == last && outbox.rewind(before));
     }
 }

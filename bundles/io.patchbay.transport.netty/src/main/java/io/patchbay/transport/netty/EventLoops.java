@@ -9,8 +9,10 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
+import io.netty.util.internal.PlatformDependent;
 import io.patchbay.api.config.InvalidSetting;
 import io.patchbay.api.config.Settings;
+import io.patchbay.api.metrics.MetricSource;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -38,18 +40,21 @@ import java.util.concurrent.TimeUnit;
         name = EventLoops.PID,
         configurationPid = EventLoops.PID,
         immediate = true,
-        service = EventLoops.class)
+        service = {EventLoops.class, MetricSource.class})
 @Designate(ocd = EventLoops.Config.class)
-public final class EventLoops {
+public final class EventLoops implements MetricSource {
     public static final String PID = "io.patchbay.transport.netty";
 
     private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
     private static final String LOOPS = "loops";
     private static final String NATIVE = "native";
+    private static final String UNAUTHENTICATED_LIMIT = "unauthenticated.limit.bytes";
+    private static final long UNAUTHENTICATED_LIMIT_MIN = 1 << 20;
+    private static final int DEFAULT_MEMORY_DIVISOR = 6;
     private static final int LOOPS_MAX = 1024;
     private static final int STOP_TIMEOUT_S = 5;
 
-    /** Both keys take effect when the router is started. */
+    /** All keys take effect when the router is started. */
     @ObjectClassDefinition(name = "Event loops")
     public @interface Config {
         @AttributeDefinition(description = "Number of event loops; 0 = one per processor")
@@ -63,12 +68,17 @@ public final class EventLoops {
                     @Option(label = "nio", value = "nio")
                 })
         String native$() default "auto";
+
+        @AttributeDefinition(
+                description = "Memory for all unauthenticated peers; 0 = one sixth of the heap")
+        long unauthenticated_limit_bytes() default 0;
     }
 
     private final NativeTransport transport;
     private final MultiThreadIoEventLoopGroup group;
     private final IdentityHashMap<EventExecutor, NettyLoop> loops = new IdentityHashMap<>();
     private final Map<String, Object> settings;
+    private final MemoryBudget unauthenticatedBudget;
 
     @Activate
     public EventLoops(Map<String, Object> properties) {
@@ -79,6 +89,7 @@ public final class EventLoops {
         group.forEach(
                 executor -> loops.put(executor, new NettyLoop((EventLoop) executor, loops.size())));
         settings = values(read);
+        unauthenticatedBudget = new MemoryBudget(UNAUTHENTICATED_LIMIT, unauthenticatedLimit(read));
         LOG.info("{} event loops on {}", loops.size(), transport.name());
     }
 
@@ -101,6 +112,27 @@ public final class EventLoops {
         if (stopped.awaitUninterruptibly(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
             loops.values().forEach(NettyLoop::release);
         }
+    }
+
+    /** Returns the budget that unauthenticated connections and requests of all listeners share. */
+    public MemoryBudget unauthenticatedBudget() {
+        return unauthenticatedBudget;
+    }
+
+    @Override
+    public void collect(Sink sink) {
+        sink.gauge(
+                "patchbay_unauthenticated_bytes",
+                "Estimated memory held for unauthenticated connections and requests",
+                (double) unauthenticatedBudget.used());
+        sink.gauge(
+                "patchbay_unauthenticated_limit_bytes",
+                "Memory budget for unauthenticated connections and requests",
+                (double) unauthenticatedBudget.limit());
+        sink.counter(
+                "patchbay_unauthenticated_shed_total",
+                "Unauthenticated connections and requests shed because the budget was exhausted",
+                (double) unauthenticatedBudget.shedCount());
     }
 
     /** What connections are registered with. */
@@ -171,8 +203,21 @@ public final class EventLoops {
 
     private static Map<String, Object> values(Settings read) {
         return Map.of(
-                LOOPS, read.integer(LOOPS, 0, LOOPS_MAX),
-                NATIVE, read.choice(NATIVE, "auto", "epoll", "nio"));
+                LOOPS,
+                read.integer(LOOPS, 0, LOOPS_MAX),
+                NATIVE,
+                read.choice(NATIVE, "auto", "epoll", "nio"),
+                UNAUTHENTICATED_LIMIT,
+                unauthenticatedLimit(read));
+    }
+
+    private static long unauthenticatedLimit(Settings read) {
+        if (read.number(UNAUTHENTICATED_LIMIT, 0, Long.MAX_VALUE) != 0) {
+            return read.number(UNAUTHENTICATED_LIMIT, UNAUTHENTICATED_LIMIT_MIN, Long.MAX_VALUE);
+        }
+        long heap = Runtime.getRuntime().maxMemory();
+        long direct = PlatformDependent.maxDirectMemory();
+        return (direct > 0 ? Math.min(heap, direct) : heap) / DEFAULT_MEMORY_DIVISOR;
     }
 
     private static MultiThreadIoEventLoopGroup group(int count, NativeTransport transport) {

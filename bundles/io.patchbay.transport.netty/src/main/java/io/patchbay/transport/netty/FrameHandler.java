@@ -116,7 +116,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
      */
     private void reserve(int needed, int enough) {
         if (needed > kept.length) {
-            kept = connection.loop().frameBuffers().grow(kept, keptLength, needed, enough);
+            kept = connection.growFrameBuffer(kept, keptLength, needed, enough);
         }
     }
 

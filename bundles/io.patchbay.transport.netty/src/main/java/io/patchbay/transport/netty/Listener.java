@@ -297,6 +297,7 @@ public final class Listener {
             Channels.closeNow(channel);
             return;
         }
+        ChannelMemory.install(channel, loops, tls != null);
         if (settings.proxyProtocol()) {
             if (!settings.proxies().contains(loops.plain(channel.remoteAddress()))) {
                 strangers.increment();

@@ -15,6 +15,7 @@ import io.patchbay.api.transport.Peer;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.Arrays;
 
 /**
  * A connection over a channel. It gathers what is sent in one turn of the loop in one buffer; a
@@ -61,6 +62,9 @@ public abstract class NettyConnection implements Connection {
     private boolean resuming;
     private boolean closing;
     private boolean trusted;
+
+    /** Stays set after GOODBYE, so that a slow reader still receives its backlog. */
+    private boolean hasAuthenticated;
 
     /**
      * @param maxMessageBytes the largest message that the peer accepts
@@ -135,6 +139,34 @@ public abstract class NettyConnection implements Connection {
     @Override
     public final void trust() {
         trusted = true;
+        hasAuthenticated = true;
+        ChannelMemory.of(channel).trust();
+    }
+
+    @Override
+    public final void distrust() {
+        trusted = false;
+        ChannelMemory.of(channel).distrust();
+    }
+
+    @Override
+    public final boolean reserveMemory(long bytes) {
+        return trusted || ChannelMemory.of(channel).addInput(bytes);
+    }
+
+    @Override
+    public final Runnable retainMemory() {
+        return ChannelMemory.of(channel).retain();
+    }
+
+    /**
+     * Grows the array of a partial frame like {@link FrameBuffers#grow}. An unauthenticated peer
+     * gets no pooled array, which could be much larger than the input it is charged for.
+     */
+    public final byte[] growFrameBuffer(byte[] array, int used, int needed, int enough) {
+        return trusted
+                ? loop.frameBuffers().grow(array, used, needed, enough)
+                : Arrays.copyOf(array, Math.max(needed, Math.min(2 * needed, enough)));
     }
 
     /**
@@ -218,7 +250,7 @@ public abstract class NettyConnection implements Connection {
 
     /** Returns whether progress extends this peer's timeouts, which requires authentication. */
     final boolean mayExtendTimeouts() {
-        return trusted;
+        return hasAuthenticated;
     }
 
     @Override
@@ -241,7 +273,8 @@ public abstract class NettyConnection implements Connection {
         farewell(reason);
         closing = true;
         updateReading();
-        if (trusted && (reason == CloseReason.NORMAL || reason == CloseReason.GOING_AWAY)) {
+        if (hasAuthenticated
+                && (reason == CloseReason.NORMAL || reason == CloseReason.GOING_AWAY)) {
             abortWhenStalled(CLOSE_TIMEOUT);
         } else {
             closeTimer = loop.schedule(this::abort, CLOSE_TIMEOUT);

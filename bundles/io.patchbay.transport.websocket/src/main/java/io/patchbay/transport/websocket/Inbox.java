@@ -156,9 +156,13 @@ final class Inbox {
         try {
             int inflated = by.inflate(data, offset, length, messageLimit());
             if (inflated == MessageInflater.TOO_BIG) {
+                connection.reserveMemory(2L * messageLimit()); // the inflater keeps its buffer
+
                 refuseTooBig();
-            } else {
+            } else if (connection.reserveMemory(2L * inflated)) {
                 deliver(by.inflated(), 0, inflated, false);
+            } else {
+                connection.abort();
             }
         } catch (DataFormatException e) {
             refuse(CloseCode.INVALID_DATA, "message that cannot be decompressed");

@@ -13,6 +13,7 @@ import io.patchbay.transport.netty.Counters;
 import io.patchbay.transport.netty.EventLoops;
 import io.patchbay.transport.netty.NettyLoop;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.DecodeBudget;
 
 import java.time.Duration;
 import java.util.Map;
@@ -22,6 +23,9 @@ import java.util.Optional;
 final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
     /** How long sessions may take to end when the endpoint closes. */
     private static final Duration GRACE = Duration.ofSeconds(2);
+
+    /** The native memory of a zlib deflater and inflater that serve one connection. */
+    private static final int COMPRESSION_CONTEXT_BYTES = 320 * 1024;
 
     private final EventLoops loops;
     private final RouterDoor door;
@@ -96,6 +100,12 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
                         valid,
                         counters);
         channels.add(channel);
+        // An earlier HTTP request on this channel may have authenticated; the session has not.
+        connection.distrust();
+        boolean hasContext =
+                agreed.compression().filter(CompressionSettings::contextTakeover).isPresent();
+        connection.reserveMemory(
+                DecodeBudget.sizeOf(info.cookies()) + (hasContext ? COMPRESSION_CONTEXT_BYTES : 0));
         Optional<Peer> peer = door.open(connection, agreed.subprotocol().serializer());
         if (peer.isPresent()) {
             connection.attach(peer.get());
