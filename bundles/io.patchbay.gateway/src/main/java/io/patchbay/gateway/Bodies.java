@@ -2,6 +2,8 @@ package io.patchbay.gateway;
 
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.json.Json;
+import io.patchbay.wamp.codec.DecodeBudget;
+import io.patchbay.wamp.codec.DecodeLimitException;
 import io.patchbay.wamp.codec.MalformedDocument;
 import io.patchbay.wamp.codec.ValueReader;
 import io.patchbay.wamp.codec.ValueWriter;
@@ -63,28 +65,36 @@ final class Bodies {
      *
      * @param type without its parameters
      * @throws Problem if it is not of its type
+     * @throws DecodeLimitException if the decoded body exceeds the budget
      */
-    @Nullable Object read(String type, byte[] body) {
+    @Nullable Object read(String type, byte[] body, DecodeBudget budget) {
         if (body.length == 0) {
             return "";
         }
         if (type.equals(FORM)) {
-            return form(text(body));
+            return form(text(body), budget);
         }
         Optional<Serializer> serializer = serializer(type);
         if (serializer.isPresent()) {
-            return read(serializer.get(), body, type);
+            return read(serializer.get(), body, type, budget);
         }
-        return type.startsWith("text/") ? text(body) : body;
+        if (!type.startsWith("text/")) {
+            return body;
+        }
+        budget.charge(body.length);
+        return text(body);
     }
 
-    private static @Nullable Object read(Serializer serializer, byte[] body, String type) {
+    private static @Nullable Object read(
+            Serializer serializer, byte[] body, String type, DecodeBudget budget) {
         try {
             ValueReader reader = serializer.newReader();
             reader.reset(body, 0, body.length);
-            Object value = reader.read();
+            Object value = reader.read(budget);
             reader.end();
             return value;
+        } catch (DecodeLimitException e) {
+            throw e;
         } catch (MalformedDocument e) {
             throw new Problem(400, Problem.BAD_INPUT, "the body is no " + type);
         }
@@ -98,12 +108,20 @@ final class Bodies {
         }
     }
 
-    private static Map<String, Object> form(String text) {
+    private static Map<String, Object> form(String text, DecodeBudget budget) {
         var values = new LinkedHashMap<String, Object>();
         try {
-            for (String pair : text.split("&")) {
-                String[] parts = pair.split("=", 2);
-                values.put(decoded(parts[0]), parts.length == 2 ? decoded(parts[1]) : "");
+            for (int start = 0; start < text.length(); ) {
+                int separator = text.indexOf('&', start);
+                int end = separator < 0 ? text.length() : separator;
+                if (end > start) {
+                    String[] parts = text.substring(start, end).split("=", 2);
+                    String value = parts.length == 2 ? parts[1] : "";
+                    budget.chargeEntry(parts[0]);
+                    budget.chargeValue(value);
+                    values.put(decoded(parts[0]), decoded(value));
+                }
+                start = end + 1;
             }
         } catch (IllegalArgumentException e) {
             throw new Problem(400, Problem.BAD_INPUT, "the body is no form");

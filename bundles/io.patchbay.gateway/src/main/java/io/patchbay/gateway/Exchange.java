@@ -17,6 +17,8 @@ import io.patchbay.gateway.traffic.Breakers;
 import io.patchbay.gateway.traffic.RateLimit;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.DecodeBudget;
+import io.patchbay.wamp.codec.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,11 +44,12 @@ final class Exchange {
     private final Services services;
     private final Operation operation;
     private final Action action;
-    private final HttpRequest http;
+    private final boolean isBodyDeferred;
     private final Trace trace;
     private final String language;
     private final Map<String, String> bindings;
     private final Map<String, Object> context = new HashMap<>();
+    private HttpRequest http;
     private String type = "";
     private Function<HttpResponse, HttpResponse> last = Function.identity();
 
@@ -57,6 +60,7 @@ final class Exchange {
     /**
      * @param bindings what the names in the path stand for, still encoded
      * @param trace by which the answer will be found again
+     * @param isBodyDeferred whether the body has yet to be read from the connection
      */
     Exchange(
             Services services,
@@ -64,7 +68,9 @@ final class Exchange {
             Action action,
             HttpRequest http,
             Map<String, String> bindings,
-            Trace trace) {
+            Trace trace,
+            boolean isBodyDeferred) {
+        this.isBodyDeferred = isBodyDeferred;
         this.services = services;
         this.operation = operation;
         this.action = action;
@@ -102,10 +108,6 @@ final class Exchange {
                                                     "expected to accept one of "
                                                             + terms.provides()));
         }
-        String given = MediaType.plain(String.join(",", http.header("content-type")));
-        Object body = services.bodies().read(given, http.body());
-        check(body);
-        context.put("request", RequestView.request(http, bindings, body, language, trace.id()));
         var login = Login.of(realm, terms.security(), http);
         Logins.Shared shared =
                 services.logins()
@@ -113,6 +115,7 @@ final class Exchange {
         CompletionStage<Outcome> outcome =
                 shared.session()
                         .exceptionally(this::notJoined)
+                        .thenCompose(this::readBody)
                         .thenCompose(session -> admit(session, shared.key(), stream))
                         .whenComplete((done, failure) -> shared.release());
         return stream.isPresent()
@@ -120,9 +123,48 @@ final class Exchange {
                 : outcome.thenApply(this::response);
     }
 
+    /** Receives and decodes the body, now that the realm has accepted the client. */
+    private CompletionStage<LocalSession> readBody(LocalSession session) {
+        if (Login.isRequired(operation.terms().security())
+                && !session.identity().authmethod().equals("anonymous")) {
+            http.exchange().trust();
+        }
+        if (!isBodyDeferred) {
+            decodeBody();
+            return CompletableFuture.completedStage(session);
+        }
+        return http.exchange()
+                .readBody()
+                .handle(
+                        (body, failure) -> {
+                            if (body == null) {
+                                throw new Problem(400, Problem.BAD_INPUT, "the body is incomplete");
+                            }
+                            http = http.with(body);
+                            decodeBody();
+                            return session;
+                        });
+    }
+
+    private void decodeBody() {
+        String given = MediaType.plain(String.join(",", http.header("content-type")));
+        try {
+            Object body = services.bodies().read(given, http.body(), newDecodeBudget());
+            check(body);
+            context.put("request", RequestView.request(http, bindings, body, language, trace.id()));
+        } catch (DecodeLimitException e) {
+            throw new Problem(413, Problem.BAD_INPUT, "the decoded body is too large");
+        }
+    }
+
+    private DecodeBudget newDecodeBudget() {
+        return new DecodeBudget(DecodeBudget.DEFAULT_LIMIT_BYTES, http.exchange()::reserveMemory);
+    }
+
     private void check(@Nullable Object body) {
         boolean isWithout = http.body().length == 0 && !operation.takesBody();
         if (operation.traffic().schema().isPresent() && !isWithout) {
+            BodySchema.chargeValidation(body, newDecodeBudget());
             List<BodySchema.Fault> faults = operation.traffic().schema().get().faults(body);
             if (!faults.isEmpty()) {
                 throw Problem.of(faults);
@@ -349,6 +391,9 @@ final class Exchange {
         Throwable cause = WampFailure.cause(failure);
         return switch (cause) {
             case Problem problem -> problem.response();
+            case DecodeLimitException tooLarge ->
+                    new Problem(502, "bondy.error.bad_gateway", "the decoded result is too large")
+                            .response();
             case WampFailure refused ->
                     new Problem(
                                     operation.terms().statusCodes().of(refused.error().toString()),

@@ -42,6 +42,11 @@ record Login(Credentials credentials, ConnectionInfo connection) {
                 security.type().equals("oidc") ? withCookies(request) : connection);
     }
 
+    /** Returns whether requests have to authenticate. */
+    static boolean isRequired(Security security) {
+        return !security.type().equals("none");
+    }
+
     static Problem missing(Uri realm, Security security) {
         String scheme = security.type().equals("basic") ? "Basic" : "Bearer";
         return Problem.unauthorized(

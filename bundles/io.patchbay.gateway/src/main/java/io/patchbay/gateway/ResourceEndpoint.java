@@ -19,6 +19,9 @@ final class ResourceEndpoint implements Endpoint {
     /** What an answer may take longer than its action. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
+    /** A longer body is not even received until the client has authenticated. */
+    private static final int EAGER_BODY_BYTES = 16 * 1024;
+
     private final Resource resource;
     private final Exchange.Services services;
     private final String methods;
@@ -51,6 +54,12 @@ final class ResourceEndpoint implements Endpoint {
         if (!type.isEmpty() && hasBody(head) && !accepts(terms, type)) {
             return answered(refusal(415, "expected one of " + terms.accepts()), terms, head);
         }
+        boolean isStreamed =
+                operation.isStreamed()
+                        && operation.traffic().schema().isEmpty()
+                        && !Bodies.isChecked(type);
+        boolean isDeferred =
+                !isStreamed && Login.isRequired(terms.security()) && mayHaveLargeBody(head);
         var gate = new Gate(operation.traffic());
         HttpHandler handler =
                 whole -> {
@@ -66,7 +75,8 @@ final class ResourceEndpoint implements Endpoint {
                                                             operation.action().orElseThrow(),
                                                             request,
                                                             bindings,
-                                                            trace)
+                                                            trace,
+                                                            isDeferred)
                                                     .answer())
                             .thenApply(
                                     response -> {
@@ -75,11 +85,7 @@ final class ResourceEndpoint implements Endpoint {
                                                 .with("x-request-id", trace.id());
                                     });
                 };
-        boolean isStreamed =
-                operation.isStreamed()
-                        && operation.traffic().schema().isEmpty()
-                        && !Bodies.isChecked(type);
-        return (isStreamed ? HttpIntake.streamed(handler) : HttpIntake.whole(handler))
+        return (isStreamed || isDeferred ? HttpIntake.streamed(handler) : HttpIntake.whole(handler))
                 .withBodyLimit(operation.bodyMaxBytes())
                 .withBodyTimeout(operation.bodyTimeout())
                 .withAnswerTimeout(operation.timeout().plus(GRACE));
@@ -99,6 +105,12 @@ final class ResourceEndpoint implements Endpoint {
     private static boolean hasBody(HttpRequest head) {
         return head.headers().containsKey("transfer-encoding")
                 || !head.header("content-length").stream().allMatch("0"::equals);
+    }
+
+    private static boolean mayHaveLargeBody(HttpRequest head) {
+        return head.headers().containsKey("transfer-encoding")
+                || head.header("content-length").stream()
+                        .anyMatch(length -> Long.parseLong(length) > EAGER_BODY_BYTES);
     }
 
     private static boolean accepts(Terms terms, String type) {

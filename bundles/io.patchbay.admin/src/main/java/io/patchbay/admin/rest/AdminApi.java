@@ -67,8 +67,10 @@ public final class AdminApi implements HttpRoute {
         }
         if (path.equals(FreeCall.PATH) && request.method().equals("POST")) {
             Credentials credentials = credentials(request);
-            var call = FreeCall.of(Arguments.body(request));
-            return run(request, credentials, call::in);
+            return run(
+                    request,
+                    credentials,
+                    session -> FreeCall.of(Arguments.body(request)).in(session));
         }
         List<Operation> there =
                 Operations.ALL.stream().filter(one -> one.path().match(path).isPresent()).toList();
@@ -110,13 +112,15 @@ public final class AdminApi implements HttpRoute {
             Operation operation, String path, HttpRequest request) {
         Credentials credentials = credentials(request);
         Map<String, String> bindings = operation.path().match(path).orElseThrow();
-        Payload payload = new Arguments(operation, bindings, request).payload();
         Uri procedure = Uri.of(operation.procedure());
         return run(
                 request,
                 credentials,
                 session ->
-                        session.call(procedure, WITHIN_A_MINUTE, payload)
+                        session.call(
+                                        procedure,
+                                        WITHIN_A_MINUTE,
+                                        new Arguments(operation, bindings, request).payload())
                                 .thenApply(result -> response(operation, request, result)));
     }
 
@@ -146,9 +150,12 @@ public final class AdminApi implements HttpRoute {
                         request.connection(),
                         request.exchange().loop())
                 .thenCompose(
-                        session ->
-                                work.in(session)
-                                        .whenComplete((answer, failure) -> session.close()));
+                        session -> {
+                            request.exchange().trust();
+                            return CompletableFuture.completedStage(session)
+                                    .thenCompose(work::in)
+                                    .whenComplete((answer, failure) -> session.close());
+                        });
     }
 
     static HttpResponse response(Operation operation, HttpRequest request, Payload result) {

@@ -285,7 +285,10 @@ public final class Forward implements ActionType {
         /** The body, for which there is the time that the head has left. */
         private CompletableFuture<byte[]> whole(HttpResponse answer) {
             CompletableFuture<byte[]> body =
-                    Whole.of(answer.stream().orElseThrow(), ANSWER_MAX_BYTES);
+                    Whole.of(
+                            answer.stream().orElseThrow(),
+                            ANSWER_MAX_BYTES,
+                            request.http().exchange());
             request.http().exchange().onGone(() -> body.cancel(true));
             return body.orTimeout(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
@@ -344,7 +347,7 @@ public final class Forward implements ActionType {
     private static @Nullable Object value(byte[] body, String type) {
         try {
             return type.contains("json") && body.length > 0
-                    ? Json.read(body)
+                    ? Json.readUntrusted(body)
                     : new String(body, StandardCharsets.UTF_8);
         } catch (InvalidJson e) {
             return new String(body, StandardCharsets.UTF_8);

@@ -1,5 +1,7 @@
 package io.patchbay.gateway.action;
 
+import io.patchbay.api.http.HttpExchange;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
@@ -13,9 +15,11 @@ final class Whole implements Flow.Subscriber<ByteBuffer> {
     private final CompletableFuture<byte[]> body = new CompletableFuture<>();
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final int limit;
+    private final HttpExchange exchange;
     private volatile Flow.@Nullable Subscription upstream;
 
-    private Whole(int limit) {
+    private Whole(int limit, HttpExchange exchange) {
+        this.exchange = exchange;
         this.limit = limit;
         body.whenComplete((whole, failure) -> leave(failure));
     }
@@ -27,8 +31,9 @@ final class Whole implements Flow.Subscriber<ByteBuffer> {
         }
     }
 
-    static CompletableFuture<byte[]> of(Flow.Publisher<ByteBuffer> source, int limit) {
-        var whole = new Whole(limit);
+    static CompletableFuture<byte[]> of(
+            Flow.Publisher<ByteBuffer> source, int limit, HttpExchange exchange) {
+        var whole = new Whole(limit, exchange);
         source.subscribe(whole);
         return whole.body;
     }
@@ -48,7 +53,7 @@ final class Whole implements Flow.Subscriber<ByteBuffer> {
         byte[] next = new byte[piece.remaining()];
         piece.get(next);
         bytes.writeBytes(next);
-        if (bytes.size() > limit) {
+        if (bytes.size() > limit || !exchange.reserveMemory(2L * next.length)) {
             body.completeExceptionally(new IOException("the answer is too large"));
         }
     }

@@ -5,6 +5,8 @@ import io.patchbay.api.http.HttpResponse;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.ref.SoftReference;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -37,7 +39,8 @@ public final class AnswerCache {
                 }
             };
 
-    private record Kept(HttpResponse response, long until) {}
+    /** Unauthenticated clients can fill the cache, so the JVM must be able to reclaim responses. */
+    private record Kept(SoftReference<HttpResponse> response, long until) {}
 
     /**
      * @param isShared whether everybody gets the same
@@ -55,16 +58,20 @@ public final class AnswerCache {
         }
         synchronized (kept) {
             Kept known = kept.get(key(request));
-            return known != null && clock.getAsLong() - known.until < 0 ? known.response : null;
+            return known != null && clock.getAsLong() - known.until < 0
+                    ? known.response.get()
+                    : null;
         }
     }
 
     private static String key(HttpRequest request) {
-        return request.target()
-                + "\n"
-                + request.header("accept")
-                + request.header("accept-language")
-                + request.header("origin");
+        String key =
+                request.target()
+                        + "\n"
+                        + request.header("accept")
+                        + request.header("accept-language")
+                        + request.header("origin");
+        return digest(key.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Keeps an answer, and tells the client how long it holds. */
@@ -83,7 +90,9 @@ public final class AnswerCache {
         }
         if (isShared && !age.isZero() && response.body().length <= BODY_MAX_BYTES) {
             synchronized (kept) {
-                kept.put(key(request), new Kept(named, clock.getAsLong() + age.toNanos()));
+                kept.put(
+                        key(request),
+                        new Kept(new SoftReference<>(named), clock.getAsLong() + age.toNanos()));
             }
         }
         return named;

@@ -6,6 +6,8 @@ import dev.harrel.jsonschema.SchemaNotFoundException;
 import dev.harrel.jsonschema.Validator;
 import dev.harrel.jsonschema.ValidatorFactory;
 
+import io.patchbay.wamp.codec.DecodeBudget;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
@@ -18,6 +20,9 @@ import java.util.regex.PatternSyntaxException;
 /** What bodies of requests must look like, as JSON Schema 2020-12 says it. Any thread. */
 public final class BodySchema {
     private static final int TOLD_MAX = 20;
+
+    /** The estimated heap size of the node, annotations and errors for one validated value. */
+    private static final int NODE_BYTES = 512;
 
     /** Members that are no schemas, whatever they look like. */
     private static final Set<String> VALUES =
@@ -82,6 +87,33 @@ public final class BodySchema {
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(
                     "pattern '" + pattern + "' has an error: " + e.getDescription(), e);
+        }
+    }
+
+    /**
+     * Charges the memory needed to validate a body. The validator creates a JSON pointer for each
+     * value, which repeats the keys of all enclosing objects.
+     *
+     * @throws io.patchbay.wamp.codec.DecodeLimitException if the budget is exceeded
+     */
+    public static void chargeValidation(@Nullable Object body, DecodeBudget budget) {
+        chargeValidation(body, 0, budget);
+    }
+
+    private static void chargeValidation(
+            @Nullable Object value, long pointerLength, DecodeBudget budget) {
+        // Escaping can double the length of a pointer, and a character can take two bytes.
+        budget.charge(NODE_BYTES + 4 * pointerLength);
+        if (value instanceof List<?> items) {
+            long length = pointerLength + 1 + Integer.toString(items.size()).length();
+            items.forEach(item -> chargeValidation(item, length, budget));
+        } else if (value instanceof Map<?, ?> members) {
+            members.forEach(
+                    (name, member) ->
+                            chargeValidation(
+                                    member,
+                                    pointerLength + 1 + String.valueOf(name).length(),
+                                    budget));
         }
     }
 

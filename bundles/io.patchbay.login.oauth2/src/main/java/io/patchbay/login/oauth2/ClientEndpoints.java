@@ -23,12 +23,11 @@ record ClientEndpoints(Uri realm, AccessTokens tokens, Users users) {
     /** RFC 6749, section 3.2. */
     HttpHandler token() {
         return Answers.toPost(
-                request -> {
-                    Fields form = Answers.form(request);
-                    return users.client(realm, request)
-                            .thenCompose(client -> granted(client, form, request))
-                            .thenApply(ClientEndpoints::told);
-                });
+                request ->
+                        users.client(realm, request)
+                                .thenCompose(
+                                        client -> granted(client, Answers.form(request), request))
+                                .thenApply(ClientEndpoints::told));
     }
 
     private CompletionStage<Optional<Granted>> granted(
@@ -77,23 +76,26 @@ record ClientEndpoints(Uri realm, AccessTokens tokens, Users users) {
     /** RFC 7009: who asks for the end of what is not good gets what it wants. */
     HttpHandler revoke() {
         return Answers.toPost(
-                request -> {
-                    String token = Answers.form(request).needed(TOKEN);
-                    return users.client(realm, request)
-                            .thenCompose(client -> tokens.revoke(realm, client.authid(), token))
-                            .thenApply(done -> HttpResponse.of(200));
-                });
+                request ->
+                        users.client(realm, request)
+                                .thenCompose(
+                                        client ->
+                                                tokens.revoke(
+                                                        realm, client.authid(), tokenOf(request)))
+                                .thenApply(done -> HttpResponse.of(200)));
     }
 
     /** RFC 7662. */
     HttpHandler introspect() {
         return Answers.toPost(
-                request -> {
-                    String token = Answers.form(request).needed(TOKEN);
-                    return users.client(realm, request)
-                            .thenApply(client -> tokens.describe(realm, token))
-                            .thenApply(found -> found.orElse(Map.of("active", false)))
-                            .thenApply(told -> Answers.secret(200, Json.write(told)));
-                });
+                request ->
+                        users.client(realm, request)
+                                .thenApply(client -> tokens.describe(realm, tokenOf(request)))
+                                .thenApply(found -> found.orElse(Map.of("active", false)))
+                                .thenApply(told -> Answers.secret(200, Json.write(told))));
+    }
+
+    private static String tokenOf(HttpRequest request) {
+        return Answers.form(request).needed(TOKEN);
     }
 }
