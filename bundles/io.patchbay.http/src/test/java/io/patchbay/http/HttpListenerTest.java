@@ -261,8 +261,10 @@ class HttpListenerTest {
             assertThat(client.read(5)).asString().isEqualTo("EARLY");
             client.send("late");
             assertThat(client.read(4)).asString().isEqualTo("LATE");
-            // Only the memory accounting, the new protocol and the tail remain.
-            assertThat(upgrade.pipelines.poll(10, TimeUnit.SECONDS)).hasSize(3);
+            // Apart from the listener's handlers, only the new protocol and the tail remain.
+            assertThat(upgrade.pipelines.poll(10, TimeUnit.SECONDS))
+                    .filteredOn(name -> !name.matches("(ChannelMemory|NioTransport).*"))
+                    .hasSize(2);
 
             kit.listener().unbindUpgrade(upgrade);
             assertThat(client.readToEnd()).isEqualTo("BYE");
