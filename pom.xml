@@ -26,17 +26,17 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>21</maven.compiler.release>
-    <!-- check or apply; where -->
+    <!-- Formatter mode (check or apply) and path -->
     <format>check</format>
     <format.path>.</format.path>
     <argLine/>
-    <!-- Tests are over before it pays to compile them well. -->
+    <!-- Tests are too short to benefit from optimizing JIT compilation. -->
     <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.short>
     <test.jvm.options>-Xmx768m</test.jvm.options>
     <!-- Tests record missing prerequisites in this file, one per build; itests/summary prints it. -->
     <maven.build.timestamp.format>yyyyMMdd-HHmmss</maven.build.timestamp.format>
     <skip.report>${maven.multiModuleProjectDirectory}/target/skipped-${maven.build.timestamp}.txt</skip.report>
-    <!-- What Error Prone holds for a bug is an error; of its advice, what tends to be one. -->
+    <!-- Fail on Error Prone's errors and on the warnings that usually indicate bugs. -->
     <errorprone.options>-XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:CatchAndPrintStackTrace:WARN -Xep:ClassCanBeStatic:WARN -Xep:DefaultCharset:WARN -Xep:DoubleCheckedLocking:WARN -Xep:EmptyCatch:WARN -Xep:FallThrough:WARN -Xep:IntLongMath:WARN -Xep:MissingOverride:WARN -Xep:NarrowCalculation:WARN -Xep:NonAtomicVolatileUpdate:WARN -Xep:OperatorPrecedence:WARN -Xep:SynchronizeOnNonFinalField:WARN -Xep:UnusedMethod:WARN -Xep:UnusedVariable:WARN -Xep:WaitNotInLoop:WARN</errorprone.options>
 
     <archunit.version>1.5.0</archunit.version>
@@ -85,7 +85,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- ours -->
+      <!-- Patchbay modules -->
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.json</artifactId><version>${project.version}</version></dependency>
@@ -183,7 +183,7 @@
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
 
-      <!-- tests and measurements -->
+      <!-- tests and benchmarks -->
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
@@ -225,7 +225,7 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <showDeprecation>true</showDeprecation>
-            <!-- One module is soon compiled: what a compiler that lives so briefly learns of itself does not pay. -->
+            <!-- The compiler process is too short-lived to benefit from profile-guided JIT compilation. -->
             <compilerArgs>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
@@ -238,7 +238,7 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <!-- Late evaluation: the coverage agent, where it is on, sets argLine. -->
+            <!-- Late evaluation: the coverage agent sets argLine when it is enabled. -->
             <argLine>@{argLine} ${test.jvm.short} ${test.jvm.options}</argLine>
             <systemPropertyVariables>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
@@ -257,7 +257,7 @@
               <patchbay.skip.report>${skip.report}</patchbay.skip.report>
             </systemPropertyVariables>
             <environmentVariables>
-              <!-- For the routers that tests start, and kill before they have tidied up. -->
+              <!-- For routers that tests start and then kill before they can clean up. -->
               <JAVA_OPTS>-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=${project.build.directory}</JAVA_OPTS>
             </environmentVariables>
           </configuration>
@@ -283,7 +283,7 @@
           <version>0.8.15</version>
           <configuration>
             <excludes>
-              <!-- Jars inside a bundle. -->
+              <!-- Jars embedded in a bundle. -->
               <exclude>lib/**</exclude>
             </excludes>
           </configuration>
@@ -342,7 +342,7 @@
     </profile>
 
     <profile>
-      <!-- Everything `verify` asks of the code beyond compiling and passing its tests. -Dquick leaves it out while one experiments. -->
+      <!-- The checks that `verify` runs in addition to compilation and tests. -Dquick skips them. -->
       <id>checks</id>
       <activation>
         <property>
@@ -378,7 +378,7 @@
             </executions>
           </plugin>
           <plugin>
-            <!-- All sources in one go, before the modules are built. Why not a formatter plug-in: see .mvn/Format.java. -->
+            <!-- Processes all sources before the modules are built. .mvn/Format.java explains why no plug-in is used. -->
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
             <inherited>false</inherited>

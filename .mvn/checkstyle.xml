@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Few rules, each for something that neither the formatter nor the compiler sees. -->
+<!-- Only rules that the formatter and compiler do not already enforce. -->
 <module name="Checker">
   <property name="charset" value="UTF-8"/>
   <module name="JavadocPackage"/>

@@ -1,23 +1,23 @@
 #!/usr/bin/env bash
 # Runs the same workloads against two routers in turn, each pinned to one core and the load generator to another, and prints
-# the ratio of medians. See README.md. Stops by process id what it started, and nothing else.
+# the ratio of medians. See README.md. Stops only the processes that it started, by PID.
 set -euo pipefail
 
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+script_dir=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
 usage() {
     cat <<'EOF'
 Usage: compare.sh --b COMMAND | --b-pid PID  [OPTION]...
 
-Sides. A is the bare relay unless told otherwise.
-  --a COMMAND       what starts A, in the foreground; it is stopped at the end
-  --a-url URL       where A listens: relay://, rs:// or ws://   (relay://127.0.0.1:19150)
-  --b COMMAND       what starts B, in the foreground
-  --b-pid PID       B runs already: pin that process for the time, then set it free
-  --b-url URL       where B listens                             (rs://127.0.0.1:18082)
-  --b-ws URL        where B listens for WebSocket               (ws://127.0.0.1:18080/ws)
+Targets (A defaults to the baseline relay):
+  --a COMMAND       command that runs A in the foreground; it is stopped at the end
+  --a-url URL       URL of A: relay://, rs:// or ws://          (relay://127.0.0.1:19150)
+  --b COMMAND       command that runs B in the foreground
+  --b-pid PID       use a running process as B; it is pinned during the benchmark
+  --b-url URL       URL of B                                    (rs://127.0.0.1:18082)
+  --b-ws URL        WebSocket URL of B                          (ws://127.0.0.1:18080/ws)
 
-Runs.
+Runs:
   --rounds N        measured rounds per case                    (5)
   --warmup S        seconds before each measurement             (2)
   --seconds S       seconds of each measurement                 (4)
@@ -28,16 +28,16 @@ Runs.
   --realm NAME      realm to join                               (realm1)
   --java COMMAND    Java 21 or later                            ($JAVA_HOME/bin/java or java)
   --out FILE        JSON lines of all runs                      (target/compare.jsonl)
-  --update FILE     replace what stands between the lines <!-- results --> and <!-- /results --> of FILE
-  --list            name the cases and end
+  --update FILE     replace the text between the lines <!-- results --> and <!-- /results --> of FILE
+  --list            list the cases and exit
 EOF
 }
 
-# name | how | what is expected | workload
+# name | mode | expected limits | workload
 #   pair: both sides.  half: both, at half of B's capacity.  transport: B over rs:// as A, over ws:// as B.
-#   solo, idle, warm: what a relay cannot do: B alone then, otherwise both. idle starts them afresh if it can; warm repeats the
-#   workload as long as it takes for compiled code before it counts.
-# The limit of a pair is that of B : relay; with another A there are no limits.
+#   solo, idle, warm: B only if A is the relay, which does not support them; otherwise both. idle restarts the routers if
+#   possible; warm repeats the workload for JIT warm-up before measuring.
+# The limit of a pair applies to the ratio B : relay. No limits apply with another A.
 cases() {
     cat <<EOF
 idle-$sessions|idle|heap_bytes_per_session<=6144,resident_bytes_per_session<=10240|idle --serializer msgpack
@@ -67,15 +67,15 @@ die() {
     exit 2
 }
 
-note() {
+log() {
     echo "$(date +%T) $*" >&2
 }
 
 # ---- options
 
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-jar=$here/target/patchbay-bench.jar
-out=$here/target/compare.jsonl
+jar=$script_dir/target/patchbay-bench.jar
+out=$script_dir/target/compare.jsonl
 rounds=5 warmup=2 seconds=4 sessions=15000 filter=. realm=realm1 update='' list=''
 router_core=0 load_core=1
 relay_port=19150
@@ -133,12 +133,12 @@ case $a_url in relay://*) a_is_relay=yes ;; esac
 
 a_pid='' b_pid=''
 
-# The process and all that it started.
-tree() {
+# Prints the PIDs of a process and its descendants.
+process_tree() {
     local child
     echo "$1"
     for child in $(ps -o pid= --ppid "$1"); do
-        tree "$child"
+        process_tree "$child"
     done
 }
 
@@ -152,9 +152,9 @@ await_port() { # URL PID
     port=${port%%/*}
     local tries=0
     until (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do
-        alive "$2" || die "what was to listen on $1 has ended"
+        alive "$2" || die "the process exited before listening on $1"
         tries=$((tries + 1))
-        [ $tries -lt 300 ] || die "nothing listens on $1"
+        [ $tries -lt 300 ] || die "timed out waiting for a listener on $1"
         sleep 0.1
     done
 }
@@ -164,7 +164,7 @@ start() { # COMMAND URL: sets $started
     local port=${address##*:}
     port=${port%%/*}
     if (exec 3<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; then
-        die "something listens on $2 already"
+        die "$2 is already in use"
     fi
     taskset -c "$router_core" bash -c "exec $1" >>"$out.log" 2>&1 &
     started=$!
@@ -173,7 +173,7 @@ start() { # COMMAND URL: sets $started
 
 stop() { # PID
     local pids pid tries=0
-    pids=$(tree "$1")
+    pids=$(process_tree "$1")
     for pid in $pids; do
         kill "$pid" 2>/dev/null || true
     done
@@ -218,7 +218,7 @@ restart_b() {
     fi
 }
 
-finish() {
+cleanup() {
     trap - EXIT
     if [ -n "$a_pid" ]; then stop "$a_pid"; fi
     if [ -n "$b_given_pid" ]; then
@@ -227,7 +227,7 @@ finish() {
         stop "$b_pid"
     fi
 }
-trap finish EXIT
+trap cleanup EXIT
 trap 'exit 130' INT TERM
 
 # ---- runs
@@ -238,24 +238,24 @@ load() { # CASE SIDE ROUND EXPECT URL PID WORKLOAD...
     taskset -c "$load_core" "$java" -Xms256m -jar "$jar" load "$@" --url "$url" --pid "$pid" --realm "$realm" \
         --warmup "$warmup" --seconds "$seconds" \
         --tag case="$name" --tag side="$side" --tag round="$round" --tag expect="$expect" --out "$out" >/dev/null ||
-        note "failed: $name, side $side; see $out"
+        log "failed: $name, side $side; see $out"
     sleep 0.3
 }
 
-# One round of a case; who goes first changes from round to round.
+# Runs one round of a case, alternating the order of A and B.
 pair() { # CASE ROUND EXPECT A_URL A_PID B_URL B_PID WORKLOAD...
-    local name=$1 round=$2 expect=$3 a_at=$4 a_process=$5 b_at=$6 b_process=$7
+    local name=$1 round=$2 expect=$3 a_endpoint=$4 a_process=$5 b_endpoint=$6 b_process=$7
     shift 7
     if [ $((round % 2)) -eq 0 ]; then
-        load "$name" a "$round" "$expect" "$a_at" "$a_process" "$@"
-        load "$name" b "$round" "$expect" "$b_at" "$b_process" "$@"
+        load "$name" a "$round" "$expect" "$a_endpoint" "$a_process" "$@"
+        load "$name" b "$round" "$expect" "$b_endpoint" "$b_process" "$@"
     else
-        load "$name" b "$round" "$expect" "$b_at" "$b_process" "$@"
-        load "$name" a "$round" "$expect" "$a_at" "$a_process" "$@"
+        load "$name" b "$round" "$expect" "$b_endpoint" "$b_process" "$@"
+        load "$name" a "$round" "$expect" "$a_endpoint" "$a_process" "$@"
     fi
 }
 
-# Half of the throughput that B shows with four callers, each eight calls deep.
+# Prints half of B's throughput with four callers and eight calls in flight each.
 half_rate() {
     local probe=$out.probe
     rm -f "$probe"
@@ -264,26 +264,26 @@ half_rate() {
     rm -f "$probe"
 }
 
-run_case() { # NAME HOW EXPECT WORKLOAD...
-    local name=$1 how=$2 expect=$3 round
+run_case() { # NAME MODE EXPECT WORKLOAD...
+    local name=$1 mode=$2 expect=$3 round
     shift 3
-    if [ "$how" = half ]; then
-        how=pair
+    if [ "$mode" = half ]; then
+        mode=pair
         set -- "$@" --rate "$(half_rate)"
     fi
-    if [ -z "$a_is_relay" ] && [ "$how" != transport ]; then
+    if [ -z "$a_is_relay" ] && [ "$mode" != transport ]; then
         expect=$(without_limits "$expect")
-        how=${how/solo/pair}
-        how=${how/warm/pair}
+        mode=${mode/solo/pair}
+        mode=${mode/warm/pair}
     fi
-    if [ "$how" = warm ]; then
+    if [ "$mode" = warm ]; then
         for round in 1 2 3; do
             load "$name" b 0 "$expect" "$b_url" "$b_pid" "$@"
         done
     fi
     for round in $(seq 0 "$rounds"); do
-        note "$name, round $round of $rounds"
-        case $how in
+        log "$name, round $round of $rounds"
+        case $mode in
             pair) pair "$name" "$round" "$expect" "$a_url" "$a_pid" "$b_url" "$b_pid" "$@" ;;
             transport) pair "$name" "$round" "$expect" "$b_url" "$b_pid" "$b_ws" "$b_pid" "$@" ;;
             solo | warm) load "$name" b "$round" "$expect" "$b_url" "$b_pid" "$@" ;;
@@ -296,7 +296,7 @@ without_limits() {
     printf %s "$1" | sed 's/[<>]=[0-9.]*//g'
 }
 
-# Memory grows once: a fresh process each round, warmed up by a fifth of the sessions; three rounds are enough.
+# Memory grows only once, so each of the three rounds uses a new process, warmed up with a fifth of the sessions.
 idle() { # CASE ROUND EXPECT WORKLOAD...
     local name=$1 round=$2 expect=$3
     shift 3
@@ -316,11 +316,11 @@ idle() { # CASE ROUND EXPECT WORKLOAD...
 describe() {
     echo "$(date -u +%F), $(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | head -1), $(nproc --all) cores," \
         "$("$java" -version 2>&1 | head -1), router and load on one core each, medians of $rounds rounds of $seconds s."
-    echo "A: \`$a_url\`, B: \`$b_url\`. Range: least and greatest of the rounds. Noise: cores that others used, at worst."
+    echo "A: \`$a_url\`, B: \`$b_url\`. Range: minimum and maximum of the rounds. Noise: peak cores used by other processes."
     echo
 }
 
-# Replaces what stands between the marks in FILE by standard input.
+# Replaces the text between the markers in FILE with standard input.
 update() { # FILE
     table=$(cat) awk '
         /<!-- results -->/ { print; print ""; print ENVIRON["table"]; print ""; inside = 1; next }
@@ -339,11 +339,11 @@ mkdir -p "$(dirname "$out")"
 : >"$out.log"
 start_a
 start_b
-while IFS='|' read -r name how expect workload <&3; do
+while IFS='|' read -r name mode expect workload <&3; do
     if [[ $name =~ $filter ]]; then
-        # The workload is words on purpose.
+        # Word splitting of the workload is intended.
         # shellcheck disable=SC2086
-        run_case "$name" "$how" "$expect" $workload
+        run_case "$name" "$mode" "$expect" $workload
     fi
 done 3< <(cases)
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What HTTP requests cost a server: CPU of its process per request, and latency, by wrk on one core. Usage: http.sh PID URL [SECONDS [CONNECTIONS]]
+# Measures a server's CPU time per HTTP request and its latency, with wrk on one core. Usage: http.sh PID URL [SECONDS [CONNECTIONS]]
 set -euo pipefail
 
 pid=$1 url=$2 seconds=${3:-5} connections=${4:-32}

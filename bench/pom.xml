@@ -10,18 +10,18 @@
 
   <artifactId>patchbay-bench</artifactId>
 
-  <name>Patchbay bench</name>
-  <description>Load driver for any WAMP router, the bare relay to compare with, and micro-benchmarks</description>
+  <name>Patchbay :: Benchmarks</name>
+  <description>Load generator for any WAMP router, a baseline byte relay, and microbenchmarks</description>
 
   <properties>
-    <!-- JMH fills fields in @Setup; what it generates is not ours to mend -->
+    <!-- JMH initializes fields in @Setup, and we cannot fix its generated code. -->
     <errorprone.options>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepExcludedPaths:.*/generated-sources/.*</errorprone.options>
   </properties>
 
   <dependencies>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
-    <!-- the relay, and the bare HTTP server -->
+    <!-- Baseline relay and HTTP server -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
@@ -29,7 +29,7 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
-    <!-- micro-benchmarks: what is measured, and what it is compared with -->
+    <!-- Microbenchmark subjects and baselines -->
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.api</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.core</artifactId></dependency>
@@ -37,7 +37,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.cryptosign</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.ticket</artifactId></dependency>
     <dependency>
-      <!-- Its store in memory; what it tests with stays away. -->
+      <!-- Provides the in-memory store; its test libraries are excluded. -->
       <groupId>io.patchbay</groupId><artifactId>io.patchbay.testkit</artifactId>
       <exclusions>
         <exclusion><groupId>org.junit.jupiter</groupId><artifactId>*</artifactId></exclusion>
@@ -86,7 +86,7 @@
                   <excludes>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/INDEX.LIST</exclude>
-                    <!-- Signatures of what is no longer one jar: Java would refuse this one. -->
+                    <!-- The original jar signatures are invalid in the shaded jar, and the JVM would reject it. -->
                     <exclude>META-INF/*.SF</exclude>
                     <exclude>META-INF/*.RSA</exclude>
                     <exclude>META-INF/*.DSA</exclude>

@@ -12,7 +12,7 @@
   <packaging>pom</packaging>
 
   <name>Patchbay :: Bundles</name>
-  <description>What all bundles share: one folder = one module = one bundle = one root package, all named alike</description>
+  <description>Parent of all bundles; each uses one name for its directory, module, bundle and root package</description>
 
   <modules>
     <module>io.patchbay.wamp</module>

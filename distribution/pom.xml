@@ -12,7 +12,7 @@
   <packaging>pom</packaging>
 
   <name>Patchbay :: Distribution</name>
-  <description>What an operator unpacks and runs: a folder, a tar.gz and a zip</description>
+  <description>The runnable distribution as a directory, a tar.gz and a zip</description>
 
   <dependencies>
     <!-- lib/: the class path of the launcher -->
@@ -23,7 +23,7 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId></dependency>
 
-    <!-- system/: what the features name -->
+    <!-- system/: the bundles listed in the features -->
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.function</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.promise</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.util.converter</artifactId></dependency>
@@ -93,7 +93,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.metrics</artifactId></dependency>
 
-    <!-- connectors/: plug-ins for whoever needs them -->
+    <!-- connectors/: optional plug-ins -->
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.kafka</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.mqtt</artifactId></dependency>
   </dependencies>
@@ -125,7 +125,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The folder, which is run on this machine; the archives are for any. -->
+        <!-- Only for the unpacked directory, which runs on the build machine; the archives must be portable. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
@@ -140,7 +140,7 @@
               <arguments>
                 <argument>prepare</argument>
               </arguments>
-              <!-- Where no router can start one can still be built; the script says why nothing is prepared. -->
+              <!-- Do not fail the build if the router cannot start; the script reports why no AOT cache was created. -->
               <successCodes>
                 <successCode>0</successCode>
                 <successCode>1</successCode>
@@ -154,7 +154,7 @@
 
   <profiles>
     <profile>
-      <!-- The coverage of all bundles by their tests, in one report: target/site/jacoco-aggregate. -->
+      <!-- Aggregate coverage report of all bundles: target/site/jacoco-aggregate. -->
       <id>checks</id>
       <activation>
         <property>

@@ -11,7 +11,7 @@
   <artifactId>itests</artifactId>
 
   <name>Patchbay :: Integration tests</name>
-  <description>Tests of the whole: architecture (surefire), the built distribution and real clients (failsafe)</description>
+  <description>System tests: architecture (surefire), the built distribution and real clients (failsafe)</description>
 
   <properties>
     <!-- Tests only: there is nothing to install. -->
@@ -113,7 +113,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- The launcher, which is among the classes under test, writes its log below it. -->
+            <!-- The launcher is among the classes under test and writes its log under this directory. -->
             <patchbay.base>${project.build.directory}</patchbay.base>
             <patchbay.distribution>${maven.multiModuleProjectDirectory}/distribution/target/patchbay-${project.version}</patchbay.distribution>
             <java.protocol.handler.pkgs>org.ops4j.pax.url</java.protocol.handler.pkgs>

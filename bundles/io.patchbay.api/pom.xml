@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.api</artifactId>
 
   <name>Patchbay :: Extension points</name>
-  <description>What plug-ins implement and what the router gives them</description>
+  <description>Interfaces that plug-ins implement and services that the router provides</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.auth.anonymous</artifactId>
 
   <name>Patchbay :: Anonymous authentication</name>
-  <description>Lets peers in that name nobody, where a realm allows it</description>
+  <description>Anonymous access to realms that allow it</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -10,8 +10,8 @@
 
   <artifactId>io.patchbay.auth.cookie</artifactId>
 
-  <name>Patchbay :: Cookies</name>
-  <description>Lets in users whose browser has a ticket of theirs</description>
+  <name>Patchbay :: Cookie authentication</name>
+  <description>Authentication with a ticket in a browser cookie</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

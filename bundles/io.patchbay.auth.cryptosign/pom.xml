@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.auth.cryptosign</artifactId>
 
   <name>Patchbay :: WAMP-Cryptosign</name>
-  <description>Lets in users who sign a challenge with a private key</description>
+  <description>Public-key challenge-response authentication</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -10,8 +10,8 @@
 
   <artifactId>io.patchbay.auth.jwt</artifactId>
 
-  <name>Patchbay :: Tokens of other issuers</name>
-  <description>Lets in who has a JSON Web Token of an issuer that the realm trusts</description>
+  <name>Patchbay :: JWT authentication</name>
+  <description>Authentication with a JSON Web Token from a trusted issuer</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

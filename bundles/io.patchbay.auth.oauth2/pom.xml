@@ -10,8 +10,8 @@
 
   <artifactId>io.patchbay.auth.oauth2</artifactId>
 
-  <name>Patchbay :: OAuth 2</name>
-  <description>Lets in users who have an access token of the realm</description>
+  <name>Patchbay :: OAuth 2 authentication</name>
+  <description>Authentication with an access token issued by the realm</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.auth.password</artifactId>
 
   <name>Patchbay :: Password authentication</name>
-  <description>Lets in users who send their password</description>
+  <description>Authentication with a clear-text password</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.auth.scram</artifactId>
 
   <name>Patchbay :: WAMP-SCRAM</name>
-  <description>Lets in users who prove that they know their password, and proves that the router knows them</description>
+  <description>Mutual password-based authentication</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.auth.ticket</artifactId>
 
   <name>Patchbay :: Ticket authentication</name>
-  <description>Lets in users who have a ticket</description>
+  <description>Authentication with a ticket</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

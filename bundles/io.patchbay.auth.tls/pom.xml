@@ -10,8 +10,8 @@
 
   <artifactId>io.patchbay.auth.tls</artifactId>
 
-  <name>Patchbay :: Client certificates</name>
-  <description>Lets in users whose TLS certificate names them</description>
+  <name>Patchbay :: TLS authentication</name>
+  <description>Authentication with a TLS client certificate</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

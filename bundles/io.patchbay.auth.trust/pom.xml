@@ -10,8 +10,8 @@
 
   <artifactId>io.patchbay.auth.trust</artifactId>
 
-  <name>Patchbay :: Trust</name>
-  <description>Lets in users by their name alone, from where a realm trusts all</description>
+  <name>Patchbay :: Trust authentication</name>
+  <description>Authentication by username alone from trusted addresses</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.auth.wampcra</artifactId>
 
   <name>Patchbay :: WAMP-CRA</name>
-  <description>Lets in users who sign a challenge with a secret that they share</description>
+  <description>Challenge-response authentication with a shared secret</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.bridge.http</artifactId>
 
   <name>Patchbay :: Webhooks</name>
-  <description>Posts events to web servers, signed</description>
+  <description>Delivers events as signed HTTP POST requests</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

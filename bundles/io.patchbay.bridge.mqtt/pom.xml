@@ -18,7 +18,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.api</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
 
-    <!-- carried along: nobody who uses this bundle sees them -->
+    <!-- Embedded; not visible to dependents of this bundle -->
     <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.mqttv5.client</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.eclipse.paho</groupId><artifactId>org.eclipse.paho.client.mqttv3</artifactId><optional>true</optional></dependency>
 

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.bridge</artifactId>
 
   <name>Patchbay :: Bridges</name>
-  <description>Brings events to brokers and their records into realms, and loses none</description>
+  <description>At-least-once delivery of events to and from external brokers</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

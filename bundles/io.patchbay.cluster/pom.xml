@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.cluster</artifactId>
 
   <name>Patchbay :: Cluster</name>
-  <description>Which nodes there are, and the links between them</description>
+  <description>Cluster membership and inter-node connections</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

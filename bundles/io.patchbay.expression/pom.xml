@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.expression</artifactId>
 
   <name>Patchbay :: Expressions</name>
-  <description>The expressions in API and bridge specifications</description>
+  <description>Expression language for API and bridge specifications</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.json</artifactId></dependency>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.gateway</artifactId>
 
   <name>Patchbay :: API gateway</name>
-  <description>REST APIs that are described in documents and answered by WAMP</description>
+  <description>Declarative REST APIs backed by WAMP</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

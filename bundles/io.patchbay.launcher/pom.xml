@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.launcher</artifactId>
 
   <name>Patchbay :: Launcher</name>
-  <description>Starts the framework, installs what the features name, reports what fails</description>
+  <description>Starts the OSGi framework, installs the features and reports failures</description>
 
   <dependencies>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId></dependency>
@@ -30,7 +30,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- Logging of the tests goes there. -->
+            <!-- Location of the test logs. -->
             <patchbay.base>${project.build.directory}</patchbay.base>
           </systemPropertyVariables>
         </configuration>

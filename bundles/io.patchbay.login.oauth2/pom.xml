@@ -10,8 +10,8 @@
 
   <artifactId>io.patchbay.login.oauth2</artifactId>
 
-  <name>Patchbay :: OAuth 2 over HTTP</name>
-  <description>The authorization server of OAuth 2 that realms have</description>
+  <name>Patchbay :: OAuth 2 authorization server</name>
+  <description>OAuth 2 authorization server for each realm</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

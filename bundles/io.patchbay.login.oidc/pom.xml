@@ -10,8 +10,8 @@
 
   <artifactId>io.patchbay.login.oidc</artifactId>
 
-  <name>Patchbay :: Login by OpenID Connect</name>
-  <description>Lets in browsers whose users another provider knows</description>
+  <name>Patchbay :: OpenID Connect login</name>
+  <description>Browser login through an external identity provider</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.login</artifactId>
 
   <name>Patchbay :: Login endpoints</name>
-  <description>Serves the places where clients of a realm log in, without an API</description>
+  <description>Login endpoints for realms without a gateway API</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

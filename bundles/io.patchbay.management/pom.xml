@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.management</artifactId>
 
   <name>Patchbay :: Management</name>
-  <description>Answers the calls of bondy.* in every realm</description>
+  <description>Dispatches bondy.* management calls in every realm</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.metrics</artifactId>
 
   <name>Patchbay :: Metrics</name>
-  <description>Prometheus exposition of what the router counts</description>
+  <description>Router metrics in the Prometheus text format</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.relay</artifactId>
 
   <name>Patchbay :: Edge relay</name>
-  <description>Joins realms with those of a distant router, as a client there</description>
+  <description>Links local realms to a remote router by connecting as a client</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

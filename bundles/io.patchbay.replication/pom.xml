@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.replication</artifactId>
 
   <name>Patchbay :: Replication</name>
-  <description>The same durable records on all nodes of a cluster</description>
+  <description>Replicates the store to all cluster nodes</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

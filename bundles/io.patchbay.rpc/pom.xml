@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.rpc</artifactId>
 
   <name>Patchbay :: RPC gateway</name>
-  <description>Procedures of realms that HTTP services answer</description>
+  <description>WAMP procedures backed by HTTP services</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

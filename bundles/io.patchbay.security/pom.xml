@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.security</artifactId>
 
   <name>Patchbay :: Security</name>
-  <description>Realms, and who may do what in them</description>
+  <description>Realms, authentication and authorization</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.serializer.bert</artifactId>
 
   <name>Patchbay :: BERT serializer</name>
-  <description>WAMP messages as terms of Erlang</description>
+  <description>WAMP messages as Erlang terms</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.serializer.flatbuffers</artifactId>
 
   <name>Patchbay :: FlatBuffers serializer</name>
-  <description>WAMP messages as tables of FlatBuffers</description>
+  <description>WAMP messages as FlatBuffers tables</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

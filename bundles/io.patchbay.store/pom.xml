@@ -11,10 +11,10 @@
   <artifactId>io.patchbay.store</artifactId>
 
   <name>Patchbay :: Store</name>
-  <description>Durable records in one checked file</description>
+  <description>Durable records in one checksummed file</description>
 
   <properties>
-    <!-- What MVStore asserts while it searches a damaged file is what it finds out otherwise. -->
+    <!-- MVStore's assertions fire while it scans a corrupt file, on errors that it also detects without them. -->
     <test.jvm.options>-Xmx768m -da:org.h2...</test.jvm.options>
   </properties>
 

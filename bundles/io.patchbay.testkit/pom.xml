@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.testkit</artifactId>
 
   <name>Patchbay :: Test kit</name>
-  <description>Contracts and doubles for the tests of bundles; not shipped</description>
+  <description>Contract tests and test doubles for bundles; not shipped</description>
 
   <properties>
     <!-- The main sources of this module are test code. -->

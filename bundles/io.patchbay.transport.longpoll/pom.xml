@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.transport.longpoll</artifactId>
 
   <name>Patchbay :: Long-poll transport</name>
-  <description>WAMP over HTTP requests that wait</description>
+  <description>WAMP over HTTP long polling</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

@@ -10,7 +10,7 @@
 
   <artifactId>io.patchbay.transport.netty</artifactId>
 
-  <name>Patchbay :: Netty floor</name>
+  <name>Patchbay :: Network layer</name>
   <description>Event loops, listeners and TLS shared by the transports</description>
 
   <dependencies>

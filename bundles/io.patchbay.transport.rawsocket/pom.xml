@@ -10,7 +10,7 @@
 
   <artifactId>io.patchbay.transport.rawsocket</artifactId>
 
-  <name>Patchbay :: Raw socket transport</name>
+  <name>Patchbay :: RawSocket transport</name>
   <description>WAMP over TCP and Unix domain sockets</description>
 
   <dependencies>

@@ -11,7 +11,7 @@
   <artifactId>io.patchbay.wamp</artifactId>
 
   <name>Patchbay :: WAMP protocol</name>
-  <description>The WAMP protocol as data: messages, URIs, ids, options, codec</description>
+  <description>WAMP data model: messages, URIs, IDs, options and codec</description>
 
   <dependencies>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>

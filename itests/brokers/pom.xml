@@ -2,13 +2,13 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- No parent: what ours manages (Netty, Jackson, SLF4J) would replace what these brokers were built and released with. -->
+  <!-- No parent POM: its managed versions (Netty, Jackson, SLF4J) would override those of the brokers. -->
   <groupId>io.patchbay</groupId>
   <artifactId>brokers</artifactId>
   <version>0.1.0</version>
 
-  <name>Patchbay :: Brokers for tests</name>
-  <description>Kafka and MQTT brokers that tests start as processes of their own; not shipped</description>
+  <name>Patchbay :: Test brokers</name>
+  <description>Kafka and MQTT brokers that tests run as separate processes; not shipped</description>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -27,7 +27,7 @@
       <artifactId>kafka-tools</artifactId>
       <version>4.4.0</version>
       <exclusions>
-        <!-- What runs Kafka Connect, which is a server of its own. -->
+        <!-- Runtime of Kafka Connect, which is a separate server. -->
         <exclusion>
           <groupId>org.apache.kafka</groupId>
           <artifactId>connect-runtime</artifactId>
@@ -121,7 +121,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- Whoever starts a broker finds its libraries by this file: its own class path stays free of them. -->
+        <!-- Tests read the brokers' class path from this file, which keeps the libraries off their own class path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.9.0</version>

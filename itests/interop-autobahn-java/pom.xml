@@ -2,13 +2,13 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- No parent: what ours manages (Netty, Jackson, SLF4J) would replace what this client was built and released with. -->
+  <!-- No parent POM: its managed versions (Netty, Jackson, SLF4J) would override those of the client. -->
   <groupId>io.patchbay</groupId>
   <artifactId>interop-autobahn-java</artifactId>
   <version>0.1.0</version>
 
   <name>Patchbay :: Interoperability :: autobahn-java</name>
-  <description>The client for Java that the interop tests start, with all its libraries in target/lib</description>
+  <description>Java client for the interoperability tests, with its libraries in target/lib</description>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -22,7 +22,7 @@
       <artifactId>autobahn-java</artifactId>
       <version>20.6.1</version>
     </dependency>
-    <!-- what it brings, to compile with as well -->
+    <!-- Transitive dependencies that are also needed at compile time -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

@@ -12,7 +12,7 @@
   <artifactId>interop</artifactId>
 
   <name>Patchbay :: Interoperability</name>
-  <description>Clients that others wrote, against the built distribution</description>
+  <description>Tests third-party clients against the built distribution</description>
 
   <properties>
     <!-- Tests only: there is nothing to install. -->
@@ -20,7 +20,7 @@
   </properties>
 
   <dependencies>
-    <!-- for the order of the build -->
+    <!-- Enforces the build order -->
     <dependency><groupId>io.patchbay</groupId><artifactId>distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>interop-autobahn-java</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
 

@@ -3,7 +3,7 @@
 <configuration scan="true" scanPeriod="10 seconds">
   <variable name="LOG_DIR" value="${patchbay.base:-.}/log"/>
 
-  <!-- %kvp: realm, session and other facts that come with a message. -->
+  <!-- %kvp: key-value pairs of the log event, such as realm and session. -->
   <variable name="PATTERN" value="%d{HH:mm:ss.SSS} %-5level [%thread] %logger{24} - %msg %kvp%n"/>
 
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">

@@ -32,7 +32,7 @@
         <include>CHANGELOG.md</include>
       </includes>
     </fileSet>
-    <!-- empty folders -->
+    <!-- Empty directories -->
     <fileSet>
       <directory>src/main/etc</directory>
       <outputDirectory>data</outputDirectory>
@@ -62,7 +62,7 @@
       </includes>
     </dependencySet>
     <dependencySet>
-      <!-- The launcher reads features with a JSON parser of its own, so that one in system/ can be replaced. -->
+      <!-- The launcher has its own JSON parser for features, so that the one in system/ can be replaced. -->
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
@@ -96,7 +96,7 @@
       </excludes>
     </dependencySet>
     <dependencySet>
-      <!-- Large, and of no use to whoever has no such broker: copied to deploy/ by those who do. -->
+      <!-- Large and optional: operators copy the connectors they need to deploy/. -->
       <outputDirectory>connectors</outputDirectory>
       <outputFileNameMapping>${artifact.artifactId}.${artifact.extension}</outputFileNameMapping>
       <useTransitiveDependencies>false</useTransitiveDependencies>

@@ -1,28 +1,28 @@
-// Lets a test drive a WAMP library: requests come in on standard input, answers and news go out on
-// standard output, a JSON object a line. The protocol is described in Agent.java.
+// Lets a test drive a WAMP library. Reads requests from standard input and writes responses and
+// notifications to standard output, one JSON object per line. See Agent.java for the protocol.
 
 import { createInterface } from 'node:readline';
 
-/** What a procedure that fails answers with. */
+/** The error URI returned by the failing test procedure. */
 export const REFUSED = 'com.example.error.refused';
 
-/** An ERROR or ABORT of the router, in the terms of the test. */
-export class Refusal extends Error {
+/** A library-independent representation of an ERROR or ABORT from the router. */
+export class WampError extends Error {
     constructor(uri, args, kwargs) {
         super(uri);
         this.refusal = { uri, args: args ?? [], kwargs: kwargs ?? {} };
     }
 }
 
-/** Tells the test what happened without being asked. */
-export function tell(session, kind, news = {}) {
-    write({ news: kind, session, ...news });
+/** Sends a notification to the test. */
+export function notify(session, kind, fields = {}) {
+    write({ news: kind, session, ...fields });
 }
 
 /**
  * Serves requests until standard input ends.
  *
- * @param connect opens a session: takes a request, gives an object with a method per operation
+ * @param connect opens a session: takes a request, returns an object with a method per operation
  */
 export function serve(connect) {
     const sessions = new Map();

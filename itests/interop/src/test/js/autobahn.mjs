@@ -1,9 +1,9 @@
-// AutobahnJS behind the protocol of the interop tests.
+// Adapts AutobahnJS to the interoperability test protocol.
 
 import autobahn from 'autobahn';
 import nacl from 'tweetnacl';
 import './xmlhttprequest.mjs';
-import { REFUSED, Refusal, serve, tell } from './agent.mjs';
+import { REFUSED, WampError, serve, notify } from './agent.mjs';
 
 const SERIALIZERS = {
     json: autobahn.serializer.JSONSerializer,
@@ -25,22 +25,22 @@ function transport({ url, serializer }) {
     }
 }
 
-async function refusing(promise) {
+async function mapErrors(promise) {
     try {
         return await promise;
     } catch (e) {
-        throw e instanceof autobahn.Error ? new Refusal(e.error, e.args, e.kwargs) : e;
+        throw e instanceof autobahn.Error ? new WampError(e.error, e.args, e.kwargs) : e;
     }
 }
 
-/** What a connection needs to authenticate itself; nothing for an anonymous one. */
+/** Returns the authentication options, which are empty for an anonymous connection. */
 function credentials({ login }) {
     if (!login) {
         return {};
     }
     const { method, authid, secret } = login;
     const keys = method === 'cryptosign' && nacl.sign.keyPair.fromSeed(Buffer.from(secret, 'hex'));
-    const answers = {
+    const handlers = {
         password: () => secret,
         ticket: () => secret,
         wampcra: ({ challenge, salt, iterations, keylen }) =>
@@ -51,12 +51,12 @@ function credentials({ login }) {
         authid,
         authmethods: [method],
         authextra: keys ? { pubkey: autobahn.auth_cryptosign.public_key(keys), channel_binding: null } : {},
-        onchallenge: (session, asked, extra) => answers[asked](extra),
+        onchallenge: (session, authmethod, extra) => handlers[authmethod](extra),
     };
 }
 
-/** The members of details that are there, named as in the specification. */
-function about(details) {
+/** Returns the details that are present, under their names in the specification. */
+function normalizeDetails(details) {
     return Object.fromEntries(
         Object.entries(details).filter(([, value]) => ['string', 'number', 'boolean', 'bigint'].includes(typeof value)),
     );
@@ -77,17 +77,17 @@ class Session {
 
     async subscribe({ topic, options }) {
         const onEvent = (args, kwargs, { publication, ...details }) =>
-            tell(this.id, 'event', { topic, args, kwargs, publication, details: about(details) });
-        const subscription = refusing(this.session.subscribe(topic, onEvent, options));
+            notify(this.id, 'event', { topic, args, kwargs, publication, details: normalizeDetails(details) });
+        const subscription = mapErrors(this.session.subscribe(topic, onEvent, options));
         this.subscriptions.set(topic, await subscription);
     }
 
     async unsubscribe({ topic }) {
-        await refusing(this.session.unsubscribe(this.subscriptions.get(topic)));
+        await mapErrors(this.session.unsubscribe(this.subscriptions.get(topic)));
     }
 
     async publish({ topic, args, kwargs, options }) {
-        const publication = await refusing(this.session.publish(topic, args, kwargs, options));
+        const publication = await mapErrors(this.session.publish(topic, args, kwargs, options));
         return publication?.id;
     }
 
@@ -101,26 +101,26 @@ class Session {
                 args.forEach((part) => progress([part]));
                 return 'the end';
             },
-            details: (args, kwargs, details) => new autobahn.Result([], about(details)),
+            details: (args, kwargs, details) => new autobahn.Result([], normalizeDetails(details)),
             session: () => this.session.id,
             hang: () => {
-                tell(this.id, 'invoked', { procedure });
+                notify(this.id, 'invoked', { procedure });
                 return new Promise(() => {});
             },
         };
         const registration = this.session.register(procedure, endpoints[behaviour], options);
-        this.registrations.set(procedure, await refusing(registration));
+        this.registrations.set(procedure, await mapErrors(registration));
     }
 
     async unregister({ procedure }) {
-        await refusing(this.session.unregister(this.registrations.get(procedure)));
+        await mapErrors(this.session.unregister(this.registrations.get(procedure)));
     }
 
     async call({ id, procedure, args, kwargs, options }) {
         const call = this.session.call(procedure, args, kwargs, options);
         this.calls.set(id, call);
-        call.then(null, null, (part) => tell(this.id, 'progress', { args: [part], kwargs: {} }));
-        const result = await refusing(call);
+        call.then(null, null, (part) => notify(this.id, 'progress', { args: [part], kwargs: {} }));
+        const result = await mapErrors(call);
         if (result instanceof autobahn.Result) {
             return { args: result.args, kwargs: result.kwargs };
         }
@@ -154,10 +154,10 @@ serve(
             };
             connection.onclose = (reason, details) => {
                 if (opened) {
-                    tell(request.session, 'left', { reason: details.reason });
+                    notify(request.session, 'left', { reason: details.reason });
                     opened.close();
                 } else {
-                    reject(new Refusal(details.reason ?? reason, [details.message]));
+                    reject(new WampError(details.reason ?? reason, [details.message]));
                 }
                 return true;
             };

@@ -1,4 +1,5 @@
-// An OpenID provider with one client. usage: openid.mjs REDIRECT_URI; prints its URL, ends with its input.
+// An OpenID provider with one client. Usage: openid.mjs REDIRECT_URI
+// Prints its URL and exits when standard input closes.
 import http from 'node:http';
 import Provider from 'oidc-provider';
 

@@ -1,4 +1,4 @@
-// Wampy behind the protocol of the interop tests.
+// Adapts Wampy to the interoperability test protocol.
 
 import { Wampy } from 'wampy';
 import { CborSerializer } from 'wampy/CborSerializer.js';
@@ -8,12 +8,12 @@ import * as cryptosign from 'wampy/cryptosign.js';
 import * as wampcra from 'wampy/wampcra.js';
 import nacl from 'tweetnacl';
 import websocket from 'websocket';
-import { REFUSED, Refusal, serve, tell } from './agent.mjs';
+import { REFUSED, WampError, serve, notify } from './agent.mjs';
 
 const SERIALIZERS = { json: JsonSerializer, msgpack: MsgpackSerializer, cbor: CborSerializer };
 const LIMIT = 16 * 1024 * 1024;
 
-/** Takes larger frames than this WebSocket client does by default, 1 MiB. */
+/** Raises the WebSocket client's default frame size limit of 1 MiB. */
 class WebSocket extends websocket.w3cwebsocket {
     constructor(url, protocols, origin, headers, options) {
         const limits = { maxReceivedFrameSize: LIMIT, maxReceivedMessageSize: LIMIT };
@@ -21,9 +21,9 @@ class WebSocket extends websocket.w3cwebsocket {
     }
 }
 
-/** What Wampy needs to authenticate itself; nothing for an anonymous client. */
+/** Returns the authentication options, which are empty for an anonymous client. */
 function credentials({ method, authid, secret } = {}) {
-    const answers = {
+    const handlers = {
         password: () => () => secret,
         ticket: () => () => secret,
         wampcra: () => wampcra.sign(secret),
@@ -37,12 +37,12 @@ function credentials({ method, authid, secret } = {}) {
         authid,
         authmethods: [method],
         authextra: keys ? { pubkey: Buffer.from(keys.publicKey).toString('hex') } : {},
-        onChallenge: answers[method](),
+        onChallenge: handlers[method](),
     };
 }
 
-/** Payload that only one other session can read: CBOR in a box of NaCl. */
-class Secret {
+/** Encrypts payloads for one other session, as CBOR in a NaCl box. */
+class EncryptingSerializer {
     keys = nacl.box.keyPair();
     inner = new CborSerializer();
 
@@ -65,26 +65,26 @@ class Secret {
     }
 }
 
-/** What was said about the payload, to be said of the answer as well. */
+/** Returns the payload passthru options to repeat in the response. */
 function passthru(details) {
     return Object.fromEntries(Object.entries(details).filter(([name]) => name.startsWith('ppt_')));
 }
 
-async function refusing(promise) {
+async function mapErrors(promise) {
     try {
         return await promise;
     } catch (e) {
-        throw e.errorUri ? new Refusal(e.errorUri, e.argsList, e.argsDict) : e;
+        throw e.errorUri ? new WampError(e.errorUri, e.argsList, e.argsDict) : e;
     }
 }
 
-/** Wampy takes lists or maps that are not given for payload of their own. */
+/** Works around Wampy treating absent args or kwargs as a payload value. */
 function payload(args, kwargs) {
     return { argsList: args ?? [], ...(kwargs ? { argsDict: kwargs } : {}) };
 }
 
-/** Wampy does not find a subscription again that was made with options, even if there are none. */
-function given(options) {
+/** Wampy cannot look up a subscription that was created with options, even empty ones. */
+function nonEmpty(options) {
     return Object.keys(options).length > 0 ? options : undefined;
 }
 
@@ -106,18 +106,18 @@ class Session {
 
     async subscribe({ topic, options }) {
         const onEvent = ({ details, argsList, argsDict }) =>
-            tell(this.id, 'event', { topic, args: argsList ?? [], kwargs: argsDict ?? {}, details });
-        const { subscriptionKey } = await refusing(this.wampy.subscribe(topic, onEvent, given(options)));
+            notify(this.id, 'event', { topic, args: argsList ?? [], kwargs: argsDict ?? {}, details });
+        const { subscriptionKey } = await mapErrors(this.wampy.subscribe(topic, onEvent, nonEmpty(options)));
         this.subscriptions.set(topic, subscriptionKey);
     }
 
     async unsubscribe({ topic }) {
-        await refusing(this.wampy.unsubscribe(this.subscriptions.get(topic)));
+        await mapErrors(this.wampy.unsubscribe(this.subscriptions.get(topic)));
     }
 
     async publish({ topic, args, kwargs, options }) {
         const publish = this.wampy.publish(topic, payload(args, kwargs), options);
-        return (await refusing(publish)).publicationId;
+        return (await mapErrors(publish)).publicationId;
     }
 
     async register({ procedure, behaviour, options }) {
@@ -132,25 +132,25 @@ class Session {
             details: ({ details }) => payload([], details),
             session: () => payload([this.wampy.getSessionId()]),
             hang: () => {
-                tell(this.id, 'invoked', { procedure });
+                notify(this.id, 'invoked', { procedure });
                 return new Promise(() => {});
             },
         };
-        await refusing(this.wampy.register(procedure, endpoints[behaviour], options));
+        await mapErrors(this.wampy.register(procedure, endpoints[behaviour], options));
     }
 
     async unregister({ procedure }) {
-        await refusing(this.wampy.unregister(procedure));
+        await mapErrors(this.wampy.unregister(procedure));
     }
 
     async call({ id, procedure, args, kwargs, options: { receive_progress, ...options } }) {
         if (receive_progress) {
             options.progress_callback = ({ argsList, argsDict }) =>
-                tell(this.id, 'progress', { args: argsList ?? [], kwargs: argsDict ?? {} });
+                notify(this.id, 'progress', { args: argsList ?? [], kwargs: argsDict ?? {} });
         }
         const call = this.wampy.call(procedure, payload(args, kwargs), options);
         this.calls.set(id, this.wampy.getOpStatus().reqId);
-        const { argsList, argsDict } = await refusing(call);
+        const { argsList, argsDict } = await mapErrors(call);
         return { args: argsList ?? [], kwargs: argsDict ?? {} };
     }
 
@@ -165,7 +165,7 @@ class Session {
 
 serve(async ({ session, url, serializer, realm, login }) => {
     let welcomed = false;
-    const secret = new Secret(serializer !== 'json');
+    const secret = new EncryptingSerializer(serializer !== 'json');
     const wampy = new Wampy(url, {
         realm,
         ...credentials(login),
@@ -175,10 +175,10 @@ serve(async ({ session, url, serializer, realm, login }) => {
         serializer: new SERIALIZERS[serializer](),
         payloadSerializers: { cbor: secret },
         onError: () => {},
-        // It does not say why the router closed the session.
-        onClose: () => welcomed && tell(session, 'left', { reason: '' }),
+        // Wampy does not report why the router closed the session.
+        onClose: () => welcomed && notify(session, 'left', { reason: '' }),
     });
-    const details = await refusing(wampy.connect());
+    const details = await mapErrors(wampy.connect());
     welcomed = true;
     return new Session(session, wampy, details, secret);
 });

@@ -1,5 +1,5 @@
-// As much of a browser's XMLHttpRequest as AutobahnJS takes for long-poll. What it sends goes out one
-// after the other, as over one connection.
+// A minimal XMLHttpRequest for the AutobahnJS long-poll transport. Messages are sent sequentially,
+// as if over one connection.
 
 let last = Promise.resolve();
 
@@ -18,9 +18,9 @@ globalThis.XMLHttpRequest = class {
     send(body) {
         const { method, url, headers } = this;
         const request = async () => this.finish(await fetch(url, { method, headers, body }));
-        const waits = url.endsWith('/receive');
-        const answer = (waits ? Promise.resolve() : last).then(request).catch(() => this.done(0));
-        last = waits ? last : answer;
+        const isPoll = url.endsWith('/receive');
+        const completion = (isPoll ? Promise.resolve() : last).then(request).catch(() => this.done(0));
+        last = isPoll ? last : completion;
     }
 
     async finish(response) {

@@ -1,4 +1,4 @@
-"""AutobahnPython behind the protocol of the interop tests, which Agent.java describes."""
+"""Adapts AutobahnPython to the interoperability test protocol described in Agent.java."""
 
 import base64
 import json
@@ -30,7 +30,7 @@ from twisted.internet import endpoints, reactor, ssl  # noqa: E402
 from twisted.internet.defer import Deferred, ensureDeferred  # noqa: E402
 
 REFUSED = "com.example.error.refused"
-TYPED_ARRAY_OF_BYTES = 64  # RFC 8746: how Wampy sends bytes in CBOR, which cbor2 leaves as it is
+TYPED_ARRAY_OF_BYTES = 64  # RFC 8746: Wampy's CBOR encoding of bytes, which cbor2 does not decode
 SERIALIZERS = {
     "json": serializers.JsonSerializer,
     "msgpack": serializers.MsgPackSerializer,
@@ -68,8 +68,8 @@ def to_library(value):
     return value
 
 
-def about(details):
-    """The members of details that are there, named as in the specification."""
+def normalize_details(details):
+    """Returns the details that are present, under their names in the specification."""
     names = (
         *("topic", "publisher", "publisher_authid", "publisher_authrole", "retained"),
         *("procedure", "caller", "caller_authid", "caller_authrole"),
@@ -79,7 +79,7 @@ def about(details):
 
 
 def authenticator(method, authid, secret):
-    """What answers a challenge; None if the secret itself does."""
+    """Returns the challenge handler, or None if the secret itself is the response."""
     members = {"wampcra": "secret", "cryptosign": "privkey"}
     if method not in members:
         return None
@@ -98,8 +98,8 @@ class Session(ApplicationSession):
         self.joined = Deferred()
         self.closed = Deferred()
 
-    def tell(self, news, **details):
-        write({"news": news, "session": self.number, **details})
+    def notify(self, kind, **details):
+        write({"news": kind, "session": self.number, **details})
 
     def onConnect(self):
         if not self.login:
@@ -129,7 +129,7 @@ class Session(ApplicationSession):
         if not self.joined.called:
             self.joined.errback(ApplicationError(details.reason, details.message))
         else:
-            self.tell("left", reason=details.reason)
+            self.notify("left", reason=details.reason)
         super().onLeave(details)
 
     def onDisconnect(self):
@@ -143,13 +143,13 @@ class Session(ApplicationSession):
 
     async def do_subscribe(self, topic, options, **_):
         def on_event(*args, details=None, **kwargs):
-            self.tell(
+            self.notify(
                 "event",
                 topic=topic,
                 args=args,
                 kwargs=kwargs,
                 publication=details.publication,
-                details=about(details),
+                details=normalize_details(details),
             )
 
         options = SubscribeOptions(details_arg="details", **options)
@@ -175,14 +175,14 @@ class Session(ApplicationSession):
             return "the end"
 
         def details(details):
-            return CallResult(**about(details))
+            return CallResult(**normalize_details(details))
 
         def session(details):
             return self._session_id
 
         def hang(*args, details, **kwargs):
-            self.tell("invoked", procedure=procedure)
-            return Deferred(lambda _: self.tell("interrupted", procedure=procedure))
+            self.notify("invoked", procedure=procedure)
+            return Deferred(lambda _: self.notify("interrupted", procedure=procedure))
 
         endpoints = (echo, fail, progress, details, session, hang)
         endpoint = next(e for e in endpoints if e.__name__ == behaviour)
@@ -194,7 +194,7 @@ class Session(ApplicationSession):
 
     async def do_call(self, id, procedure, args, kwargs, options, **_):
         def on_progress(*args, **kwargs):
-            self.tell("progress", args=args, kwargs=kwargs)
+            self.notify("progress", args=args, kwargs=kwargs)
 
         if options.pop("receive_progress", False):
             options["on_progress"] = on_progress
@@ -235,7 +235,7 @@ class Agent:
         operation = getattr(self.sessions[request["session"]], "do_" + request["op"])
         return await operation(**request)
 
-    async def answer(self, request):
+    async def respond(self, request):
         try:
             write({"id": request["id"], "value": await self.perform(request)})
         except ApplicationError as e:
@@ -246,7 +246,7 @@ class Agent:
             write({"id": request["id"], "error": error})
 
     def receive(self, line):
-        ensureDeferred(self.answer(to_library(json.loads(line))))
+        ensureDeferred(self.respond(to_library(json.loads(line))))
 
 
 def endpoint(parts, ca):
