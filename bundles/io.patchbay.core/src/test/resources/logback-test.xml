@@ -5,7 +5,7 @@
     </encoder>
   </appender>
   <logger name="io.patchbay.core.broker.HistoryScaleTest" level="INFO"/>
-  <logger name="io.patchbay.core.cluster.PresenceScaleTest" level="INFO"/>
+  <logger name="io.patchbay.core.cluster.RouteSyncScaleTest" level="INFO"/>
   <root level="WARN">
     <appender-ref ref="CONSOLE"/>
   </root>

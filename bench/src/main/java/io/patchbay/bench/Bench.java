@@ -12,15 +12,15 @@ import picocli.CommandLine.ScopeType;
 /** Entry point of {@code patchbay-bench.jar}. */
 @Command(
         name = "patchbay-bench",
-        description = "Measures WAMP routers.",
+        description = "Benchmarks WAMP routers.",
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         subcommands = {
             LoadCommand.class,
             ClusterCommand.class,
-            Relay.class,
-            Hello.class,
+            RelayCommand.class,
+            HelloCommand.class,
             TableCommand.class,
             MicroCommand.class
         })
@@ -28,8 +28,8 @@ public final class Bench {
     private Bench() {}
 
     public static void main(String... arguments) {
-        CommandLine line = new CommandLine(new Bench());
-        line.setCaseInsensitiveEnumValuesAllowed(true);
-        System.exit(line.execute(arguments));
+        CommandLine commandLine = new CommandLine(new Bench());
+        commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        System.exit(commandLine.execute(arguments));
     }
 }

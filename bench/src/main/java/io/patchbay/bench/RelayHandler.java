@@ -12,23 +12,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One connection of the relay. Its first byte names its role. A caller's frame gets the caller's
- * number written over its first four bytes and goes to a callee; a callee's frame goes back to the
- * caller that it names.
+ * Handles one relay connection, whose first byte declares its role. A frame from a caller has its
+ * first four body bytes overwritten with the caller ID and is forwarded to a callee. A frame from a
+ * callee is returned to the caller with that ID.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // a connection that fails is closed and says so
+@SuppressWarnings("FutureReturnValueIgnored") // failed connections are closed
 final class RelayHandler extends ByteToMessageDecoder {
     private static final int HEADER_BYTES = 4;
     private static final int LENGTH_MASK = 0xff_ffff;
-    private static final int CALLER_BYTES = 4;
+    private static final int CALLER_ID_BYTES = 4;
 
     private final RelayPeers peers;
     private final List<Channel> unflushed = new ArrayList<>();
     private boolean identified;
     private boolean callee;
-    private int number;
-    private int answered = -1;
-    private @Nullable Channel answeredChannel;
+    private int callerId;
+    private int cachedCallerId = -1;
+    private @Nullable Channel cachedCallerChannel;
 
     RelayHandler(RelayPeers peers) {
         this.peers = peers;
@@ -40,15 +40,15 @@ final class RelayHandler extends ByteToMessageDecoder {
             identify(context.channel(), in.readByte());
         }
         while (in.readableBytes() >= HEADER_BYTES) {
-            int frame = HEADER_BYTES + (in.getInt(in.readerIndex()) & LENGTH_MASK);
-            if (in.readableBytes() < frame) {
+            int frameLength = HEADER_BYTES + (in.getInt(in.readerIndex()) & LENGTH_MASK);
+            if (in.readableBytes() < frameLength) {
                 return;
             }
-            if (frame < HEADER_BYTES + CALLER_BYTES) {
+            if (frameLength < HEADER_BYTES + CALLER_ID_BYTES) {
                 context.close();
                 return;
             }
-            forward(in.readRetainedSlice(frame));
+            forward(in.readRetainedSlice(frameLength));
         }
     }
 
@@ -58,7 +58,7 @@ final class RelayHandler extends ByteToMessageDecoder {
         if (callee) {
             peers.addCallee(channel);
         } else {
-            number = peers.addCaller(channel);
+            callerId = peers.addCaller(channel);
         }
     }
 
@@ -75,17 +75,17 @@ final class RelayHandler extends ByteToMessageDecoder {
     }
 
     private @Nullable Channel nextCallee(ByteBuf frame) {
-        frame.setInt(HEADER_BYTES, number);
+        frame.setInt(HEADER_BYTES, callerId);
         return peers.nextCallee();
     }
 
     private @Nullable Channel caller(ByteBuf frame) {
         int caller = frame.getInt(HEADER_BYTES);
-        if (caller != answered) {
-            answered = caller;
-            answeredChannel = peers.caller(caller);
+        if (caller != cachedCallerId) {
+            cachedCallerId = caller;
+            cachedCallerChannel = peers.caller(caller);
         }
-        return answeredChannel;
+        return cachedCallerChannel;
     }
 
     @Override
@@ -99,7 +99,7 @@ final class RelayHandler extends ByteToMessageDecoder {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) throws Exception {
-        peers.remove(number, context.channel());
+        peers.remove(callerId, context.channel());
         super.channelInactive(context);
     }
 

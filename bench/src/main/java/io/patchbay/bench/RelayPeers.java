@@ -9,38 +9,35 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Who is connected to the relay. All connections share one event loop, so this is touched by one
- * thread.
- */
+/** The callers and callees connected to the relay. Confined to the relay's single event loop. */
 final class RelayPeers {
     private final Map<Integer, Channel> callers = new HashMap<>();
     private final List<Channel> callees = new ArrayList<>();
-    private int lastCaller;
-    private int turns;
+    private int lastCallerId;
+    private int roundRobinIndex;
 
-    /** Adds a caller; returns the number to find it by. */
+    /** Adds a caller and returns its ID. */
     int addCaller(Channel channel) {
-        callers.put(++lastCaller, channel);
-        return lastCaller;
+        callers.put(++lastCallerId, channel);
+        return lastCallerId;
     }
 
     void addCallee(Channel channel) {
         callees.add(channel);
     }
 
-    void remove(int caller, Channel channel) {
-        callers.remove(caller);
+    void remove(int callerId, Channel channel) {
+        callers.remove(callerId);
         callees.remove(channel);
     }
 
-    @Nullable Channel caller(int number) {
-        return callers.get(number);
+    @Nullable Channel caller(int callerId) {
+        return callers.get(callerId);
     }
 
-    /** The callees in turn; null if there is none. */
+    /** Returns the next callee in round-robin order, or {@code null} if there is none. */
     @Nullable Channel nextCallee() {
         int count = callees.size();
-        return count == 0 ? null : callees.get(Math.floorMod(turns++, count));
+        return count == 0 ? null : callees.get(Math.floorMod(roundRobinIndex++, count));
     }
 }

@@ -1,6 +1,6 @@
 /**
- * The benchmark tool's entry point and the bare relay that is its ceiling. For users of the command
- * line; nothing is exported.
+ * The entry point of the command-line benchmark tool, and its baseline servers. Nothing is
+ * exported.
  */
 @NullMarked
 package io.patchbay.bench;

@@ -7,10 +7,10 @@ import org.junit.jupiter.api.Test;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** The jar that people run. */
+/** Smoke test for the executable benchmark jar. */
 class BenchJarIT {
     @Test
-    void startsByItselfAndTellsWhatItCanDo() throws Exception {
+    void runsStandaloneAndListsCommands() throws Exception {
         Process bench =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -19,9 +19,9 @@ class BenchJarIT {
                                 "--help")
                         .redirectErrorStream(true)
                         .start();
-        String told = new String(bench.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(bench.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-        assertThat(bench.waitFor()).as(told).isZero();
-        assertThat(told).contains("load", "micro", "relay");
+        assertThat(bench.waitFor()).as(output).isZero();
+        assertThat(output).contains("load", "micro", "relay");
     }
 }

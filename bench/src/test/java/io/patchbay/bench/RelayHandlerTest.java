@@ -11,19 +11,19 @@ import org.junit.jupiter.api.Test;
 
 class RelayHandlerTest {
     private final RelayPeers peers = new RelayPeers();
-    private final EmbeddedChannel callee = connected("45");
-    private final EmbeddedChannel caller = connected("43");
+    private final EmbeddedChannel callee = connect("45");
+    private final EmbeddedChannel caller = connect("43");
 
     @Test
-    void aCallGoesToTheCalleeWithTheCallersNumber() {
+    void forwardsCallWithCallerId() {
         receive(caller, "00000006 00000000 aabb");
 
         assertThat(sent(callee)).isEqualTo("0000000600000001aabb");
     }
 
     @Test
-    void anAnswerGoesBackToTheCallerThatItNames() {
-        EmbeddedChannel other = connected("43");
+    void routesResponseByCallerId() {
+        EmbeddedChannel other = connect("43");
 
         receive(callee, "00000005 00000002 cc");
         receive(callee, "00000005 00000001 dd");
@@ -33,8 +33,8 @@ class RelayHandlerTest {
     }
 
     @Test
-    void calleesTakeTurns() {
-        EmbeddedChannel other = connected("45");
+    void selectsCalleesRoundRobin() {
+        EmbeddedChannel other = connect("45");
 
         receive(caller, "00000004 00000000 00000004 00000000");
 
@@ -43,7 +43,7 @@ class RelayHandlerTest {
     }
 
     @Test
-    void anIncompleteFrameWaits() {
+    void buffersIncompleteFrame() {
         receive(caller, "00000006 0000");
         assertThat(callee.<ByteBuf>readOutbound()).isNull();
 
@@ -53,7 +53,7 @@ class RelayHandlerTest {
     }
 
     @Test
-    void aFrameForNobodyIsDropped() {
+    void dropsFrameWithoutCallee() {
         callee.close();
 
         receive(caller, "00000004 00000000");
@@ -62,13 +62,13 @@ class RelayHandlerTest {
     }
 
     @Test
-    void aFrameTooShortForTheNumberClosesTheConnection() {
+    void closesConnectionWhenFrameIsTooShortForCallerId() {
         receive(caller, "00000001 00");
 
         assertThat(caller.isOpen()).isFalse();
     }
 
-    private EmbeddedChannel connected(String role) {
+    private EmbeddedChannel connect(String role) {
         EmbeddedChannel channel = new EmbeddedChannel(new RelayHandler(peers));
         receive(channel, role);
         return channel;

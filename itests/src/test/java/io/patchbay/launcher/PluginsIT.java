@@ -12,10 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * What {@code patchbay check} says of each plug-in that is shipped, without a process for each of
- * them.
- */
+/** Runs the resolution check of {@code patchbay check} in-process for each shipped plug-in. */
 class PluginsIT {
     private static final Path HOME = Path.of(System.getProperty("patchbay.distribution"));
 
@@ -30,9 +27,10 @@ class PluginsIT {
 
     @ParameterizedTest
     @MethodSource("plugins")
-    void resolvesWithoutTheOthers(Path plugin) throws Exception {
-        Layout layout = Layout.of(HOME, base);
-        Kernel kernel = Kernel.install(layout, Settings.read(layout.settings(), System::getenv));
+    void resolvesWithoutOtherPlugins(Path plugin) throws Exception {
+        DirectoryLayout layout = DirectoryLayout.of(HOME, base);
+        Kernel kernel =
+                Kernel.install(layout, LauncherSettings.read(layout.settings(), System::getenv));
         try {
             assertThat(kernel.check(List.of(plugin))).isZero();
         } finally {

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps callers busy. Closed loop: every answer begets the next call. Open loop: calls are due at a
- * fixed rate whether or not answers come, and latency counts from when a call was due, so that a
- * stalled router cannot hide the calls it kept waiting.
+ * Generates call load. In a closed loop, each response triggers the next call. In an open loop,
+ * calls are scheduled at a fixed rate regardless of responses, and latency is measured from the
+ * scheduled time to avoid coordinated omission.
  */
 final class CallDriver {
-    private static final int MOST_CALLS_UNDER_WAY = 1 << 16;
-    private static final int MOST_BYTES_UNDER_WAY = 1 << 26;
+    private static final int MAX_IN_FLIGHT_CALLS = 1 << 16;
+    private static final int MAX_IN_FLIGHT_BYTES = 1 << 26;
     private static final int BURST = 512;
     private static final int WARM_UP_DEPTH = 8;
     private static final long LEAD_IN_NANOS = 300_000_000L;
@@ -24,19 +24,21 @@ final class CallDriver {
     private final int limitPerCaller;
     private final List<Caller> callers = new ArrayList<>();
     private boolean refill;
-    private int turnOf;
+    private int roundRobinIndex;
 
     /**
-     * @param payload bytes per call: bounds how many may be under way
+     * @param payloadBytes the payload size of a call, which limits the number of in-flight calls
      */
-    CallDriver(LoadRun run, int payload) {
+    CallDriver(LoadRun run, int payloadBytes) {
         this.run = run;
         loop = run.loop();
         measurement = run.measurement();
         limitPerCaller =
                 Integer.highestOneBit(
                         Math.clamp(
-                                MOST_BYTES_UNDER_WAY / (payload + 64), 16, MOST_CALLS_UNDER_WAY));
+                                MAX_IN_FLIGHT_BYTES / (payloadBytes + 64),
+                                16,
+                                MAX_IN_FLIGHT_CALLS));
     }
 
     /** Adds a caller; see {@link Caller#Caller}. */
@@ -46,20 +48,20 @@ final class CallDriver {
         return caller;
     }
 
-    /** To be called for every answer, be it a result or an error. */
-    void answered(Caller caller, long id) {
-        long due = caller.answered(id);
+    /** Records a response. Must be called for both results and errors. */
+    void onResponse(Caller caller, long id) {
+        long due = caller.complete(id);
         if (due == Caller.UNKNOWN) {
             return;
         }
         long now = System.nanoTime();
-        measurement.done(due, now);
+        measurement.recordCompletion(due, now);
         if (refill) {
             caller.call(now);
         }
     }
 
-    /** Runs with {@code depth} calls under way per caller, and reports. */
+    /** Runs with {@code depth} in-flight calls per caller and reports the results. */
     void closedLoop(int depth) {
         warmUp(depth);
         fill(depth);
@@ -72,9 +74,9 @@ final class CallDriver {
     }
 
     /**
-     * Runs at {@code rate} calls per second over all callers, and reports.
+     * Runs at {@code rate} calls per second across all callers and reports the results.
      *
-     * @param depth calls under way per caller while warming up
+     * @param depth the number of in-flight calls per caller during warm-up
      */
     void openLoop(double rate, int depth) {
         warmUp(depth);
@@ -88,7 +90,10 @@ final class CallDriver {
         report();
     }
 
-    /** Deep enough that both sides compile their code, however shallow the run is to be. */
+    /**
+     * Warms up with enough in-flight calls to trigger JIT compilation on both sides, even if the
+     * run itself uses fewer.
+     */
     private void warmUp(int depth) {
         fill(Math.max(depth, WARM_UP_DEPTH));
         loop.runUntil(System.nanoTime() + run.options().warmupNanos());
@@ -110,19 +115,19 @@ final class CallDriver {
                     burst < BURST && pacer.isDue(now) && !nextCaller().isFull();
                     burst++) {
                 nextCaller().call(pacer.take());
-                turnOf++;
+                roundRobinIndex++;
             }
-            loop.turn(Math.min(pacer.nextDue(), end));
+            loop.runOnce(Math.min(pacer.nextDue(), end));
         }
     }
 
     private Caller nextCaller() {
-        return callers.get(turnOf % callers.size());
+        return callers.get(roundRobinIndex % callers.size());
     }
 
     private void drain() {
         refill = false;
-        loop.runUntil(() -> callers.stream().allMatch(c -> c.underWay() == 0), run.drainNanos());
+        loop.runUntil(() -> callers.stream().allMatch(c -> c.inFlight() == 0), run.drainNanos());
     }
 
     private void report() {

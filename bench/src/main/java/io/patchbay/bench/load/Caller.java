@@ -2,20 +2,23 @@ package io.patchbay.bench.load;
 
 import java.util.function.LongSupplier;
 
-/** One connection's calls under way: when each was due, by request id. */
+/**
+ * Tracks the scheduled time of each in-flight call of one connection, in a ring buffer indexed by
+ * request ID.
+ */
 final class Caller {
-    /** What {@link #answered} returns for an id that is not under way. */
+    /** Returned by {@link #complete} for a request that is not in flight. */
     static final long UNKNOWN = 0;
 
     private final LongSupplier sender;
     private final long[] dueNanos;
     private final int mask;
-    private int underWay;
+    private int inFlight;
     private long lost;
 
     /**
-     * @param sender sends one call and returns its id; ids follow one another
-     * @param limit calls under way at most, a power of two
+     * @param sender sends one call and returns its request ID; IDs must be consecutive
+     * @param limit the maximum number of in-flight calls, a power of two
      */
     Caller(LongSupplier sender, int limit) {
         this.sender = sender;
@@ -24,36 +27,36 @@ final class Caller {
     }
 
     boolean isFull() {
-        return underWay > mask;
+        return inFlight > mask;
     }
 
-    int underWay() {
-        return underWay;
+    int inFlight() {
+        return inFlight;
     }
 
-    /** Calls whose answer never came. */
+    /** Returns the number of calls that received no response. */
     long lost() {
-        return lost + underWay;
+        return lost + inFlight;
     }
 
-    /** Sends a call that was due at {@code due}, by {@link System#nanoTime}. */
+    /** Sends a call that was scheduled for {@code due}, a {@link System#nanoTime} value. */
     void call(long due) {
         int slot = (int) sender.getAsLong() & mask;
         if (dueNanos[slot] == UNKNOWN) {
-            underWay++;
+            inFlight++;
         } else {
             lost++;
         }
         dueNanos[slot] = due;
     }
 
-    /** Takes the answer to call {@code id}; returns when that was due, or {@link #UNKNOWN}. */
-    long answered(long id) {
+    /** Completes a call and returns its scheduled time, or {@link #UNKNOWN}. */
+    long complete(long id) {
         int slot = (int) id & mask;
         long due = dueNanos[slot];
         if (due != UNKNOWN) {
             dueNanos[slot] = UNKNOWN;
-            underWay--;
+            inFlight--;
         }
         return due;
     }

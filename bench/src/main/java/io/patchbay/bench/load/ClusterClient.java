@@ -2,8 +2,8 @@ package io.patchbay.bench.load;
 
 import io.patchbay.bench.net.EventLoop;
 import io.patchbay.bench.net.Target;
-import io.patchbay.bench.wire.Cursor;
 import io.patchbay.bench.wire.Format;
+import io.patchbay.bench.wire.MessageCursor;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -12,20 +12,21 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /** A session with one cluster node. Methods that wait keep the shared event loop running. */
-final class ClusterClient implements Session.Events {
+final class ClusterClient implements LoadSession.Listener {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final long POLL_NANOS = 1_000_000;
     private static final int MAX_IN_FLIGHT = 64;
 
     private final EventLoop loop;
-    private final Session session;
+    private final LoadSession session;
     private int inFlight;
 
     ClusterClient(EventLoop loop, ClusterNode node) throws IOException {
         this.loop = loop;
         Target target = Target.of("rs://" + node.address("rawsocket-default"));
-        var user = new Applicant(ClusterNode.USER, "trust", "");
-        session = Session.open(loop, target, null, 0, Format.JSON, ClusterNode.REALM, user, this);
+        var user = new ClientCredentials(ClusterNode.USER, "trust", "");
+        session =
+                LoadSession.open(loop, target, null, 0, Format.JSON, ClusterNode.REALM, user, this);
         await(loop, "WELCOME", () -> session.id() != 0);
     }
 
@@ -34,18 +35,18 @@ final class ClusterClient implements Session.Events {
         long start = System.nanoTime();
         while (!loop.runUntil(done, POLL_NANOS)) {
             if (System.nanoTime() - start > TIMEOUT.toNanos()) {
-                throw new LoadFailure("timed out waiting for " + description);
+                throw new LoadRunException("timed out waiting for " + description);
             }
         }
     }
 
-    Session session() {
+    LoadSession session() {
         return session;
     }
 
     /** Registers procedures that return an empty result, and waits for the acknowledgements. */
     void register(List<String> procedures) {
-        session.receiver(this::received);
+        session.setReceiver(this::received);
         for (String procedure : procedures) {
             await(loop, "REGISTERED", () -> inFlight < MAX_IN_FLIGHT);
             inFlight++;
@@ -56,27 +57,27 @@ final class ClusterClient implements Session.Events {
 
     /** Calls a procedure and waits for its result. An error ends the run. */
     void call(String procedure, Object argument) {
-        session.receiver(this::received);
+        session.setReceiver(this::received);
         inFlight++;
         session.send(MessageType.CALL, session.nextId(), Map.of(), procedure, List.of(argument));
         await(loop, procedure, () -> inFlight == 0);
     }
 
-    private void received(int type, Cursor body) {
+    private void received(int type, MessageCursor body) {
         switch (type) {
             case MessageType.REGISTERED, MessageType.RESULT -> inFlight--;
             case MessageType.INVOCATION ->
-                    session.send(MessageType.YIELD, session.number(body), Map.of());
-            default -> throw new LoadFailure("unexpected message: " + body.text());
+                    session.send(MessageType.YIELD, session.readNumber(body), Map.of());
+            default -> throw new LoadRunException("unexpected message: " + body.preview());
         }
     }
 
     @Override
-    public void joined(Session joined) {}
+    public void onJoined(LoadSession joined) {}
 
     @Override
-    public void failed(String reason) {
-        throw new LoadFailure("a session ended: " + reason);
+    public void onFailure(String reason) {
+        throw new LoadRunException("a session ended: " + reason);
     }
 
     /** A call that is retried after 1 ms for as long as the reply contains {@code retryOn}. */
@@ -92,7 +93,7 @@ final class ClusterClient implements Session.Events {
             this.retryOn = retryOn;
             this.procedure = procedure;
             this.arguments = List.of(arguments);
-            session.receiver((type, body) -> replied(type == expectedType, body.text()));
+            session.setReceiver((type, body) -> replied(type == expectedType, body.preview()));
         }
 
         private void replied(boolean expected, String reply) {
@@ -100,7 +101,7 @@ final class ClusterClient implements Session.Events {
             pending = false;
             done = !reply.contains(retryOn);
             if (done && !expected) {
-                throw new LoadFailure("unexpected reply from " + procedure + ": " + reply);
+                throw new LoadRunException("unexpected reply from " + procedure + ": " + reply);
             }
         }
 

@@ -2,7 +2,7 @@ package io.patchbay.bench.load;
 
 import io.patchbay.bench.load.ClusterClient.Probe;
 import io.patchbay.bench.net.EventLoop;
-import io.patchbay.bench.wire.WireFault;
+import io.patchbay.bench.wire.WireProtocolException;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -86,7 +86,7 @@ public final class ClusterCommand implements Callable<Integer> {
             if (joins > 0) {
                 measureJoins(loop, directory);
             }
-        } catch (LoadFailure | WireFault | IOException | UncheckedIOException e) {
+        } catch (LoadRunException | WireProtocolException | IOException | UncheckedIOException e) {
             report.put("failure", String.valueOf(e.getMessage())).put("logs", directory);
             System.out.println(report.toJson());
             return ExitCode.SOFTWARE;
@@ -141,7 +141,7 @@ public final class ClusterCommand implements Callable<Integer> {
                 uri -> origin.register(List.of(uri)),
                 (client, uri) -> client.new Probe(MessageType.RESULT, NO_SUCH_PROCEDURE, uri));
         measureChange(loop, "grant", uri -> grant(origin, uri), ClusterCommand::grantProbe);
-        origin.session().leave();
+        origin.session().disconnect();
     }
 
     private static void grant(ClusterClient client, String uri) {
@@ -181,13 +181,13 @@ public final class ClusterCommand implements Callable<Integer> {
                 probes.forEach(probe -> nanos.add(probe.replyNanos() - start));
             }
         }
-        clients.forEach(client -> client.session().leave());
+        clients.forEach(client -> client.session().disconnect());
         reportLatency(name, nanos);
     }
 
     /** Measures from a fault of the last node until a pending call from the first node fails. */
     private void measureFailureDetection(EventLoop loop, Fault fault) throws IOException {
-        String name = LoadOptions.lower(fault);
+        String name = LoadOptions.lowerCaseName(fault);
         ClusterNode node = nodes.getLast();
         var caller = new ClusterClient(loop, nodes.getFirst());
         List<Long> nanos = new ArrayList<>();
@@ -196,11 +196,12 @@ public final class ClusterCommand implements Callable<Integer> {
             var callee = new ClusterClient(loop, node);
             callee.register(List.of(uri));
             var invoked = new AtomicBoolean();
-            callee.session().receiver((type, body) -> invoked.set(type == MessageType.INVOCATION));
+            callee.session()
+                    .setReceiver((type, body) -> invoked.set(type == MessageType.INVOCATION));
             Probe probe = caller.new Probe(MessageType.ERROR, NO_SUCH_PROCEDURE, uri);
             ClusterClient.await(loop, "INVOCATION", () -> probe.poll() || invoked.get());
             if (probe.poll()) {
-                throw new LoadFailure("the call failed before the node was " + name);
+                throw new LoadRunException("the call failed before the node was " + name);
             }
             long start = System.nanoTime();
             if (fault == Fault.KILLED) {
@@ -208,7 +209,7 @@ public final class ClusterCommand implements Callable<Integer> {
             } else {
                 node.signal("STOP");
             }
-            callee.session().leave();
+            callee.session().disconnect();
             ClusterClient.await(loop, "the call to fail", probe::poll);
             nanos.add(probe.replyNanos() - start);
             if (fault == Fault.KILLED) {
@@ -218,7 +219,7 @@ public final class ClusterCommand implements Callable<Integer> {
             }
             awaitMembership(loop);
         }
-        caller.session().leave();
+        caller.session().disconnect();
         reportLatency(name, nanos);
     }
 
@@ -244,7 +245,8 @@ public final class ClusterCommand implements Callable<Integer> {
             startAndAwait(loop, joiner);
             nanos.add(System.nanoTime() - start);
             if (joiner.metric(REGISTRATIONS) < registrations) {
-                throw new LoadFailure("the joining node was ready before it had all registrations");
+                throw new LoadRunException(
+                        "the joining node was ready before it had all registrations");
             }
             joiner.process().destroy();
             ClusterClient.await(loop, "shutdown", () -> !joiner.process().isAlive());

@@ -71,7 +71,7 @@ final class ClusterNode {
 
     boolean isReady() {
         if (!process().isAlive()) {
-            throw new LoadFailure("a node exited during startup; see " + log);
+            throw new LoadRunException("a node exited during startup; see " + log);
         }
         return Files.exists(readyFile);
     }
@@ -86,7 +86,7 @@ final class ClusterNode {
                 Pattern.compile(listener + " listens on \\S*:(\\d+)")
                         .matcher(Files.readString(log));
         if (!line.find()) {
-            throw new LoadFailure("no address of listener " + listener + " in " + log);
+            throw new LoadRunException("no address of listener " + listener + " in " + log);
         }
         return "127.0.0.1:" + line.group(1);
     }
@@ -104,7 +104,7 @@ final class ClusterNode {
                         .map(line -> line.substring(line.lastIndexOf(' ')))
                         .mapToDouble(Double::parseDouble)
                         .reduce(Double::sum)
-                        .orElseThrow(() -> new LoadFailure("no metric " + name));
+                        .orElseThrow(() -> new LoadRunException("no metric " + name));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -115,7 +115,7 @@ final class ClusterNode {
         Process kill =
                 new ProcessBuilder("kill", "-" + name, Long.toString(process().pid())).start();
         if (kill.onExit().join().exitValue() != 0) {
-            throw new LoadFailure("cannot send SIG" + name + " to process " + process().pid());
+            throw new LoadRunException("cannot send SIG" + name + " to process " + process().pid());
         }
     }
 

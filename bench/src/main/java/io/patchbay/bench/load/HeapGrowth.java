@@ -3,25 +3,26 @@ package io.patchbay.bench.load;
 import java.util.OptionalLong;
 
 /**
- * How many bytes more live in the router's heap than when this was made; nothing if it is no JVM.
+ * Measures the growth of the router's live heap since construction. Reports nothing if the router
+ * is not a JVM.
  */
 final class HeapGrowth {
-    private final OptionalLong jvm;
-    private final long before;
+    private final OptionalLong jvmPid;
+    private final long baselineBytes;
 
     HeapGrowth(RouterProcess router) {
-        jvm = router.jvm();
-        before = live();
+        jvmPid = router.jvmPid();
+        baselineBytes = liveBytes();
     }
 
-    private long live() {
-        return jvm.isPresent() ? LiveHeap.bytes(jvm.getAsLong()) : 0;
+    private long liveBytes() {
+        return jvmPid.isPresent() ? LiveHeap.bytes(jvmPid.getAsLong()) : 0;
     }
 
-    /** Reports the share of each of {@code count}. */
+    /** Reports the heap growth in bytes, divided by {@code count}. */
     void report(Report report, String name, int count) {
-        if (jvm.isPresent()) {
-            report.put(name, (double) (live() - before) / count);
+        if (jvmPid.isPresent()) {
+            report.put(name, (double) (liveBytes() - baselineBytes) / count);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.patchbay.bench.load;
 
-import io.patchbay.bench.wire.Cursor;
+import io.patchbay.bench.wire.MessageCursor;
 
 import org.HdrHistogram.Histogram;
 
@@ -13,7 +13,8 @@ import java.util.concurrent.Callable;
 
 @Command(
         name = "idle",
-        description = "Many sessions that subscribe to a topic of their own and then keep still.")
+        description =
+                "Opens many sessions that each subscribe to their own topic and then stay idle.")
 final class IdleCommand implements Callable<Integer> {
     private static final int SESSIONS_PER_SOURCE = 20_000;
     private static final int TOLERATED_FAILURES = 50;
@@ -26,12 +27,13 @@ final class IdleCommand implements Callable<Integer> {
     @Option(
             names = "--hold",
             defaultValue = "3",
-            description = "seconds to keep still; default: ${DEFAULT-VALUE}")
+            description = "seconds to stay idle; default: ${DEFAULT-VALUE}")
     private double holdSeconds;
 
     @Option(
             names = "--heap",
-            description = "collect in the router's JVM; report live bytes per session")
+            description =
+                    "run a full GC in the router's JVM and report live heap bytes per session")
     private boolean heap;
 
     private final Histogram connectNanos = new Histogram(60_000_000_000L, 3);
@@ -57,8 +59,8 @@ final class IdleCommand implements Callable<Integer> {
         SessionGroup group =
                 new SessionGroup(run, options.format())
                         .sources(1 + (sessions - 1) / SESSIONS_PER_SOURCE)
-                        .tolerate(TOLERATED_FAILURES)
-                        .onJoined(session -> subscribe(run, session));
+                        .tolerateFailures(TOLERATED_FAILURES)
+                        .joinCallback(session -> subscribe(run, session));
         long begin = System.nanoTime();
         group.open(sessions);
         run.loop().runUntil(() -> subscribed >= group.joined(), options.connectNanos());
@@ -78,9 +80,9 @@ final class IdleCommand implements Callable<Integer> {
         return group.joined();
     }
 
-    private void subscribe(LoadRun run, Session session) {
-        connectNanos.recordValue(System.nanoTime() - session.beganNanos());
-        session.receiver((type, body) -> received(run, type, body));
+    private void subscribe(LoadRun run, LoadSession session) {
+        connectNanos.recordValue(System.nanoTime() - session.startNanos());
+        session.setReceiver((type, body) -> onMessage(run, type, body));
         session.send(
                 MessageType.SUBSCRIBE,
                 session.nextId(),
@@ -88,11 +90,11 @@ final class IdleCommand implements Callable<Integer> {
                 "com.bench.idle." + session.index());
     }
 
-    private void received(LoadRun run, int type, Cursor body) {
+    private void onMessage(LoadRun run, int type, MessageCursor body) {
         if (type == MessageType.SUBSCRIBED) {
             subscribed++;
         } else if (type == MessageType.ERROR) {
-            run.errors().add(body.text());
+            run.errors().add(body.preview());
         }
     }
 

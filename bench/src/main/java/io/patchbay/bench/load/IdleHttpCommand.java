@@ -22,10 +22,10 @@ import java.util.regex.Pattern;
 
 @Command(
         name = "idle-http",
-        description = "Many sessions over long-poll or server-sent events that keep still.")
+        description = "Opens many idle sessions over long-poll or server-sent events.")
 final class IdleHttpCommand implements Callable<Integer> {
     private static final Pattern TRANSPORT = Pattern.compile("\"transport\":\"([^\"]+)\"");
-    private static final int AT_ONCE = 32;
+    private static final int CONCURRENT_CONNECTS = 32;
     private static final int CONNECT_SECONDS = 240;
 
     @Option(
@@ -34,7 +34,7 @@ final class IdleHttpCommand implements Callable<Integer> {
             description = "http://host:port/wamp/longpoll or http://host:port/wamp/sse")
     private String url = "";
 
-    @Option(names = "--sse", description = "server-sent events; default: long-poll")
+    @Option(names = "--sse", description = "use server-sent events instead of long-poll")
     private boolean sse;
 
     @Option(names = "--realm", defaultValue = "realm1", description = "default: ${DEFAULT-VALUE}")
@@ -43,15 +43,15 @@ final class IdleHttpCommand implements Callable<Integer> {
     @Option(names = "--sessions", defaultValue = "5000", description = "default: ${DEFAULT-VALUE}")
     private int sessions;
 
-    @Option(names = "--hold", defaultValue = "3", description = "seconds to keep still")
+    @Option(names = "--hold", defaultValue = "3", description = "seconds to stay idle")
     private double holdSeconds;
 
-    @Option(names = "--pid", required = true, description = "the router's process")
+    @Option(names = "--pid", required = true, description = "process ID of the router")
     private long pid;
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final AtomicBoolean over = new AtomicBoolean();
+    private final AtomicBoolean stopped = new AtomicBoolean();
 
     @Override
     public Integer call() throws Exception {
@@ -65,24 +65,24 @@ final class IdleHttpCommand implements Callable<Integer> {
                 .put("sessions", sessions)
                 .put("joined", joined);
         growth.report(report, "heap_bytes_per_session", joined);
-        // Like the first time, after a collection: garbage of the requests is not what they take.
+        // Sample after a GC, as for the baseline, so that request garbage is not counted.
         double resident = router.usage().residentBytes() - before.residentBytes();
         report.put("resident_bytes_per_session", resident / joined);
         System.out.println(report.toJson());
-        over.set(true);
+        stopped.set(true);
         client.shutdownNow();
         return joined == sessions ? 0 : 1;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // what fails is not counted as joined
+    @SuppressWarnings("FutureReturnValueIgnored") // failed sessions are not counted as joined
     private int connect() throws InterruptedException {
-        var turns = new Semaphore(AT_ONCE);
+        var permits = new Semaphore(CONCURRENT_CONNECTS);
         var welcomes = new CountDownLatch(sessions);
         for (int i = 0; i < sessions; i++) {
-            turns.acquire();
+            permits.acquire();
             open().whenComplete(
                             (base, failure) -> {
-                                turns.release();
+                                permits.release();
                                 if (failure == null) {
                                     receive(base, welcomes);
                                 }
@@ -92,14 +92,14 @@ final class IdleHttpCommand implements Callable<Integer> {
         return sessions - (int) welcomes.getCount();
     }
 
-    /** Says HELLO on a transport of its own; its URL. */
+    /** Opens a transport, sends HELLO and completes with the transport URL. */
     private CompletableFuture<String> open() {
         return post(url + "/open", "{\"protocols\":[\"wamp.2.json\"]}")
                 .thenCompose(
                         opened -> {
                             Matcher transport = TRANSPORT.matcher(opened.body());
                             if (!transport.find()) {
-                                throw new LoadFailure(opened.body());
+                                throw new LoadRunException(opened.body());
                             }
                             String base = url + "/" + transport.group(1);
                             String hello = "[1,\"" + realm + "\",{\"roles\":{\"subscriber\":{}}}]";
@@ -113,31 +113,31 @@ final class IdleHttpCommand implements Callable<Integer> {
         return client.sendAsync(request, BodyHandlers.ofString());
     }
 
-    /** Waits for messages as long as this runs. */
-    @SuppressWarnings("FutureReturnValueIgnored") // what fails is not counted as joined
+    /** Receives messages until the run ends. */
+    @SuppressWarnings("FutureReturnValueIgnored") // failed sessions are not counted as joined
     private void receive(String base, CountDownLatch welcomes) {
         if (sse) {
             HttpRequest request = HttpRequest.newBuilder(URI.create(base + "/receive")).build();
             client.sendAsync(
                     request,
                     BodyHandlers.ofByteArrayConsumer(
-                            piece -> piece.ifPresent(bytes -> count(bytes, welcomes))));
+                            chunk -> chunk.ifPresent(bytes -> countWelcome(bytes, welcomes))));
         } else {
             post(base + "/receive", "")
                     .thenAccept(
-                            answer -> {
-                                if (answer.body().startsWith("[2,")) {
+                            response -> {
+                                if (response.body().startsWith("[2,")) {
                                     welcomes.countDown();
                                 }
-                                if (answer.statusCode() < 300 && !over.get()) {
+                                if (response.statusCode() < 300 && !stopped.get()) {
                                     receive(base, welcomes);
                                 }
                             });
         }
     }
 
-    private static void count(byte[] piece, CountDownLatch welcomes) {
-        if (new String(piece, StandardCharsets.UTF_8).contains("data: [2,")) {
+    private static void countWelcome(byte[] chunk, CountDownLatch welcomes) {
+        if (new String(chunk, StandardCharsets.UTF_8).contains("data: [2,")) {
             welcomes.countDown();
         }
     }

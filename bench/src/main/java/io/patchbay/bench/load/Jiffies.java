@@ -1,15 +1,15 @@
 package io.patchbay.bench.load;
 
 /**
- * The unit of CPU time that Linux shows to processes: 1/100 s on every architecture that Java runs
- * on.
+ * Converts Linux clock ticks ({@code USER_HZ}), which are 1/100 s on every architecture that Java
+ * supports.
  */
 final class Jiffies {
-    private static final long NANOS = 10_000_000;
+    private static final long NANOS_PER_JIFFY = 10_000_000;
 
     private Jiffies() {}
 
     static long toNanos(long jiffies) {
-        return jiffies * NANOS;
+        return jiffies * NANOS_PER_JIFFY;
     }
 }

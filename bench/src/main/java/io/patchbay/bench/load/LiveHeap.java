@@ -7,11 +7,10 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Live bytes in the heap of another JVM, after a full collection there, by {@code jcmd} of the Java
- * that runs this.
+ * Measures the live heap of another JVM after a full GC, using {@code jcmd} from the current JDK.
  */
 final class LiveHeap {
-    private static final long LIMIT_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private LiveHeap() {}
 
@@ -22,36 +21,43 @@ final class LiveHeap {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new LoadFailure("interrupted");
+            throw new LoadRunException("interrupted");
         }
     }
 
-    /** By way of a file: the other JVM stands still until its output is taken. */
+    /**
+     * Returns the class histogram. The output goes to a file because the target JVM is paused until
+     * it has been consumed.
+     */
     private static String histogram(long pid) throws IOException, InterruptedException {
-        Path table = Files.createTempFile("histogram", ".txt");
+        Path outputFile = Files.createTempFile("histogram", ".txt");
         try {
             String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
             Process process =
                     new ProcessBuilder(jcmd, Long.toString(pid), "GC.class_histogram")
                             .redirectErrorStream(true)
-                            .redirectOutput(table.toFile())
+                            .redirectOutput(outputFile.toFile())
                             .start();
-            if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
             }
-            return Files.readString(table);
+            return Files.readString(outputFile);
         } finally {
-            Files.delete(table);
+            Files.delete(outputFile);
         }
     }
 
-    /** Reads the line {@code Total <instances> <bytes>} of a class histogram. */
-    static long parse(String table) {
-        return table.lines()
+    /** Parses the {@code Total <instances> <bytes>} line of a class histogram. */
+    static long parse(String histogram) {
+        return histogram
+                .lines()
                 .filter(line -> line.startsWith("Total"))
                 .map(line -> line.trim().split("\\s+"))
                 .mapToLong(fields -> Long.parseLong(fields[2]))
                 .findFirst()
-                .orElseThrow(() -> new LoadFailure("jcmd: " + table.strip()));
+                .orElseThrow(
+                        () ->
+                                new LoadRunException(
+                                        "jcmd returned no class histogram: " + histogram.strip()));
     }
 }

@@ -3,7 +3,7 @@ package io.patchbay.bench.load;
 import io.patchbay.bench.net.EventLoop;
 import io.patchbay.bench.net.Target;
 import io.patchbay.bench.wire.Format;
-import io.patchbay.bench.wire.WireFault;
+import io.patchbay.bench.wire.WireProtocolException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +21,12 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Options that every workload has, and the frame around a run. */
+/**
+ * Command-line options common to all workloads, with the code that sets up a run and writes its
+ * report.
+ */
 final class LoadOptions {
-    private static final int LONGEST_RUN_SECONDS = 600;
+    private static final int MAX_RUN_SECONDS = 600;
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
@@ -39,9 +42,9 @@ final class LoadOptions {
     @Option(
             names = "--far-url",
             description =
-                    "another node of the cluster, where callees or subscribers connect; default:"
-                            + " where all do")
-    private @Nullable String farUrl;
+                    "URL of another cluster node for callees or subscribers; default:"
+                            + " same as --url")
+    private @Nullable String receiverUrl;
 
     @Option(names = "--allow-remote", description = "permit a host other than loopback")
     private boolean allowRemote;
@@ -49,10 +52,12 @@ final class LoadOptions {
     @Option(names = "--realm", defaultValue = "realm1", description = "default: ${DEFAULT-VALUE}")
     private String realm = "";
 
-    @Option(names = "--user", description = "joins by password; default: joins anonymously")
+    @Option(
+            names = "--user",
+            description = "user name for password authentication; default: anonymous")
     private @Nullable String user;
 
-    @Option(names = "--password", defaultValue = "", description = "of the user")
+    @Option(names = "--password", defaultValue = "", description = "password for --user")
     private String password = "";
 
     @Option(
@@ -76,12 +81,14 @@ final class LoadOptions {
     @Option(
             names = "--connect-seconds",
             defaultValue = "40",
-            description = "longest time to connect and set up; default: ${DEFAULT-VALUE}")
+            description = "connection and setup timeout in seconds; default: ${DEFAULT-VALUE}")
     private double connectSeconds;
 
     @Option(
             names = "--pid",
-            description = "the router's process, to measure its CPU and memory, children included")
+            description =
+                    "process ID of the router, for measuring CPU and memory usage"
+                            + " including child processes")
     private long pid;
 
     @Option(
@@ -93,50 +100,54 @@ final class LoadOptions {
     @Option(names = "--out", description = "file to append the result to, besides printing it")
     private @Nullable Path out;
 
-    /** Performs {@code workload} and prints what it reports; returns the exit code. */
+    /** Runs the workload, prints its report and returns the exit code. */
     int run(String name, Workload workload) {
         Target target = target(url);
-        Target far = farUrl == null ? target : target(farUrl);
+        Target receiverTarget = receiverUrl == null ? target : target(receiverUrl);
         Report report = new Report();
-        report.put("workload", name).put("url", url).put("serializer", lower(format));
+        report.put("workload", name).put("url", url).put("serializer", lowerCaseName(format));
         report.putAll(tags);
-        if (farUrl != null) {
-            report.put("far_url", farUrl);
+        if (receiverUrl != null) {
+            report.put("far_url", receiverUrl);
         }
         try (EventLoop loop = new EventLoop()) {
-            workload.run(new LoadRun(this, target, far, loop, report, RouterProcess.of(pid)));
-            publish(report);
+            workload.run(
+                    new LoadRun(this, target, receiverTarget, loop, report, RouterProcess.of(pid)));
+            writeReport(report);
             return 0;
-        } catch (LoadFailure | WireFault e) {
-            publish(report.put("failure", String.valueOf(e.getMessage())));
+        } catch (LoadRunException | WireProtocolException e) {
+            writeReport(report.put("failure", String.valueOf(e.getMessage())));
             return 1;
         }
     }
 
     private Target target(String url) {
-        if (warmupSeconds + seconds > LONGEST_RUN_SECONDS || connectSeconds > LONGEST_RUN_SECONDS) {
-            throw usage("a run takes " + LONGEST_RUN_SECONDS + " s at most");
+        if (warmupSeconds + seconds > MAX_RUN_SECONDS || connectSeconds > MAX_RUN_SECONDS) {
+            throw usageError(
+                    "--warmup plus --seconds, and --connect-seconds, must not exceed "
+                            + MAX_RUN_SECONDS
+                            + " s");
         }
         try {
             Target target = Target.of(url);
             if (!target.isLoopback() && !allowRemote) {
-                throw usage("--allow-remote is needed for " + url);
+                throw usageError("--allow-remote is required for non-loopback URL " + url);
             }
             return target;
         } catch (IllegalArgumentException e) {
-            throw usage("--url: " + e.getMessage());
+            throw usageError("--url: " + e.getMessage());
         }
     }
 
-    /** What to throw when options do not fit together. */
-    ParameterException usage(String message) {
+    /** Creates the exception for an invalid combination of options. */
+    ParameterException usageError(String message) {
         if (command == null) {
             throw new IllegalStateException(message);
         }
         return new ParameterException(command.commandLine(), message);
     }
 
-    private void publish(Report report) {
+    private void writeReport(Report report) {
         String line = report.toJson();
         System.out.println(line);
         if (out == null) {
@@ -150,7 +161,7 @@ final class LoadOptions {
         }
     }
 
-    static String lower(Enum<?> value) {
+    static String lowerCaseName(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
@@ -162,8 +173,10 @@ final class LoadOptions {
         return format;
     }
 
-    Applicant applicant() {
-        return user == null ? Applicant.ANONYMOUS : new Applicant(user, "password", password);
+    ClientCredentials credentials() {
+        return user == null
+                ? ClientCredentials.ANONYMOUS
+                : new ClientCredentials(user, "password", password);
     }
 
     long warmupNanos() {
@@ -182,7 +195,7 @@ final class LoadOptions {
         return (long) (seconds * 1e9);
     }
 
-    /** The part of a run that differs. */
+    /** The workload-specific part of a run. */
     interface Workload {
         void run(LoadRun run);
     }

@@ -5,30 +5,30 @@ import io.patchbay.bench.net.Target;
 
 import java.util.function.BooleanSupplier;
 
-/** One run in progress: what its parts share. One thread. */
+/** The shared state of a load run. Not thread-safe. */
 final class LoadRun {
     private static final long DRAIN_NANOS = 1_000_000_000L;
-    private static final long FAR_NANOS = 1_000_000_000L;
+    private static final long ROUTE_PROPAGATION_NANOS = 1_000_000_000L;
 
     private final LoadOptions options;
     private final Target target;
-    private final Target far;
+    private final Target receiverTarget;
     private final EventLoop loop;
     private final Report report;
     private final RouterProcess router;
     private final Measurement measurement;
-    private final ErrorTally errors = new ErrorTally();
+    private final ErrorCounter errors = new ErrorCounter();
 
     LoadRun(
             LoadOptions options,
             Target target,
-            Target far,
+            Target receiverTarget,
             EventLoop loop,
             Report report,
             RouterProcess router) {
         this.options = options;
         this.target = target;
-        this.far = far;
+        this.receiverTarget = receiverTarget;
         this.loop = loop;
         this.report = report;
         this.router = router;
@@ -43,15 +43,18 @@ final class LoadRun {
         return target;
     }
 
-    /** Where those connect who are called or listen. */
-    Target far() {
-        return far;
+    /** Returns the target to which callees and subscribers connect. */
+    Target receiverTarget() {
+        return receiverTarget;
     }
 
-    /** Gives another node time to hear of what was registered or subscribed. */
-    void awaitFar() {
-        if (!far.equals(target)) {
-            loop.runUntil(() -> false, FAR_NANOS);
+    /**
+     * Waits a fixed time for registrations and subscriptions to propagate, if the run uses two
+     * nodes.
+     */
+    void awaitRoutePropagation() {
+        if (!receiverTarget.equals(target)) {
+            loop.runUntil(() -> false, ROUTE_PROPAGATION_NANOS);
         }
     }
 
@@ -71,28 +74,29 @@ final class LoadRun {
         return measurement;
     }
 
-    ErrorTally errors() {
+    ErrorCounter errors() {
         return errors;
     }
 
-    /** How long answers are waited for after the last request. */
+    /** Returns how long to wait for responses after the last request. */
     long drainNanos() {
         return DRAIN_NANOS;
     }
 
     /**
-     * Waits until {@code done}; ends the run if an error or the time limit comes first. {@code
-     * step} is for people.
+     * Runs the event loop until {@code done} is true, and aborts the run on an error or timeout.
+     *
+     * @param step the name of the setup step, for error messages
      */
     void await(String step, BooleanSupplier done) {
         boolean inTime =
                 loop.runUntil(
                         () -> done.getAsBoolean() || errors.count() > 0, options.connectNanos());
         if (errors.count() > 0) {
-            throw new LoadFailure(step + ": " + errors.first());
+            throw new LoadRunException(step + ": " + errors.first());
         }
         if (!inTime) {
-            throw new LoadFailure(step + ": no answer in time");
+            throw new LoadRunException(step + ": timed out waiting for a response");
         }
     }
 }

@@ -9,73 +9,76 @@ import java.util.concurrent.Callable;
 
 @Command(
         name = "logins",
-        description = "Clients that join and go, over and over; an operation is one login.")
+        description = "Repeatedly logs in and disconnects; one operation is one login.")
 final class LoginsCommand implements Callable<Integer> {
     @Mixin private LoadOptions options = new LoadOptions();
 
     @Option(
             names = "--at-once",
             defaultValue = "8",
-            description = "logins under way; default: ${DEFAULT-VALUE}")
-    private int atOnce;
+            description = "number of concurrent logins; default: ${DEFAULT-VALUE}")
+    private int concurrency;
 
     @Override
     public Integer call() {
-        return options.run("logins", run -> new Logins(run).measure(atOnce));
+        return options.run("logins", run -> new LoginDriver(run).measure(concurrency));
     }
 
-    /** As many at a time; the next one begins when one has joined. */
-    private static final class Logins implements Session.Events {
+    /**
+     * Maintains a fixed number of concurrent logins by starting a new one whenever one succeeds.
+     */
+    private static final class LoginDriver implements LoadSession.Listener {
         private final LoadRun run;
-        private boolean over;
+        private boolean stopped;
 
-        Logins(LoadRun run) {
+        LoginDriver(LoadRun run) {
             this.run = run;
         }
 
-        void measure(int atOnce) {
-            run.report().put("at_once", atOnce);
-            for (int i = 0; i < atOnce; i++) {
-                begin(i);
+        void measure(int concurrency) {
+            run.report().put("at_once", concurrency);
+            for (int i = 0; i < concurrency; i++) {
+                startLogin(i);
             }
             run.loop().runUntil(System.nanoTime() + run.options().warmupNanos());
             run.measurement().start();
             run.loop().runUntil(System.nanoTime() + run.options().measuredNanos());
             run.measurement().stop();
-            over = true;
+            stopped = true;
             run.measurement().report(run.report(), "logins");
         }
 
-        private void begin(int index) {
+        private void startLogin(int index) {
             LoadOptions options = run.options();
             try {
-                Session.open(
+                LoadSession.open(
                         run.loop(),
                         run.target(),
                         null,
                         index,
                         options.format(),
                         options.realm(),
-                        options.applicant(),
+                        options.credentials(),
                         this);
             } catch (IOException e) {
-                throw new LoadFailure("login " + index + ": " + e.getMessage());
+                throw new LoadRunException(
+                        "failed to connect for login " + index + ": " + e.getMessage());
             }
         }
 
         @Override
-        public void joined(Session session) {
-            run.measurement().done(session.beganNanos(), System.nanoTime());
-            session.leave();
-            if (!over) {
-                begin(session.index());
+        public void onJoined(LoadSession session) {
+            run.measurement().recordCompletion(session.startNanos(), System.nanoTime());
+            session.disconnect();
+            if (!stopped) {
+                startLogin(session.index());
             }
         }
 
-        /** It would be refused again. */
+        /** Aborts the run, since a retry would be rejected too. */
         @Override
-        public void failed(String reason) {
-            throw new LoadFailure("a login failed: " + reason);
+        public void onFailure(String reason) {
+            throw new LoadRunException("login failed: " + reason);
         }
     }
 }

@@ -4,13 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * CPU time that the whole machine used, and that its host took from it, in nanoseconds since boot.
- */
-record MachineUsage(long busyNanos, long stolenNanos) {
+/** System-wide busy and steal CPU time, in nanoseconds since boot. */
+record MachineUsage(long busyNanos, long stealNanos) {
     private static final int IDLE = 4;
-    private static final int WAITING_FOR_DISK = 5;
-    private static final int STOLEN = 8;
+    private static final int IOWAIT = 5;
+    private static final int STEAL = 8;
 
     static MachineUsage now() {
         try (var lines = Files.lines(Path.of("/proc/stat"))) {
@@ -24,14 +22,14 @@ record MachineUsage(long busyNanos, long stolenNanos) {
     static MachineUsage parse(String line) {
         String[] fields = line.trim().split("\\s+", -1);
         long busy = 0;
-        for (int i = 1; i < STOLEN; i++) {
-            busy += i == IDLE || i == WAITING_FOR_DISK ? 0 : Long.parseLong(fields[i]);
+        for (int i = 1; i < STEAL; i++) {
+            busy += i == IDLE || i == IOWAIT ? 0 : Long.parseLong(fields[i]);
         }
         return new MachineUsage(
-                Jiffies.toNanos(busy), Jiffies.toNanos(Long.parseLong(fields[STOLEN])));
+                Jiffies.toNanos(busy), Jiffies.toNanos(Long.parseLong(fields[STEAL])));
     }
 
     MachineUsage since(MachineUsage earlier) {
-        return new MachineUsage(busyNanos - earlier.busyNanos, stolenNanos - earlier.stolenNanos);
+        return new MachineUsage(busyNanos - earlier.busyNanos, stealNanos - earlier.stealNanos);
     }
 }

@@ -7,19 +7,19 @@ import org.HdrHistogram.Histogram;
 import java.lang.management.ManagementFactory;
 
 /**
- * The measured part of a run: operations done in it, their latencies, and the CPU that router,
- * generator and others spent meanwhile. A latency belongs to it if its operation was due in it,
- * even if the answer came later.
+ * Records the throughput, latency and CPU usage (router, load generator and other processes) in the
+ * measurement window of a run. A latency is included if its operation was scheduled within the
+ * window, even if it completed later.
  */
 final class Measurement {
-    private static final long LONGEST_NANOS = 60_000_000_000L;
-    private static final OperatingSystemMXBean SELF =
+    private static final long MAX_LATENCY_NANOS = 60_000_000_000L;
+    private static final OperatingSystemMXBean OS_BEAN =
             (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
     private final RouterProcess router;
-    private final Histogram latencies = new Histogram(LONGEST_NANOS, 3);
+    private final Histogram latencies = new Histogram(MAX_LATENCY_NANOS, 3);
     private boolean running;
-    private long done;
+    private long completed;
     private long beginNanos;
     private long endNanos;
     private Snapshot before;
@@ -47,23 +47,30 @@ final class Measurement {
         return endNanos;
     }
 
-    /** Counts an operation that was due at {@code dueNanos} and is done at {@code nowNanos}. */
-    void done(long dueNanos, long nowNanos) {
+    /**
+     * Records an operation that was scheduled for {@code dueNanos} and completed at {@code
+     * nowNanos}.
+     */
+    void recordCompletion(long dueNanos, long nowNanos) {
         if (running) {
-            done++;
+            completed++;
         }
-        boolean dueHere = dueNanos >= beginNanos && (running || dueNanos < endNanos);
-        if (dueHere && beginNanos != 0) {
-            latencies.recordValue(Math.min(nowNanos - dueNanos, LONGEST_NANOS));
+        boolean dueInWindow = dueNanos >= beginNanos && (running || dueNanos < endNanos);
+        if (dueInWindow && beginNanos != 0) {
+            latencies.recordValue(Math.min(nowNanos - dueNanos, MAX_LATENCY_NANOS));
         }
     }
 
-    /** Adds all of it to {@code report}; {@code unit} names the operations in the plural. */
+    /**
+     * Adds the measurements to the report.
+     *
+     * @param unit the plural name of the operation, such as {@code calls}
+     */
     void report(Report report, String unit) {
         double seconds = (endNanos - beginNanos) / 1e9;
         report.put("seconds", seconds);
-        report.put(unit, done);
-        report.put(unit + "_per_s", done / seconds);
+        report.put(unit, completed);
+        report.put(unit + "_per_s", completed / seconds);
         reportLatencies(report);
         reportCpu(report, seconds);
     }
@@ -81,24 +88,24 @@ final class Measurement {
         RouterProcess.Usage used = after.router.since(before.router);
         MachineUsage machine = after.machine.since(before.machine);
         long generator = after.generatorNanos - before.generatorNanos;
-        if (router.isKnown()) {
-            report.put("router_cpu_us_per_op", used.cpuNanos() / 1e3 / done);
-            report.put("router_user_us_per_op", used.userNanos() / 1e3 / done);
-            report.put("router_sys_us_per_op", used.systemNanos() / 1e3 / done);
+        if (router.isMonitored()) {
+            report.put("router_cpu_us_per_op", used.cpuNanos() / 1e3 / completed);
+            report.put("router_user_us_per_op", used.userNanos() / 1e3 / completed);
+            report.put("router_sys_us_per_op", used.systemNanos() / 1e3 / completed);
             report.put("router_cpu_util", used.cpuNanos() / 1e9 / seconds);
             report.put("router_rss_mb", used.residentBytes() / 1e6);
         }
-        report.put("loadgen_cpu_us_per_op", generator / 1e3 / done);
+        report.put("loadgen_cpu_us_per_op", generator / 1e3 / completed);
         report.put("loadgen_cpu_util", generator / 1e9 / seconds);
         report.put(
                 "other_cpu_util",
                 (machine.busyNanos() - generator - used.cpuNanos()) / 1e9 / seconds);
-        report.put("stolen_cpu_util", machine.stolenNanos() / 1e9 / seconds);
+        report.put("stolen_cpu_util", machine.stealNanos() / 1e9 / seconds);
     }
 
     private record Snapshot(RouterProcess.Usage router, MachineUsage machine, long generatorNanos) {
         static Snapshot of(RouterProcess router) {
-            return new Snapshot(router.usage(), MachineUsage.now(), SELF.getProcessCpuTime());
+            return new Snapshot(router.usage(), MachineUsage.now(), OS_BEAN.getProcessCpuTime());
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.patchbay.bench.load;
 
-/** The type codes of the WAMP messages that a load run sends or looks at. */
+/** The type codes of the WAMP messages that the load generator sends or inspects. */
 final class MessageType {
     static final int HELLO = 1;
     static final int WELCOME = 2;

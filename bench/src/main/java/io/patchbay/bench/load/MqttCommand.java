@@ -2,8 +2,8 @@ package io.patchbay.bench.load;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.patchbay.bench.net.Connection;
-import io.patchbay.bench.net.ConnectionHandler;
+import io.patchbay.bench.net.NioConnection;
+import io.patchbay.bench.net.NioConnectionHandler;
 import io.patchbay.bench.net.Target;
 import io.patchbay.bench.wire.MqttFraming;
 
@@ -20,12 +20,12 @@ import java.util.concurrent.Callable;
 @Command(
         name = "mqtt",
         description =
-                "Publishes to mqtt://host:port with QoS 1: what an MQTT broker takes, to compare a"
-                        + " bridge with.")
+                "Publishes to mqtt://host:port with QoS 1, as the baseline for bridge"
+                        + " benchmarks.")
 final class MqttCommand implements Callable<Integer> {
     @Mixin private LoadOptions options = new LoadOptions();
 
-    @Mixin private Stream stream = new Stream();
+    @Mixin private PublishWorkloadOptions workload = new PublishWorkloadOptions();
 
     @Option(names = "--topic", defaultValue = "limit", description = "default: ${DEFAULT-VALUE}")
     private String topic = "";
@@ -39,35 +39,35 @@ final class MqttCommand implements Callable<Integer> {
 
     private void run(LoadRun run) {
         if (run.target().scheme() != Target.Scheme.MQTT) {
-            throw options.usage("--url: expected mqtt://host:port");
+            throw options.usageError("--url: expected mqtt://host:port");
         }
-        stream.report(run.report());
-        CallDriver driver = new CallDriver(run, stream.payload);
-        for (int i = 0; i < stream.publishers; i++) {
-            new Publishing(driver).connect(run);
+        workload.report(run.report());
+        CallDriver driver = new CallDriver(run, workload.payload);
+        for (int i = 0; i < workload.publishers; i++) {
+            new MqttPublisher(driver).connect(run);
         }
-        run.await("connect", () -> opened == stream.publishers);
-        driver.closedLoop(stream.depth);
+        run.await("connect", () -> opened == workload.publishers);
+        driver.closedLoop(workload.depth);
     }
 
-    private final class Publishing implements ConnectionHandler {
-        private static final int MOST_IDS = 0xffff;
+    private final class MqttPublisher implements NioConnectionHandler {
+        private static final int MAX_PACKET_ID = 0xffff;
 
         private final CallDriver driver;
         private final Caller caller;
         private final ByteBuffer message;
-        private final int idAt;
-        private @Nullable Connection connection;
+        private final int idOffset;
+        private @Nullable NioConnection connection;
         private int lastId;
 
-        Publishing(CallDriver driver) {
+        MqttPublisher(CallDriver driver) {
             this.driver = driver;
             this.caller = driver.add(this::send);
             byte[] name = topic.getBytes(US_ASCII);
-            idAt = Short.BYTES + name.length;
-            message = ByteBuffer.allocate(idAt + Short.BYTES + stream.payload);
+            idOffset = Short.BYTES + name.length;
+            message = ByteBuffer.allocate(idOffset + Short.BYTES + workload.payload);
             message.putShort((short) name.length).put(name).putShort((short) 0);
-            message.put(Payload.text(stream.payload).getBytes(US_ASCII));
+            message.put(PayloadGenerator.text(workload.payload).getBytes(US_ASCII));
         }
 
         void connect(LoadRun run) {
@@ -75,13 +75,13 @@ final class MqttCommand implements Callable<Integer> {
                 connection =
                         run.loop().connect(run.target().address(), null, new MqttFraming(), this);
             } catch (IOException e) {
-                throw new LoadFailure(String.valueOf(e.getMessage()));
+                throw new LoadRunException(String.valueOf(e.getMessage()));
             }
         }
 
         private long send() {
-            lastId = lastId % MOST_IDS + 1;
-            message.putShort(idAt, (short) lastId);
+            lastId = lastId % MAX_PACKET_ID + 1;
+            message.putShort(idOffset, (short) lastId);
             if (connection != null) {
                 connection.send(message.array());
             }
@@ -89,18 +89,18 @@ final class MqttCommand implements Callable<Integer> {
         }
 
         @Override
-        public void opened() {
+        public void onOpen() {
             opened++;
         }
 
         @Override
-        public void message(byte[] data, int from, int length) {
-            driver.answered(caller, ByteBuffer.wrap(data).getShort(from) & MOST_IDS);
+        public void onMessage(byte[] data, int from, int length) {
+            driver.onResponse(caller, ByteBuffer.wrap(data).getShort(from) & MAX_PACKET_ID);
         }
 
         @Override
-        public void failed(String reason) {
-            throw new LoadFailure("mqtt: " + reason);
+        public void onFailure(String reason) {
+            throw new LoadRunException("MQTT connection failed: " + reason);
         }
     }
 }

@@ -1,16 +1,16 @@
 package io.patchbay.bench.load;
 
-/** Says when each of a steady stream of operations is due. */
+/** Schedules operations at a fixed rate. */
 final class Pacer {
-    private final double gapNanos;
+    private final double intervalNanos;
     private final long startNanos;
-    private long taken;
+    private long issued;
 
     /**
      * @param rate operations per second
      */
     Pacer(double rate, long startNanos) {
-        gapNanos = 1e9 / rate;
+        intervalNanos = 1e9 / rate;
         this.startNanos = startNanos;
     }
 
@@ -18,20 +18,20 @@ final class Pacer {
         return nextDue() <= nowNanos;
     }
 
-    /** Takes the next operation; returns when it is or was due. */
+    /** Issues the next operation and returns its scheduled time. */
     long take() {
         long due = nextDue();
-        taken++;
+        issued++;
         return due;
     }
 
-    /** Operations not taken that were due before {@code nanos}. */
+    /** Returns the number of operations scheduled before {@code nanos} that were not issued. */
     long dueBefore(long nanos) {
-        return Math.max(0, (long) Math.ceil((nanos - startNanos) / gapNanos) - taken);
+        return Math.max(0, (long) Math.ceil((nanos - startNanos) / intervalNanos) - issued);
     }
 
-    /** When the next operation is or was due. */
+    /** Returns the scheduled time of the next operation. */
     long nextDue() {
-        return startNanos + (long) (taken * gapNanos);
+        return startNanos + (long) (issued * intervalNanos);
     }
 }

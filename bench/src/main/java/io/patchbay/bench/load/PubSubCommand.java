@@ -2,8 +2,8 @@ package io.patchbay.bench.load;
 
 import static java.util.stream.Collectors.joining;
 
-import io.patchbay.bench.wire.Cursor;
 import io.patchbay.bench.wire.Format;
+import io.patchbay.bench.wire.MessageCursor;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +16,17 @@ import java.util.concurrent.Callable;
 
 @Command(
         name = "pubsub",
-        description = "One publisher, many subscribers; an operation is one delivered event.")
+        description =
+                "Runs one publisher and many subscribers; one operation is one delivered event.")
 final class PubSubCommand implements Callable<Integer> {
     @Mixin private LoadOptions options = new LoadOptions();
 
     @Option(names = "--subscribers", defaultValue = "10", description = "default: ${DEFAULT-VALUE}")
     private int subscribers;
 
-    @Option(names = "--subscriber-serializer", description = "default: that of the publisher")
+    @Option(
+            names = "--subscriber-serializer",
+            description = "serializer of the subscribers; default: same as --serializer")
     private @Nullable Format subscriberFormat;
 
     @Option(
@@ -31,23 +34,22 @@ final class PubSubCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "exact",
             description =
-                    "how they subscribe, in turn: exact, prefix, wildcard; default:"
-                            + " ${DEFAULT-VALUE}")
+                    "match policies, assigned to subscribers round-robin: exact,"
+                            + " prefix, wildcard; default: ${DEFAULT-VALUE}")
     private List<TopicPattern> patterns = List.of();
 
-    @Mixin private AudienceLists audience = new AudienceLists();
+    @Mixin private SubscriberFilterOptions subscriberFilter = new SubscriberFilterOptions();
 
     @Option(
             names = "--window",
             defaultValue = "32",
-            description =
-                    "publications that not everybody has received yet; default: ${DEFAULT-VALUE}")
+            description = "maximum number of in-flight publications; default: ${DEFAULT-VALUE}")
     private int window;
 
     @Option(
             names = "--payload",
             defaultValue = "16",
-            description = "bytes of the one argument, 15 or more; default: ${DEFAULT-VALUE}")
+            description = "argument size in bytes, at least 15; default: ${DEFAULT-VALUE}")
     private int payload;
 
     @Option(names = "--rate", description = "open loop: publications per second")
@@ -57,44 +59,52 @@ final class PubSubCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (audience.size(subscribers) == 0) {
-            throw options.usage("nobody is left to receive the publications");
+        if (subscriberFilter.receiverCount(subscribers) == 0) {
+            throw options.usageError(
+                    "--subscribers and --exclude leave no subscriber to receive events");
         }
         return options.run("pubsub", this::run);
     }
 
     private void run(LoadRun run) {
         Format format = subscriberFormat == null ? options.format() : subscriberFormat;
-        run.report().put("subscriber_serializer", LoadOptions.lower(format));
+        run.report().put("subscriber_serializer", LoadOptions.lowerCaseName(format));
         run.report().put("subscribers", subscribers).put("window", window).put("payload", payload);
-        run.report().put("match", patterns.stream().map(LoadOptions::lower).collect(joining(",")));
-        audience.report(run.report());
-        Session session = SessionGroup.open(run, options.format(), 1).getFirst();
-        List<Session> all = SessionGroup.openFar(run, format, subscribers);
+        run.report()
+                .put(
+                        "match",
+                        patterns.stream().map(LoadOptions::lowerCaseName).collect(joining(",")));
+        subscriberFilter.report(run.report());
+        LoadSession session = SessionGroup.open(run, options.format(), 1).getFirst();
+        List<LoadSession> subscriberSessions = SessionGroup.openReceivers(run, format, subscribers);
         Publisher publisher =
-                new Publisher(session, List.of(TopicPattern.TOPIC), audience.options(all), payload);
+                new Publisher(
+                        session,
+                        List.of(TopicPattern.TOPIC),
+                        subscriberFilter.options(subscriberSessions),
+                        payload);
         PublishDriver driver =
-                new PublishDriver(run, audience.size(subscribers), publisher::publish);
-        subscribe(run, all, driver);
+                new PublishDriver(
+                        run, subscriberFilter.receiverCount(subscribers), publisher::publish);
+        subscribe(run, subscriberSessions, driver);
         drive(run, driver);
     }
 
-    private void subscribe(LoadRun run, List<Session> sessions, PublishDriver driver) {
-        for (Session session : sessions) {
+    private void subscribe(LoadRun run, List<LoadSession> sessions, PublishDriver driver) {
+        for (LoadSession session : sessions) {
             TopicPattern pattern = patterns.get(session.index() % patterns.size());
-            session.receiver((type, body) -> received(run, driver, type, body));
-            session.send(
-                    MessageType.SUBSCRIBE, session.nextId(), pattern.options(), pattern.text());
+            session.setReceiver((type, body) -> onMessage(run, driver, type, body));
+            session.send(MessageType.SUBSCRIBE, session.nextId(), pattern.options(), pattern.uri());
         }
         run.await("subscribe", () -> subscribed == subscribers);
-        run.awaitFar();
+        run.awaitRoutePropagation();
     }
 
-    private void received(LoadRun run, PublishDriver driver, int type, Cursor body) {
+    private void onMessage(LoadRun run, PublishDriver driver, int type, MessageCursor body) {
         switch (type) {
-            case MessageType.EVENT -> driver.event(body);
+            case MessageType.EVENT -> driver.onEvent(body);
             case MessageType.SUBSCRIBED -> subscribed++;
-            case MessageType.ERROR -> run.errors().add(body.text());
+            case MessageType.ERROR -> run.errors().add(body.preview());
             default -> {}
         }
     }

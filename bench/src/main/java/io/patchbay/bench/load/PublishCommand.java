@@ -1,7 +1,7 @@
 package io.patchbay.bench.load;
 
-import io.patchbay.bench.wire.Cursor;
-import io.patchbay.bench.wire.Template;
+import io.patchbay.bench.wire.MessageCursor;
+import io.patchbay.bench.wire.MessageTemplate;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,11 +13,11 @@ import java.util.concurrent.Callable;
 
 @Command(
         name = "publish",
-        description = "Publications that the router acknowledges, whoever listens to them.")
+        description = "Sends acknowledged publications without creating subscribers.")
 final class PublishCommand implements Callable<Integer> {
     @Mixin private LoadOptions options = new LoadOptions();
 
-    @Mixin private Stream stream = new Stream();
+    @Mixin private PublishWorkloadOptions workload = new PublishWorkloadOptions();
 
     @Option(
             names = "--topic",
@@ -34,34 +34,40 @@ final class PublishCommand implements Callable<Integer> {
     }
 
     private void run(LoadRun run) {
-        stream.report(run.report());
-        CallDriver driver = new CallDriver(run, stream.payload);
-        Template publish =
-                Template.of(
+        workload.report(run.report());
+        CallDriver driver = new CallDriver(run, workload.payload);
+        MessageTemplate publish =
+                MessageTemplate.of(
                         options.format(),
                         MessageType.PUBLISH,
                         Map.of("acknowledge", true),
                         topic,
-                        List.of(Payload.text(stream.payload)));
-        for (Session session : SessionGroup.open(run, options.format(), stream.publishers)) {
+                        List.of(PayloadGenerator.text(workload.payload)));
+        for (LoadSession session : SessionGroup.open(run, options.format(), workload.publishers)) {
             Caller publisher = driver.add(() -> session.request(publish));
-            session.receiver((type, body) -> answered(run, driver, session, publisher, type, body));
+            session.setReceiver(
+                    (type, body) -> onResponse(run, driver, session, publisher, type, body));
         }
         if (rate > 0) {
             run.report().put("rate", rate);
-            driver.openLoop(rate, stream.depth);
+            driver.openLoop(rate, workload.depth);
         } else {
-            driver.closedLoop(stream.depth);
+            driver.closedLoop(workload.depth);
         }
     }
 
-    private static void answered(
-            LoadRun run, CallDriver driver, Session session, Caller from, int type, Cursor body) {
+    private static void onResponse(
+            LoadRun run,
+            CallDriver driver,
+            LoadSession session,
+            Caller publisher,
+            int type,
+            MessageCursor body) {
         if (type == MessageType.PUBLISHED) {
-            driver.answered(from, session.number(body));
+            driver.onResponse(publisher, session.readNumber(body));
         } else if (type == MessageType.ERROR) {
-            run.errors().add(body.text());
-            driver.answered(from, session.failedRequest(body));
+            run.errors().add(body.preview());
+            driver.onResponse(publisher, session.readErrorRequestId(body));
         }
     }
 }

@@ -1,51 +1,56 @@
 package io.patchbay.bench.load;
 
 import io.patchbay.bench.wire.Format;
-import io.patchbay.bench.wire.Template;
+import io.patchbay.bench.wire.MessageTemplate;
 
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * A session that publishes marked text, to one topic or to random ones of many, without
- * acknowledgement.
+ * Sends unacknowledged publications with a sequence marker, each to a topic chosen at random from a
+ * list.
  */
 final class Publisher {
     private static final int ELEMENTS_AFTER_ID = 3;
 
-    private final Session session;
-    private final Template[] messages;
-    private final SequenceMark mark;
+    private final LoadSession session;
+    private final MessageTemplate[] messages;
+    private final SequenceMarker marker;
     private final SplittableRandom random = new SplittableRandom(42);
 
     /**
-     * @param options of PUBLISH
-     * @param payload bytes of the one argument
+     * @param options the PUBLISH options
+     * @param payloadBytes the size of the single argument
      */
-    Publisher(Session session, List<String> topics, Map<String, Object> options, int payload) {
+    Publisher(
+            LoadSession session,
+            List<String> topics,
+            Map<String, Object> options,
+            int payloadBytes) {
         this.session = session;
         Format format = session.format();
-        byte[] arguments = Template.elements(format, List.of(SequenceMark.text(payload)));
-        byte[] closing = Template.closing(format);
-        mark = new SequenceMark(arguments);
+        byte[] arguments =
+                MessageTemplate.elements(format, List.of(SequenceMarker.text(payloadBytes)));
+        byte[] trailer = MessageTemplate.trailer(format);
+        marker = new SequenceMarker(arguments);
         messages =
                 topics.stream()
-                        .map(topic -> Template.elements(format, options, topic))
+                        .map(topic -> MessageTemplate.elements(format, options, topic))
                         .map(
                                 head ->
-                                        Template.joined(
+                                        MessageTemplate.fromParts(
                                                 format,
                                                 MessageType.PUBLISH,
                                                 ELEMENTS_AFTER_ID,
                                                 head,
                                                 arguments,
-                                                closing))
-                        .toArray(Template[]::new);
+                                                trailer))
+                        .toArray(MessageTemplate[]::new);
     }
 
     void publish(long sequence) {
-        mark.write(sequence);
+        marker.write(sequence);
         session.request(
                 messages.length == 1 ? messages[0] : messages[random.nextInt(messages.length)]);
     }

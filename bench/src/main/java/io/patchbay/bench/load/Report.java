@@ -5,18 +5,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What one run found, in order, as one flat JSON object. Names carry units. */
+/**
+ * The results of one run, as a flat JSON object in insertion order. Field names include the unit.
+ */
 final class Report {
     private final Map<String, Object> values = new LinkedHashMap<>();
 
-    /** Adds a string, a whole number or a fraction; the same name again replaces the value. */
+    /** Sets a string, integer or floating-point field, replacing any previous value. */
     Report put(String name, Object value) {
         values.put(name, value);
         return this;
     }
 
-    Report putAll(Map<String, String> more) {
-        values.putAll(more);
+    Report putAll(Map<String, String> fields) {
+        values.putAll(fields);
         return this;
     }
 

@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * The router's processes as Linux accounts for them; empty if none was named, and then everything
- * reads zero.
+ * Reads the resource usage of the router's processes from {@code /proc}. All values are zero if no
+ * PID was given.
  */
 final class RouterProcess {
     private static final int USER_FIELD = 11;
@@ -21,25 +21,26 @@ final class RouterProcess {
         this.pids = pids;
     }
 
-    /** The process {@code pid} with those that it started and that live now; none if it is 0. */
+    /** Monitors a process and its current descendants, or nothing if {@code pid} is 0. */
     static RouterProcess of(long pid) {
         if (pid == 0) {
             return new RouterProcess(List.of());
         }
         ProcessHandle process =
                 ProcessHandle.of(pid)
-                        .orElseThrow(() -> new LoadFailure("no process " + pid + " to measure"));
+                        .orElseThrow(
+                                () -> new LoadRunException("router process " + pid + " not found"));
         return new RouterProcess(
                 Stream.concat(Stream.of(pid), process.descendants().map(ProcessHandle::pid))
                         .toList());
     }
 
-    boolean isKnown() {
+    boolean isMonitored() {
         return !pids.isEmpty();
     }
 
-    /** The first of the processes that is a Java one. */
-    OptionalLong jvm() {
+    /** Returns the PID of the first monitored Java process, if any. */
+    OptionalLong jvmPid() {
         return pids.stream()
                 .filter(
                         pid ->
@@ -51,7 +52,7 @@ final class RouterProcess {
                 .findFirst();
     }
 
-    /** CPU time and memory used so far. */
+    /** Returns the cumulative CPU time and the current resident memory. */
     Usage usage() {
         Usage sum = new Usage(0, 0, 0);
         for (long pid : pids) {
@@ -71,7 +72,8 @@ final class RouterProcess {
     }
 
     /**
-     * Reads the two files of {@code /proc/PID}; the command name in the first may contain anything.
+     * Parses {@code /proc/PID/stat} and {@code /proc/PID/status}. The command name in {@code stat}
+     * may contain any character.
      */
     static Usage parse(String stat, String status) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
@@ -88,7 +90,7 @@ final class RouterProcess {
                 .sum();
     }
 
-    /** CPU time in nanoseconds, of which the kernel reports steps of 10 ms, and resident memory. */
+    /** CPU time in nanoseconds, with a resolution of 10 ms, and resident memory in bytes. */
     record Usage(long userNanos, long systemNanos, long residentBytes) {
         Usage plus(Usage other) {
             return new Usage(
@@ -97,7 +99,10 @@ final class RouterProcess {
                     residentBytes + other.residentBytes);
         }
 
-        /** CPU time since an earlier usage, with the memory of this one. */
+        /**
+         * Returns the CPU time used since an earlier sample, with the resident memory of this
+         * sample.
+         */
         Usage since(Usage earlier) {
             return new Usage(
                     userNanos - earlier.userNanos,

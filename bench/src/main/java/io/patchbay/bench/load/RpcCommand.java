@@ -15,14 +15,16 @@ import java.util.concurrent.Callable;
         name = "rpc",
         aliases = "relay",
         description =
-                "Calls that are echoed. With relay://host:port the same frames cross the bare"
-                        + " relay: the ceiling.")
+                "Calls an echo procedure. With relay://host:port, sends equivalent"
+                        + " frames through the bare relay as a baseline.")
 final class RpcCommand implements Callable<Integer> {
     @Mixin private LoadOptions options = new LoadOptions();
 
-    @Mixin private CallShape shape = new CallShape();
+    @Mixin private CallWorkloadOptions workload = new CallWorkloadOptions();
 
-    @Option(names = "--callee-serializer", description = "default: that of the callers")
+    @Option(
+            names = "--callee-serializer",
+            description = "serializer of the callees; default: same as --serializer")
     private @Nullable Format calleeFormat;
 
     @Option(
@@ -31,7 +33,7 @@ final class RpcCommand implements Callable<Integer> {
             description = "default: ${DEFAULT-VALUE}")
     private String procedure = "";
 
-    @Option(names = "--verify", description = "look for the payload in every result")
+    @Option(names = "--verify", description = "verify that every result contains the payload")
     private boolean verify;
 
     @Option(names = "--rate", description = "open loop: calls per second over all callers")
@@ -43,14 +45,15 @@ final class RpcCommand implements Callable<Integer> {
     }
 
     private void run(LoadRun run) {
-        Format callees = calleeFormat == null ? options.format() : calleeFormat;
-        run.report().put("callee_serializer", LoadOptions.lower(callees));
-        shape.report(run.report());
-        CallDriver driver = new CallDriver(run, shape.payload);
+        Format effectiveCalleeFormat = calleeFormat == null ? options.format() : calleeFormat;
+        run.report().put("callee_serializer", LoadOptions.lowerCaseName(effectiveCalleeFormat));
+        workload.report(run.report());
+        CallDriver driver = new CallDriver(run, workload.payload);
         if (run.target().scheme() == Target.Scheme.RELAY) {
-            new RelayCalls(run, driver, shape).prepare();
+            new RelayCallWorkload(run, driver, workload).prepare();
         } else {
-            new WampCalls(run, driver, shape, procedure, verify).prepare(callees);
+            new WampCallWorkload(run, driver, workload, procedure, verify)
+                    .prepare(effectiveCalleeFormat);
         }
         drive(run, driver);
     }
@@ -58,9 +61,9 @@ final class RpcCommand implements Callable<Integer> {
     private void drive(LoadRun run, CallDriver driver) {
         if (rate > 0) {
             run.report().put("rate", rate);
-            driver.openLoop(rate, shape.depth);
+            driver.openLoop(rate, workload.depth);
         } else {
-            driver.closedLoop(shape.depth);
+            driver.closedLoop(workload.depth);
         }
     }
 }

@@ -9,7 +9,8 @@ import java.util.concurrent.Callable;
 
 @Command(
         name = "scale",
-        description = "What a call or an event costs among many registrations or subscriptions.")
+        description =
+                "Measures the cost of a call or event with many registrations or subscriptions.")
 final class ScaleCommand implements Callable<Integer> {
     private static final int OWNERS = 4;
 
@@ -30,27 +31,27 @@ final class ScaleCommand implements Callable<Integer> {
     @Option(
             names = "--count",
             defaultValue = "1000",
-            description = "entries; default: ${DEFAULT-VALUE}")
+            description = "number of registrations or subscriptions; default: ${DEFAULT-VALUE}")
     private int count;
 
     @Option(
             names = "--depth",
             defaultValue = "16",
-            description = "operations under way; default: ${DEFAULT-VALUE}")
+            description = "number of in-flight operations; default: ${DEFAULT-VALUE}")
     private int depth;
 
     @Option(
             names = "--payload",
             defaultValue = "16",
-            description = "bytes of the one argument; default: ${DEFAULT-VALUE}")
+            description = "argument size in bytes; default: ${DEFAULT-VALUE}")
     private int payload;
 
     @Option(
             names = "--heap",
-            description = "collect in the router's JVM; report live bytes per entry")
+            description = "run a full GC in the router's JVM and report live heap bytes per entry")
     private boolean heap;
 
-    /** What the entries are. */
+    /** Whether the workload creates registrations or subscriptions. */
     enum Kind {
         RPC,
         PUBSUB
@@ -62,14 +63,18 @@ final class ScaleCommand implements Callable<Integer> {
     }
 
     private void run(LoadRun run) {
-        run.report().put("kind", LoadOptions.lower(kind)).put("match", LoadOptions.lower(family));
+        run.report()
+                .put("kind", LoadOptions.lowerCaseName(kind))
+                .put("match", LoadOptions.lowerCaseName(family));
         run.report().put("count", count).put("depth", depth).put("payload", payload);
-        RegistryFill entries = new RegistryFill(run, family, count, heap);
-        List<Session> owners = SessionGroup.open(run, options.format(), OWNERS);
+        RegistryPopulator populator = new RegistryPopulator(run, family, count, heap);
+        List<LoadSession> owners = SessionGroup.open(run, options.format(), OWNERS);
         if (kind == Kind.RPC) {
-            new ScaleCalls(run, entries, payload).run(owners, family.matches(count), depth);
+            new ScaleCallWorkload(run, populator, payload)
+                    .run(owners, family.matchingUris(count), depth);
         } else {
-            new ScaleEvents(run, entries, payload).run(owners, family.matches(count), depth);
+            new ScaleEventWorkload(run, populator, payload)
+                    .run(owners, family.matchingUris(count), depth);
         }
     }
 }

@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Sessions of one kind, opened a few at a time. */
-final class SessionGroup implements Session.Events {
+/** A group of identically configured sessions, opened with bounded concurrency. */
+final class SessionGroup implements LoadSession.Listener {
     private static final int CONCURRENT_CONNECTS = 64;
 
     private final LoadRun run;
     private final Format format;
     private final Target target;
-    private final List<Session> sessions = new ArrayList<>();
-    private Consumer<Session> onJoined = session -> {};
+    private final List<LoadSession> sessions = new ArrayList<>();
+    private Consumer<LoadSession> joinCallback = session -> {};
     private int sources = 1;
     private int toleratedFailures;
     private int joined;
@@ -35,73 +35,80 @@ final class SessionGroup implements Session.Events {
         this.format = format;
     }
 
-    /** Opens {@code count} sessions and waits for them. */
-    static List<Session> open(LoadRun run, Format format, int count) {
+    /** Opens {@code count} sessions and waits until they have joined. */
+    static List<LoadSession> open(LoadRun run, Format format, int count) {
         return open(run, run.target(), format, count);
     }
 
-    /** The same where those connect who are called or listen. */
-    static List<Session> openFar(LoadRun run, Format format, int count) {
-        return open(run, run.far(), format, count);
+    /**
+     * Opens {@code count} sessions on the node for callees and subscribers and waits until they
+     * have joined.
+     */
+    static List<LoadSession> openReceivers(LoadRun run, Format format, int count) {
+        return open(run, run.receiverTarget(), format, count);
     }
 
-    private static List<Session> open(LoadRun run, Target target, Format format, int count) {
+    private static List<LoadSession> open(LoadRun run, Target target, Format format, int count) {
         SessionGroup group = new SessionGroup(run, target, format);
         if (!group.open(count)) {
-            throw new LoadFailure("joined " + group.joined + " of " + count + " sessions in time");
+            throw new LoadRunException(
+                    "timed out after " + group.joined + " of " + count + " sessions joined");
         }
         return group.sessions;
     }
 
-    /** Spreads the sessions over this many loopback source addresses: one has some 28,000 ports. */
+    /** Sets the number of loopback source addresses. Each provides about 28,000 ephemeral ports. */
     SessionGroup sources(int count) {
         sources = count;
         return this;
     }
 
-    /**
-     * Goes on after up to {@code count} sessions have failed, rather than ending the run at the
-     * first.
-     */
-    SessionGroup tolerate(int count) {
+    /** Allows up to {@code count} sessions to fail before the run is aborted. */
+    SessionGroup tolerateFailures(int count) {
         toleratedFailures = count;
         return this;
     }
 
-    SessionGroup onJoined(Consumer<Session> action) {
-        onJoined = action;
+    SessionGroup joinCallback(Consumer<LoadSession> action) {
+        joinCallback = action;
         return this;
     }
 
     /**
-     * Opens sessions until {@code count} have joined or failed; says whether that came to pass in
-     * time.
+     * Opens sessions until {@code count} have joined or failed.
+     *
+     * @return {@code false} on timeout
      */
     boolean open(int count) {
-        return run.loop().runUntil(() -> begun(count), run.options().connectNanos());
+        return run.loop().runUntil(() -> openNextSessions(count), run.options().connectNanos());
     }
 
-    private boolean begun(int count) {
+    /**
+     * Starts connections up to the concurrency limit and returns whether all sessions have joined
+     * or failed.
+     */
+    private boolean openNextSessions(int count) {
         while (sessions.size() < count && sessions.size() - joined - failed < CONCURRENT_CONNECTS) {
-            begin(sessions.size());
+            openSession(sessions.size());
         }
         return joined + failed >= count;
     }
 
-    private void begin(int index) {
+    private void openSession(int index) {
         try {
             sessions.add(
-                    Session.open(
+                    LoadSession.open(
                             run.loop(),
                             target,
                             source(index),
                             index,
                             format,
                             run.options().realm(),
-                            run.options().applicant(),
+                            run.options().credentials(),
                             this));
         } catch (IOException e) {
-            throw new LoadFailure("session " + index + ": " + e.getMessage());
+            throw new LoadRunException(
+                    "failed to connect session " + index + ": " + e.getMessage());
         }
     }
 
@@ -120,16 +127,16 @@ final class SessionGroup implements Session.Events {
     }
 
     @Override
-    public void joined(Session session) {
+    public void onJoined(LoadSession session) {
         joined++;
-        onJoined.accept(session);
+        joinCallback.accept(session);
     }
 
     @Override
-    public void failed(String reason) {
+    public void onFailure(String reason) {
         failed++;
         if (failed > toleratedFailures) {
-            throw new LoadFailure("a session ended: " + reason);
+            throw new LoadRunException("session failed: " + reason);
         }
         run.errors().add(reason);
     }

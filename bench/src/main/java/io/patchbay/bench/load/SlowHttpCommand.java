@@ -16,8 +16,8 @@ import java.util.concurrent.Callable;
 @Command(
         name = "slow-http",
         description =
-                "Many HTTP connections: half of them keep still after a request, half send their next"
-                        + " one byte by byte.")
+                "Opens many HTTP connections. After one request, half stay idle and"
+                        + " half send the next request one byte at a time.")
 final class SlowHttpCommand implements Callable<Integer> {
     private static final long TICK_MS = 10;
 
@@ -34,15 +34,15 @@ final class SlowHttpCommand implements Callable<Integer> {
             names = "--pause",
             defaultValue = "5",
             description = "seconds between two bytes; default: ${DEFAULT-VALUE}")
-    private double pauseSeconds;
+    private double intervalSeconds;
 
     @Option(
             names = "--hold",
             defaultValue = "60",
-            description = "seconds until they are closed; default: ${DEFAULT-VALUE}")
+            description = "seconds to hold the connections open; default: ${DEFAULT-VALUE}")
     private double holdSeconds;
 
-    private int refused;
+    private int closedByServer;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -66,12 +66,12 @@ final class SlowHttpCommand implements Callable<Integer> {
                 new Report()
                         .put("workload", "slow-http")
                         .put("connections", count)
-                        .put("closed_by_server", refused)
+                        .put("closed_by_server", closedByServer)
                         .toJson());
         return 0;
     }
 
-    /** A connection that has been answered once. */
+    /** Opens a connection, sends one request and waits for the response. */
     private SocketChannel connect(byte[] request) throws IOException {
         SocketChannel connection =
                 SocketChannel.open(new InetSocketAddress(url.getHost(), url.getPort()));
@@ -80,12 +80,12 @@ final class SlowHttpCommand implements Callable<Integer> {
         return connection;
     }
 
-    /** One byte to each, one connection after another all through the pause. */
+    /** Sends one byte on each connection, spreading the writes across the interval. */
     private void send(List<SocketChannel> slow, byte octet) throws InterruptedException {
-        int atOnce = Math.max(1, (int) (slow.size() * TICK_MS / (1000 * pauseSeconds)));
+        int sendsPerTick = Math.max(1, (int) (slow.size() * TICK_MS / (1000 * intervalSeconds)));
         for (int i = 0; i < slow.size(); i++) {
             send(slow.get(i), octet);
-            if (i % atOnce == 0) {
+            if (i % sendsPerTick == 0) {
                 Thread.sleep(TICK_MS);
             }
         }
@@ -96,13 +96,13 @@ final class SlowHttpCommand implements Callable<Integer> {
             try {
                 connection.write(ByteBuffer.wrap(new byte[] {octet}));
             } catch (IOException closed) {
-                refused++;
-                drop(connection);
+                closedByServer++;
+                close(connection);
             }
         }
     }
 
-    private static void drop(SocketChannel connection) {
+    private static void close(SocketChannel connection) {
         try {
             connection.close();
         } catch (IOException e) {

@@ -2,7 +2,7 @@ package io.patchbay.bench.load;
 
 import java.util.Map;
 
-/** Ways to subscribe to one topic. */
+/** Subscription patterns that match {@link #TOPIC}, one per match policy. */
 enum TopicPattern {
     EXACT(TopicPattern.TOPIC),
     PREFIX("com.bench."),
@@ -10,18 +10,18 @@ enum TopicPattern {
 
     static final String TOPIC = "com.bench.topic";
 
-    private final String text;
+    private final String uri;
 
-    TopicPattern(String text) {
-        this.text = text;
+    TopicPattern(String uri) {
+        this.uri = uri;
     }
 
-    String text() {
-        return text;
+    String uri() {
+        return uri;
     }
 
-    /** The options of SUBSCRIBE. */
+    /** Returns the SUBSCRIBE options. */
     Map<String, Object> options() {
-        return this == EXACT ? Map.of() : Map.of("match", LoadOptions.lower(this));
+        return this == EXACT ? Map.of() : Map.of("match", LoadOptions.lowerCaseName(this));
     }
 }

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Numbered patterns under one match policy, with for each a URI that it and no other of them
- * matches.
+ * Generates numbered patterns for a match policy and, for each, a URI that matches only that
+ * pattern.
  */
 enum UriFamily {
     EXACT {
@@ -16,7 +16,7 @@ enum UriFamily {
         }
 
         @Override
-        String match(int index) {
+        String matchingUri(int index) {
             return pattern(index);
         }
     },
@@ -27,7 +27,7 @@ enum UriFamily {
         }
 
         @Override
-        String match(int index) {
+        String matchingUri(int index) {
             return pattern(index) + ".sub.op";
         }
     },
@@ -38,24 +38,24 @@ enum UriFamily {
         }
 
         @Override
-        String match(int index) {
+        String matchingUri(int index) {
             return "com.bench.any%d.obj%07d.mid.op".formatted(index % DOMAINS, index);
         }
     };
 
     private static final int DOMAINS = 97;
 
-    /** The options of SUBSCRIBE or REGISTER. */
+    /** Returns the SUBSCRIBE or REGISTER options. */
     Map<String, Object> options() {
-        return this == EXACT ? Map.of() : Map.of("match", LoadOptions.lower(this));
+        return this == EXACT ? Map.of() : Map.of("match", LoadOptions.lowerCaseName(this));
     }
 
     abstract String pattern(int index);
 
-    /** What to call or publish to. */
-    abstract String match(int index);
+    /** Returns a URI that matches only the pattern with this index. */
+    abstract String matchingUri(int index);
 
-    List<String> matches(int count) {
-        return IntStream.range(0, count).mapToObj(this::match).toList();
+    List<String> matchingUris(int count) {
+        return IntStream.range(0, count).mapToObj(this::matchingUri).toList();
     }
 }

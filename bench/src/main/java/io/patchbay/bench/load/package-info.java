@@ -1,7 +1,7 @@
 /**
- * The end-to-end load driver: workloads against any WAMP router, each a command that prints one
- * JSON line. A run is bounded in time and in count, uses one thread, and says how much of the
- * machine others used meanwhile.
+ * End-to-end load generator for any WAMP router. Each workload is a command that prints one JSON
+ * line. A run is bounded in duration and count, uses one thread, and reports the CPU usage of other
+ * processes.
  */
 @NullMarked
 package io.patchbay.bench.load;

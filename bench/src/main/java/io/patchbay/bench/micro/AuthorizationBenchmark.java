@@ -1,7 +1,7 @@
 package io.patchbay.bench.micro;
 
 import io.patchbay.api.session.Identity;
-import io.patchbay.bench.wire.Template;
+import io.patchbay.bench.wire.MessageTemplate;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 
@@ -23,8 +23,8 @@ import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One call through the core and back, of a user who has 1,000 grants by 50 groups, each a member of
- * the next; and of anybody where nobody asks for grants.
+ * Measures a call round trip through the core, with and without authorization. The authorized user
+ * has 1,000 grants through a chain of 50 nested groups.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -39,37 +39,43 @@ public class AuthorizationBenchmark {
     @Param({"false", "true"})
     public boolean secured;
 
-    /** How many procedures are called in turn; of a few the answer is remembered. */
+    /**
+     * The number of procedures called round-robin. With few procedures, authorization decisions
+     * come from the cache.
+     */
     @Param({"1", "1000"})
     public int procedures = 1;
 
-    private MemoryClient calling;
-    private MemoryClient called;
-    private Template[] calls;
-    private Template yield;
+    private MemoryClient callerClient;
+    private MemoryClient calleeClient;
+    private MessageTemplate[] calls;
+    private MessageTemplate yield;
     private int next;
 
     @Setup
     public void prepare() throws IOException {
         var joe = new Identity("joe", "", "ticket", "", Dict.EMPTY);
         var router = secured ? new MemoryRouter(realms(), joe) : new MemoryRouter();
-        calling = router.join(Wire.MSGPACK);
-        called = router.join(Wire.MSGPACK);
-        calls = new Template[procedures];
+        callerClient = router.join(SerializerKind.MSGPACK);
+        calleeClient = router.join(SerializerKind.MSGPACK);
+        calls = new MessageTemplate[procedures];
         for (int i = 0; i < procedures; i++) {
             String procedure = "com.example.device" + i + ".read";
-            called.request(Message.REGISTER, Message.REGISTERED, Map.of(), procedure);
+            calleeClient.request(Message.REGISTER, Message.REGISTERED, Map.of(), procedure);
             calls[i] =
-                    Template.of(
-                            Wire.MSGPACK.format(),
+                    MessageTemplate.of(
+                            SerializerKind.MSGPACK.format(),
                             Message.CALL,
                             Map.of(),
                             procedure,
-                            Arguments.TEXT_16.list());
+                            SamplePayload.TEXT_16.list());
         }
         yield =
-                Template.of(
-                        Wire.MSGPACK.format(), Message.YIELD, Map.of(), Arguments.TEXT_16.list());
+                MessageTemplate.of(
+                        SerializerKind.MSGPACK.format(),
+                        Message.YIELD,
+                        Map.of(),
+                        SamplePayload.TEXT_16.list());
     }
 
     private String realms() {
@@ -87,7 +93,10 @@ public class AuthorizationBenchmark {
                 .formatted(GROUPS - 1, groups, grants());
     }
 
-    /** As many exact ones, prefixes and wildcards; some deny what is not called. */
+    /**
+     * Returns equal numbers of exact, prefix and wildcard grants. Some deny procedures that are
+     * never called.
+     */
     private static String grants() {
         var grants = new StringJoiner(",");
         for (int i = 0; i < GRANTS; i++) {
@@ -113,8 +122,8 @@ public class AuthorizationBenchmark {
     @Benchmark
     public long call() {
         next = next + 1 < procedures ? next + 1 : 0;
-        calling.request(calls[next]);
-        called.send(yield, called.expect(Message.INVOCATION));
-        return calling.expect(Message.RESULT);
+        callerClient.request(calls[next]);
+        calleeClient.send(yield, calleeClient.expect(Message.INVOCATION));
+        return callerClient.expect(Message.RESULT);
     }
 }

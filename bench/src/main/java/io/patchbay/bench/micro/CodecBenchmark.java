@@ -23,9 +23,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One message between bytes and objects. The codec decodes a head and checks that the payload is
- * well-formed; the libraries decode all of it, as a router that does not pass payloads through has
- * to.
+ * Measures encoding and decoding of one message. The router's codec decodes the header and only
+ * checks that the payload is well-formed. The baseline libraries decode everything, as a router
+ * without payload passthrough must.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -37,12 +37,12 @@ public class CodecBenchmark {
     private static final long ID = 7_814_135;
     private static final long OTHER_ID = 1L << 52;
 
-    @Param public Wire wire = Wire.JSON;
+    @Param public SerializerKind wire = SerializerKind.JSON;
 
-    @Param public Arguments arguments = Arguments.TEXT_16;
+    @Param public SamplePayload arguments = SamplePayload.TEXT_16;
 
     private MessageCodec codec;
-    private Library library;
+    private BaselineCodec library;
     private byte[] call;
     private byte[] event;
     private Object eventObjects;
@@ -52,10 +52,10 @@ public class CodecBenchmark {
     @Setup
     public void prepare() throws IOException {
         codec = new Codecs().of(wire.serializer());
-        library = wire.library();
+        library = wire.baselineCodec();
         call =
                 wire.format()
-                        .message(
+                        .encode(
                                 Message.CALL,
                                 ID,
                                 Map.of(),
@@ -63,9 +63,9 @@ public class CodecBenchmark {
                                 arguments.list());
         event =
                 wire.format()
-                        .message(Message.EVENT, OTHER_ID, OTHER_ID - 1, Map.of(), arguments.list());
+                        .encode(Message.EVENT, OTHER_ID, OTHER_ID - 1, Map.of(), arguments.list());
         eventObjects = library.decode(event);
-        Payload payload = ((Message.Call) codec.decode(call, 0, call.length)).payload().kept();
+        Payload payload = ((Message.Call) codec.decode(call, 0, call.length)).payload().detach();
         invocation = new Message.Invocation(ID, OTHER_ID, Dict.EMPTY, payload);
         result = new Message.Result(ID, Dict.EMPTY, payload);
     }
@@ -102,7 +102,10 @@ public class CodecBenchmark {
         return codec.headLength();
     }
 
-    /** An EVENT is as long as an INVOCATION. */
+    /**
+     * Provides the baseline for {@link #encodeInvocation}; an EVENT has the same length as an
+     * INVOCATION.
+     */
     @Benchmark
     public byte[] encodeEventByLibrary() throws IOException {
         return library.encode(eventObjects);

@@ -1,6 +1,6 @@
 package io.patchbay.bench.micro;
 
-import io.patchbay.bench.wire.Template;
+import io.patchbay.bench.wire.MessageTemplate;
 import io.patchbay.wamp.Message;
 
 import org.openjdk.jmh.annotations.Benchmark;
@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One publication through the core to all its subscribers; divide by their number for the cost of
- * an event.
+ * Measures one publication through the core to all subscribers. Divide by the number of subscribers
+ * for the cost per event.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -32,33 +32,34 @@ import java.util.concurrent.TimeUnit;
 public class FanOutBenchmark {
     private static final String TOPIC = "com.example.news";
 
-    @Param public Wire publisher = Wire.JSON;
+    @Param public SerializerKind publisher = SerializerKind.JSON;
 
-    @Param public Wire subscriber = Wire.JSON;
+    @Param public SerializerKind subscriber = SerializerKind.JSON;
 
     @Param({"TEXT_16", "TEXT_1024"})
-    public Arguments arguments = Arguments.TEXT_16;
+    public SamplePayload arguments = SamplePayload.TEXT_16;
 
     @Param({"1", "100", "1000"})
     public int subscribers = 1;
 
-    private MemoryClient publishing;
-    private MemoryClient last;
-    private Template publish;
+    private MemoryClient publisherClient;
+    private MemoryClient lastSubscriber;
+    private MessageTemplate publish;
 
     @Setup
     public void prepare() throws IOException {
         MemoryRouter router = new MemoryRouter();
-        publishing = router.join(publisher);
+        publisherClient = router.join(publisher);
         for (int i = 1; i < subscribers; i++) {
-            subscribed(router);
+            addSubscriber(router);
         }
-        last = subscribed(router);
+        lastSubscriber = addSubscriber(router);
         publish =
-                Template.of(publisher.format(), Message.PUBLISH, Map.of(), TOPIC, arguments.list());
+                MessageTemplate.of(
+                        publisher.format(), Message.PUBLISH, Map.of(), TOPIC, arguments.list());
     }
 
-    private MemoryClient subscribed(MemoryRouter router) {
+    private MemoryClient addSubscriber(MemoryRouter router) {
         MemoryClient client = router.join(subscriber);
         client.request(Message.SUBSCRIBE, Message.SUBSCRIBED, Map.of(), TOPIC);
         return client;
@@ -66,7 +67,7 @@ public class FanOutBenchmark {
 
     @Benchmark
     public long publish() {
-        publishing.request(publish);
-        return last.messages();
+        publisherClient.request(publish);
+        return lastSubscriber.receivedCount();
     }
 }

@@ -3,13 +3,13 @@ package io.patchbay.bench.micro;
 import io.patchbay.api.session.Identity;
 import io.patchbay.auth.cryptosign.CryptosignAuth;
 import io.patchbay.auth.ticket.TicketAuth;
-import io.patchbay.security.operation.Operations;
+import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.SigningKeys;
 import io.patchbay.security.realm.Account;
-import io.patchbay.security.record.Records;
+import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.ticket.TicketIssuer;
 import io.patchbay.security.ticket.TicketRequest;
 import io.patchbay.security.ticket.TicketSettings;
-import io.patchbay.security.ticket.Tickets;
 import io.patchbay.testkit.MemoryStore;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
@@ -40,8 +40,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Logins, from HELLO to WELCOME and GOODBYE, through the core and all that keeps users. By
- * cryptosign, what the client does for it is measured as well.
+ * Measures logins, from HELLO to WELCOME and GOODBYE, through the core and security bundles. The
+ * cryptosign result includes client-side signing.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.Throughput)
@@ -53,12 +53,12 @@ public class LoginBenchmark {
     private static final HexFormat HEX = HexFormat.of();
     private static final int KEY_BYTES = 32;
 
-    private Operations operations;
-    private Tickets tickets;
+    private OperationExecutor operationExecutor;
+    private TicketIssuer tickets;
     private MemoryClient client;
     private KeyPair keys;
-    private byte[] helloByTicket;
-    private byte[] helloByKey;
+    private byte[] ticketHello;
+    private byte[] cryptosignHello;
     private String ticket;
 
     @Setup
@@ -68,28 +68,28 @@ public class LoginBenchmark {
         String publicKey =
                 HEX.formatHex(
                         Arrays.copyOfRange(encoded, encoded.length - KEY_BYTES, encoded.length));
-        var records = new Records(new MemoryStore());
+        var repository = new SecurityRepository(new MemoryStore());
         var router =
                 new MemoryRouter(
                         realms(publicKey),
                         Identity.ofUser("joe", "ticket"),
                         (realm, kind, token) -> tickets.holder(realm, token),
-                        records);
-        operations = new Operations(records);
+                        repository);
+        operationExecutor = new OperationExecutor(repository);
         tickets =
-                new Tickets(
+                new TicketIssuer(
                         router.directory(),
-                        operations,
-                        records,
-                        new SigningKeys(router.directory(), operations),
+                        operationExecutor,
+                        repository,
+                        new SigningKeys(router.directory(), operationExecutor),
                         new TicketSettings(Set.of("cryptosign"), 86_400, 10),
                         InstantSource.system());
-        router.add("ticket", new TicketAuth());
-        router.add("cryptosign", new CryptosignAuth());
-        ticket = issue(router);
-        client = router.connect(Wire.JSON);
-        helloByTicket = hello("ticket", Map.of());
-        helloByKey = hello("cryptosign", Map.of("pubkey", publicKey));
+        router.addAuthMethod("ticket", new TicketAuth());
+        router.addAuthMethod("cryptosign", new CryptosignAuth());
+        ticket = issueTicket(router);
+        client = router.connect(SerializerKind.JSON);
+        ticketHello = hello("ticket", Map.of());
+        cryptosignHello = hello("cryptosign", Map.of("pubkey", publicKey));
     }
 
     private static String realms(String publicKey) {
@@ -102,23 +102,23 @@ public class LoginBenchmark {
                 .formatted(publicKey);
     }
 
-    private String issue(MemoryRouter router) {
+    private String issueTicket(MemoryRouter router) {
         Uri realm = Uri.of(MemoryRouter.REALM);
-        Account account = router.directory().enabled(realm, "joe").orElseThrow();
+        Account account = router.directory().enabledAccount(realm, "joe").orElseThrow();
         Identity joe =
                 Identity.ofUser("joe", "cryptosign")
                         .withAuthentication(account.authentication(realm, "cryptosign"));
         var request = new TicketRequest(0, true, null, null, null);
-        return tickets.issue(realm, joe, 0, tickets.scope(realm, joe, request), 0)
+        return tickets.issue(realm, joe, 0, tickets.resolveScope(realm, joe, request), 0)
                 .toCompletableFuture()
                 .join()
-                .text();
+                .token();
     }
 
     private static byte[] hello(String method, Map<String, Object> extra) {
-        return Wire.JSON
+        return SerializerKind.JSON
                 .format()
-                .message(
+                .encode(
                         Message.HELLO,
                         MemoryRouter.REALM,
                         Map.of(
@@ -134,20 +134,20 @@ public class LoginBenchmark {
 
     @Benchmark
     public void ticket() {
-        client.login(helloByTicket, challenge -> ticket);
+        client.login(ticketHello, challenge -> ticket);
     }
 
     @Benchmark
     public void cryptosign() {
-        client.login(helloByKey, this::sign);
+        client.login(cryptosignHello, this::sign);
     }
 
     private String sign(String challenge) {
-        int at = challenge.indexOf("\"challenge\":\"") + "\"challenge\":\"".length();
+        int offset = challenge.indexOf("\"challenge\":\"") + "\"challenge\":\"".length();
         try {
             Signature signature = Signature.getInstance("Ed25519");
             signature.initSign(keys.getPrivate());
-            signature.update(HEX.parseHex(challenge, at, at + 2 * KEY_BYTES));
+            signature.update(HEX.parseHex(challenge, offset, offset + 2 * KEY_BYTES));
             return HEX.formatHex(signature.sign());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
@@ -157,6 +157,6 @@ public class LoginBenchmark {
     @TearDown
     public void close() {
         tickets.close();
-        operations.close();
+        operationExecutor.close();
     }
 }

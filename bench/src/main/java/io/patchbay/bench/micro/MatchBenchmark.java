@@ -25,12 +25,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finding who is called or hears of a URI, among few and many registrations or subscriptions. Each
- * time another one of them is looked for, at random, by a URI that is made afresh, as the codec
- * does with one that it has not seen lately; what that costs is taken off.
+ * Measures URI matching in a small and a large registry. Each lookup targets a random entry and
+ * uses a newly created URI, as the codec does on a cache miss. The cost of creating the URI is
+ * subtracted.
  *
- * <p>Few and many take turns, so that whoever else uses the machine slows both down alike. Look at
- * the extra figures: medians in nanoseconds for each match, and their ratio.
+ * <p>Batches alternate between the two registries so that system noise affects both equally. The
+ * results are in the auxiliary counters: the median nanoseconds per match for each size, and their
+ * ratio.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -45,25 +46,28 @@ import java.util.concurrent.TimeUnit;
             "-Xms24m"
         })
 public class MatchBenchmark {
-    /** Long enough for the entries to get close to the processor. */
-    private static final int TURN = 500_000;
+    /** Lookups per batch; enough to warm the CPU caches. */
+    private static final int BATCH_SIZE = 500_000;
 
-    private static final int FEW = 1_000;
-    private static final int MANY = 100_000;
+    private static final int SMALL_SIZE = 1_000;
+    private static final int LARGE_SIZE = 100_000;
 
-    /** A text with a number in it, and maybe a domain before that. */
-    private record Template(boolean hasDomain, String start, String middle, String end) {
-        static Template of(String text) {
+    /** A URI template with a number placeholder, optionally preceded by a domain placeholder. */
+    private record UriTemplate(boolean hasDomain, String start, String middle, String end) {
+        static UriTemplate of(String text) {
             int domain = text.indexOf('D');
             int number = text.indexOf('N');
-            return new Template(
+            return new UriTemplate(
                     domain >= 0,
                     text.substring(0, Math.max(domain, 0)),
                     text.substring(domain + 1, number),
                     text.substring(number + 1));
         }
 
-        /** Numbers are of one length, so that many entries have no other forms than few. */
+        /**
+         * Builds a URI. Numbers have a fixed width, so both registries contain the same pattern
+         * shapes.
+         */
         Uri uri(int index, StringBuilder text) {
             text.setLength(0);
             text.append(start);
@@ -75,9 +79,12 @@ public class MatchBenchmark {
         }
     }
 
-    /** Patterns, and URIs that match them: {@code D} is one of 89 domains, {@code N} the number. */
-    @SuppressWarnings("ImmutableEnumChecker") // records of texts are immutable
-    enum Form {
+    /**
+     * Templates for patterns and their matching URIs. {@code D} is one of 89 domains and {@code N}
+     * is the entry number.
+     */
+    @SuppressWarnings("ImmutableEnumChecker") // records of strings are immutable
+    enum PatternShape {
         EXACT("com.example.dD.deviceN.read", "com.example.dD.deviceN.read"),
         PREFIX_OF_FOUR("com.example.dD.deviceN.", "com.example.dD.deviceN.read"),
         PREFIX_OF_FIVE("com.example.dD.deviceN.sensor.", "com.example.dD.deviceN.sensor.read"),
@@ -88,12 +95,12 @@ public class MatchBenchmark {
         OUTER_WILDCARDS("com..deviceN.", "com.dD.deviceN.mid"),
         LAST_WILDCARD("com.example.deviceN..read", "com.example.deviceN.mid.read");
 
-        private final Template pattern;
-        private final Template uri;
+        private final UriTemplate pattern;
+        private final UriTemplate uri;
 
-        Form(String pattern, String uri) {
-            this.pattern = Template.of(pattern);
-            this.uri = Template.of(uri);
+        PatternShape(String pattern, String uri) {
+            this.pattern = UriTemplate.of(pattern);
+            this.uri = UriTemplate.of(uri);
         }
 
         MatchPolicy match() {
@@ -104,60 +111,60 @@ public class MatchBenchmark {
         }
     }
 
-    /** What the entries are. */
+    /** The distribution of match policies in the registry. */
     public enum Mix {
         /** 80 % exact, 10 % prefix, 10 % wildcard. */
         MIXED {
             @Override
-            Form form(int index) {
+            PatternShape shape(int index) {
                 int next = index / 10 % 4;
                 return switch (index % 10) {
-                    case 0 -> FORMS[1 + next];
-                    case 1 -> FORMS[5 + next];
-                    default -> Form.EXACT;
+                    case 0 -> SHAPES[1 + next];
+                    case 1 -> SHAPES[5 + next];
+                    default -> PatternShape.EXACT;
                 };
             }
         },
         WILDCARD {
             @Override
-            Form form(int index) {
-                return FORMS[5 + index % 4];
+            PatternShape shape(int index) {
+                return SHAPES[5 + index % 4];
             }
         };
 
-        private static final Form[] FORMS = Form.values();
+        private static final PatternShape[] SHAPES = PatternShape.values();
 
-        abstract Form form(int index);
+        abstract PatternShape shape(int index);
     }
 
-    /** The extra figures; JMH adds up those of several iterations. */
+    /** Auxiliary counters. JMH sums them across iterations. */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.EVENTS)
-    public static class Match {
-        private final List<Double> few = new ArrayList<>();
-        private final List<Double> many = new ArrayList<>();
+    public static class MatchCounters {
+        private final List<Double> small = new ArrayList<>();
+        private final List<Double> large = new ArrayList<>();
 
         @Setup(Level.Iteration)
         public void reset() {
-            few.clear();
-            many.clear();
+            small.clear();
+            large.clear();
         }
 
-        void add(long making, long ofFew, long ofMany) {
-            few.add((ofFew - making) / (double) TURN);
-            many.add((ofMany - making) / (double) TURN);
+        void add(long baselineNanos, long smallNanos, long largeNanos) {
+            small.add((smallNanos - baselineNanos) / (double) BATCH_SIZE);
+            large.add((largeNanos - baselineNanos) / (double) BATCH_SIZE);
         }
 
         public double of1000() {
-            return median(few);
+            return median(small);
         }
 
         public double of100000() {
-            return median(many);
+            return median(large);
         }
 
         public double ratio() {
-            return median(many) / median(few);
+            return median(large) / median(small);
         }
 
         private static double median(List<Double> times) {
@@ -167,63 +174,69 @@ public class MatchBenchmark {
 
     @Param public Mix mix = Mix.MIXED;
 
-    private final Registry<Uri> few = new Registry<>(Uri.of("realm1"));
-    private final Registry<Uri> many = new Registry<>(Uri.of("realm1"));
+    private final Registry<Uri> small = new Registry<>(Uri.of("realm1"));
+    private final Registry<Uri> large = new Registry<>(Uri.of("realm1"));
     private final SplittableRandom random = new SplittableRandom(1);
     private final StringBuilder text = new StringBuilder();
 
     @Setup
     public void prepare() {
-        fill(few, FEW);
-        fill(many, MANY);
+        fill(small, SMALL_SIZE);
+        fill(large, LARGE_SIZE);
     }
 
     private void fill(Registry<Uri> registry, int entries) {
         for (int i = 0; i < entries; i++) {
-            Form form = mix.form(i);
-            Uri pattern = form.pattern.uri(i, text);
-            registry.change(form.match(), pattern, (entry, ids) -> ids.make(id -> pattern));
+            PatternShape shape = mix.shape(i);
+            Uri pattern = shape.pattern.uri(i, text);
+            registry.compute(shape.match(), pattern, (entry, ids) -> ids.create(id -> pattern));
         }
     }
 
-    /** One that an entry matches. */
+    /** Returns a URI that matches a random entry. */
     private Uri uri(int entries) {
         int index = random.nextInt(entries);
-        return mix.form(index).uri.uri(index, text);
+        return mix.shape(index).uri.uri(index, text);
     }
 
-    /** Who is called. */
+    /** Measures the best-match lookup used for calls. */
     @Benchmark
-    public void best(Match match, Blackhole blackhole) {
-        match.add(make(blackhole), best(few, FEW, blackhole), best(many, MANY, blackhole));
+    public void best(MatchCounters counters, Blackhole blackhole) {
+        counters.add(
+                measureUriCreation(blackhole),
+                best(small, SMALL_SIZE, blackhole),
+                best(large, LARGE_SIZE, blackhole));
     }
 
     private long best(Registry<Uri> registry, int entries, Blackhole blackhole) {
         long start = System.nanoTime();
-        for (int i = 0; i < TURN; i++) {
-            blackhole.consume(registry.best(uri(entries)) != null);
+        for (int i = 0; i < BATCH_SIZE; i++) {
+            blackhole.consume(registry.bestMatch(uri(entries)) != null);
         }
         return System.nanoTime() - start;
     }
 
-    /** Who hears of it. */
+    /** Measures the lookup of all matches used for publications. */
     @Benchmark
-    public void all(Match match, Blackhole blackhole) {
-        match.add(make(blackhole), all(few, FEW, blackhole), all(many, MANY, blackhole));
+    public void all(MatchCounters counters, Blackhole blackhole) {
+        counters.add(
+                measureUriCreation(blackhole),
+                all(small, SMALL_SIZE, blackhole),
+                all(large, LARGE_SIZE, blackhole));
     }
 
     private long all(Registry<Uri> registry, int entries, Blackhole blackhole) {
         long start = System.nanoTime();
-        for (int i = 0; i < TURN; i++) {
+        for (int i = 0; i < BATCH_SIZE; i++) {
             registry.forEachMatch(uri(entries), entry -> blackhole.consume(entry != null));
         }
         return System.nanoTime() - start;
     }
 
-    private long make(Blackhole blackhole) {
+    private long measureUriCreation(Blackhole blackhole) {
         long start = System.nanoTime();
-        for (int i = 0; i < TURN; i++) {
-            blackhole.consume(uri(MANY));
+        for (int i = 0; i < BATCH_SIZE; i++) {
+            blackhole.consume(uri(LARGE_SIZE));
         }
         return System.nanoTime() - start;
     }

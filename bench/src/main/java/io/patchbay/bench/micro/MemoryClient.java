@@ -3,13 +3,13 @@ package io.patchbay.bench.micro;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Loop;
-import io.patchbay.api.transport.Peer;
-import io.patchbay.bench.wire.Bytes;
-import io.patchbay.bench.wire.Cursor;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.bench.wire.ByteArrayBuilder;
 import io.patchbay.bench.wire.Format;
-import io.patchbay.bench.wire.Template;
+import io.patchbay.bench.wire.MessageCursor;
+import io.patchbay.bench.wire.MessageTemplate;
 import io.patchbay.wamp.Message;
 
 import org.jspecify.annotations.Nullable;
@@ -23,11 +23,11 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * A client at the other end of a connection in memory. Allocates nothing once it runs, so that what
- * is allocated is the router's.
+ * A client on an in-memory connection. It allocates nothing in steady state, so all measured
+ * allocations are the router's.
  */
 final class MemoryClient implements Connection {
-    private final InlineLoop loop;
+    private final InlineEventLoop loop;
     private final Format format;
     private final ConnectionInfo info =
             new ConnectionInfo(
@@ -36,23 +36,23 @@ final class MemoryClient implements Connection {
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
                     false,
                     List.of());
-    private final Bytes outgoing = new Bytes();
-    private final Bytes incoming = new Bytes();
-    private final Cursor cursor = new Cursor();
-    private @Nullable Peer peer;
+    private final ByteArrayBuilder outgoing = new ByteArrayBuilder();
+    private final ByteArrayBuilder incoming = new ByteArrayBuilder();
+    private final MessageCursor cursor = new MessageCursor();
+    private @Nullable ConnectionHandler handler;
     private long lastId;
-    private long messages;
+    private long receivedCount;
 
-    MemoryClient(InlineLoop loop, Format format) {
+    MemoryClient(InlineEventLoop loop, Format format) {
         this.loop = loop;
         this.format = format;
     }
 
-    void attach(Peer end) {
-        peer = end;
+    void attach(ConnectionHandler routerHandler) {
+        handler = routerHandler;
     }
 
-    /** Joins as somebody. */
+    /** Joins the realm with the given identity. */
     void join(Identity identity) {
         Map<String, Object> roles =
                 Map.of(
@@ -72,39 +72,40 @@ final class MemoryClient implements Connection {
                         identity.authid(),
                         "authmethods",
                         List.of(identity.authmethod()));
-        deliver(format.message(Message.HELLO, MemoryRouter.REALM, details));
+        deliver(format.encode(Message.HELLO, MemoryRouter.REALM, details));
         expect(Message.WELCOME);
     }
 
     /**
-     * Logs in, and leaves the realm again.
+     * Authenticates and then leaves the realm.
      *
-     * @param hello the whole message
-     * @param answer makes AUTHENTICATE of the text of CHALLENGE
+     * @param hello the encoded HELLO message
+     * @param challengeHandler computes the AUTHENTICATE signature from the text of the CHALLENGE
+     *     message
      */
-    void login(byte[] hello, UnaryOperator<String> answer) {
+    void login(byte[] hello, UnaryOperator<String> challengeHandler) {
         deliver(hello);
         String challenge = new String(incoming.array(), 0, incoming.size(), StandardCharsets.UTF_8);
-        deliver(format.message(Message.AUTHENTICATE, answer.apply(challenge), Map.of()));
+        deliver(format.encode(Message.AUTHENTICATE, challengeHandler.apply(challenge), Map.of()));
         expect(Message.WELCOME);
-        deliver(format.message(Message.GOODBYE, Map.of(), "wamp.close.close_realm"));
+        deliver(format.encode(Message.GOODBYE, Map.of(), "wamp.close.close_realm"));
     }
 
     /**
-     * Sends a request {@code [type, new id, rest…]} that is answered at once by a message of type
-     * {@code answer}.
+     * Sends {@code [type, new request ID, rest…]} and expects an immediate response of type {@code
+     * responseType}.
      */
-    void request(int type, int answer, Object... rest) {
-        request(Template.of(format, type, rest));
-        expect(answer);
+    void request(int type, int responseType, Object... rest) {
+        request(MessageTemplate.of(format, type, rest));
+        expect(responseType);
     }
 
-    /** Sends {@code message} under a new request id. */
-    void request(Template message) {
+    /** Sends the message with a new request ID. */
+    void request(MessageTemplate message) {
         send(message, ++lastId);
     }
 
-    void send(Template message, long id) {
+    void send(MessageTemplate message, long id) {
         outgoing.clear();
         message.write(outgoing, id);
         router().receive(outgoing.array(), 0, outgoing.size());
@@ -116,28 +117,27 @@ final class MemoryClient implements Connection {
         loop.drain();
     }
 
-    private Peer router() {
-        return Objects.requireNonNull(peer);
+    private ConnectionHandler router() {
+        return Objects.requireNonNull(handler);
     }
 
-    /** Checks that the last message received is of {@code type}; returns its first id. */
+    /** Checks the type of the last received message and returns its first ID. */
     long expect(int type) {
-        Cursor message = cursor.over(incoming.array(), 0, incoming.size());
+        MessageCursor message = cursor.wrap(incoming.array(), 0, incoming.size());
         format.syntax().enterArray(message);
-        if (format.syntax().number(message) != type) {
+        if (format.syntax().readNumber(message) != type) {
             throw new IllegalStateException(
-                    "expected a message of type " + type + ", got " + message.text());
+                    "expected a message of type " + type + ", got " + message.preview());
         }
-        return format.syntax().number(message);
+        return format.syntax().readNumber(message);
     }
 
-    /** How many messages have been received. */
-    long messages() {
-        return messages;
+    long receivedCount() {
+        return receivedCount;
     }
 
     @Override
-    public Loop loop() {
+    public EventLoopExecutor loop() {
         return loop;
     }
 
@@ -153,7 +153,7 @@ final class MemoryClient implements Connection {
 
     @Override
     public void send(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
-        messages++;
+        receivedCount++;
         incoming.clear();
         incoming.put(head, 0, headLength);
         incoming.put(tail, tailOffset, tailLength);
@@ -169,7 +169,11 @@ final class MemoryClient implements Connection {
 
     @Override
     public void close(CloseReason reason) {
-        Cursor message = cursor.over(incoming.array(), 0, incoming.size());
-        throw new IllegalStateException("closed: " + reason + " " + message.text());
+        MessageCursor message = cursor.wrap(incoming.array(), 0, incoming.size());
+        throw new IllegalStateException(
+                "connection closed by the router: "
+                        + reason
+                        + "; last message: "
+                        + message.preview());
     }
 }

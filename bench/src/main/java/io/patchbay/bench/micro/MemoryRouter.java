@@ -5,25 +5,25 @@ import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
-import io.patchbay.core.broker.Archive;
+import io.patchbay.core.broker.EventHistoryStore;
 import io.patchbay.core.realm.Realms;
-import io.patchbay.core.session.ClientPeer;
-import io.patchbay.core.session.Counters;
-import io.patchbay.core.session.Doorman;
+import io.patchbay.core.session.HandshakeService;
 import io.patchbay.core.session.Limits;
 import io.patchbay.core.session.LoopState;
+import io.patchbay.core.session.RouterCounters;
 import io.patchbay.core.session.SessionContext;
-import io.patchbay.security.dynamic.Arbiter;
-import io.patchbay.security.dynamic.Authenticator;
-import io.patchbay.security.dynamic.Procedures;
-import io.patchbay.security.file.RealmWatcher;
-import io.patchbay.security.login.Gate;
-import io.patchbay.security.login.Holders;
-import io.patchbay.security.login.KeptPasswords;
-import io.patchbay.security.password.Decoys;
-import io.patchbay.security.password.Passwords;
-import io.patchbay.security.realm.Directory;
-import io.patchbay.security.record.Records;
+import io.patchbay.core.session.WampConnectionHandler;
+import io.patchbay.security.dynamic.AuthProcedureClient;
+import io.patchbay.security.dynamic.DynamicAuthenticator;
+import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.file.RealmFileWatcher;
+import io.patchbay.security.login.LoginService;
+import io.patchbay.security.login.RealmPasswordHasher;
+import io.patchbay.security.login.TokenResolver;
+import io.patchbay.security.password.DummyPasswordRecords;
+import io.patchbay.security.password.PasswordHashExecutor;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.testkit.MemoryStore;
 import io.patchbay.wamp.Dict;
 
@@ -37,12 +37,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The router's core without transports: one realm, and every session on the calling thread. */
+/**
+ * The router core without transports. It has one realm and runs all sessions on the calling thread.
+ */
 final class MemoryRouter implements SessionContext {
     static final String REALM = "realm1";
 
-    /** Nobody asks what anybody may do. */
-    static final String OPEN =
+    /** A realm definition with authorization disabled. */
+    static final String UNSECURED_REALM =
             """
             [{"uri": "realm1", "authmethods": ["anonymous"], "security_enabled": false,
               "sources": [
@@ -63,93 +65,105 @@ final class MemoryRouter implements SessionContext {
                     100_000,
                     true);
     private final Identity identity;
-    private final Directory directory;
-    private final Counters counters = new Counters();
-    private final Realms realms = new Realms(new Archive(List::of));
-    private final Doorman doorman = new Doorman(realms, "bench");
-    private final InlineLoop loop = new InlineLoop();
+    private final StoredRealmDirectory directory;
+    private final RouterCounters counters = new RouterCounters();
+    private final Realms realms = new Realms(new EventHistoryStore(List::of));
+    private final HandshakeService handshakeService = new HandshakeService(realms, "bench");
+    private final InlineEventLoop loop = new InlineEventLoop();
     private final LoopState state = new LoopState(loop);
-    private final Map<Wire, Serializer> serializers = new EnumMap<>(Wire.class);
+    private final Map<SerializerKind, Serializer> serializers = new EnumMap<>(SerializerKind.class);
 
-    /** A router whose realm is open to all. */
+    /** Creates a router with anonymous access and no authorization. */
     MemoryRouter() throws IOException {
-        this(OPEN, new Identity("anybody", "anonymous", "anonymous", "static", Dict.EMPTY));
+        this(
+                UNSECURED_REALM,
+                new Identity("anybody", "anonymous", "anonymous", "static", Dict.EMPTY));
     }
 
     /**
-     * A router.
+     * Creates a router that accepts every client.
      *
-     * @param realms as in a realm file
-     * @param identity of all who join
+     * @param realms the contents of a realm file
+     * @param identity the identity assigned to every session
      */
     MemoryRouter(String realms, Identity identity) throws IOException {
         this(
                 realms,
                 identity,
                 (realm, kind, token) -> Optional.empty(),
-                new Records(new MemoryStore()));
-        doorman.add(identity.authmethod(), anybody());
+                new SecurityRepository(new MemoryStore()));
+        handshakeService.add(identity.authmethod(), acceptAll());
     }
 
     /**
-     * A router that has no methods yet.
+     * Creates a router without authentication methods.
      *
-     * @param realms as in a realm file
-     * @param identity of all who join
-     * @param holders of tokens
-     * @param records where the realms are kept
+     * @param realms the contents of a realm file
+     * @param identity the identity with which clients join
+     * @param tokenResolver resolves tokens to their subjects
+     * @param repository stores the realms
      */
-    MemoryRouter(String realms, Identity identity, Holders holders, Records records)
+    MemoryRouter(
+            String realms,
+            Identity identity,
+            TokenResolver tokenResolver,
+            SecurityRepository repository)
             throws IOException {
         this.identity = identity;
-        var procedures = new Procedures(Procedures.Bounds.USUAL);
+        var procedureClient = new AuthProcedureClient(AuthProcedureClient.Limits.DEFAULT);
         Path file = Files.createTempFile("realms", ".json");
         try {
             Files.writeString(file, realms);
-            var passwords = new Passwords(new Passwords.Bounds(1, 64));
-            var gate =
-                    new Gate(
-                            passwords,
-                            new Authenticator(procedures),
-                            holders,
-                            new Decoys(new byte[] {1}),
-                            Gate.Failures.USUAL,
+            var hashExecutor = new PasswordHashExecutor(new PasswordHashExecutor.Limits(1, 64));
+            var loginService =
+                    new LoginService(
+                            hashExecutor,
+                            new DynamicAuthenticator(procedureClient),
+                            tokenResolver,
+                            new DummyPasswordRecords(new byte[] {1}),
+                            LoginService.ThrottleSettings.DEFAULT,
                             System::nanoTime);
-            new RealmWatcher(file, records, new KeptPasswords(passwords)).check();
+            new RealmFileWatcher(file, repository, new RealmPasswordHasher(hashExecutor))
+                    .reloadIfChanged();
             directory =
-                    new Directory(
-                            records,
-                            gate,
-                            new Arbiter(procedures, Arbiter.Memory.USUAL, System::nanoTime));
-            directory.watch(this.realms.followingDirectory());
+                    new StoredRealmDirectory(
+                            repository,
+                            loginService,
+                            new DynamicAuthorizer(
+                                    procedureClient,
+                                    DynamicAuthorizer.CacheSettings.DEFAULT,
+                                    System::nanoTime));
+            directory.watch(this.realms.directoryListener());
         } finally {
             Files.delete(file);
         }
     }
 
-    Directory directory() {
+    StoredRealmDirectory directory() {
         return directory;
     }
 
-    void add(String name, AuthMethod method) {
-        doorman.add(name, method);
+    void addAuthMethod(String name, AuthMethod method) {
+        handshakeService.add(name, method);
     }
 
-    /** A client that has not joined. */
-    MemoryClient connect(Wire wire) {
+    /** Connects a new client without joining the realm. */
+    MemoryClient connect(SerializerKind wire) {
         MemoryClient client = new MemoryClient(loop, wire.format());
-        Serializer serializer = serializers.computeIfAbsent(wire, Wire::serializer);
-        client.attach(new ClientPeer(client, serializer, state, this, doorman, peer -> {}));
+        Serializer serializer = serializers.computeIfAbsent(wire, SerializerKind::serializer);
+        client.attach(
+                new WampConnectionHandler(
+                        client, serializer, state, this, handshakeService, handler -> {}));
         return client;
     }
 
-    private AuthMethod anybody() {
+    private AuthMethod acceptAll() {
         return request ->
                 () -> CompletableFuture.completedStage(new AuthOutcome.Accepted(identity));
     }
 
-    /** A client that has joined. */
-    MemoryClient join(Wire wire) {
+    /** Connects a new client and joins the realm. */
+    MemoryClient join(SerializerKind wire) {
         MemoryClient client = connect(wire);
         client.join(identity);
         return client;
@@ -161,7 +175,7 @@ final class MemoryRouter implements SessionContext {
     }
 
     @Override
-    public Counters counters() {
+    public RouterCounters counters() {
         return counters;
     }
 

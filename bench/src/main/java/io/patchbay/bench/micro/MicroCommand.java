@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** Hands everything to JMH. */
+/** Runs JMH with the given command-line arguments. */
 @Command(
         name = "micro",
         description =
-                "Runs the micro-benchmarks; takes the options of JMH, say: micro Routing -prof gc"
-                        + " -f 1. '-l' lists them.")
+                "Runs the microbenchmarks. Accepts JMH options, for example: micro"
+                        + " Routing -prof gc -f 1. Use -l to list the benchmarks.")
 public final class MicroCommand implements Callable<Integer> {
     @Unmatched private List<String> arguments = new ArrayList<>();
 

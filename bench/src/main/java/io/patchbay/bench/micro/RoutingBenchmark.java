@@ -1,6 +1,6 @@
 package io.patchbay.bench.micro;
 
-import io.patchbay.bench.wire.Template;
+import io.patchbay.bench.wire.MessageTemplate;
 import io.patchbay.wamp.Message;
 
 import org.openjdk.jmh.annotations.Benchmark;
@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One call through the core and back: CALL, INVOCATION, YIELD, RESULT, from bytes to bytes, among
- * many registrations.
+ * Measures a call round trip through the core (CALL, INVOCATION, YIELD, RESULT), including
+ * serialization, for different numbers of registrations.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -30,43 +30,43 @@ import java.util.concurrent.TimeUnit;
 @Measurement(iterations = 5, time = 1)
 @Fork(value = 1, jvmArgsAppend = "-Dslf4j.internal.verbosity=ERROR")
 public class RoutingBenchmark {
-    @Param public Wire caller = Wire.JSON;
+    @Param public SerializerKind caller = SerializerKind.JSON;
 
-    @Param public Wire callee = Wire.JSON;
+    @Param public SerializerKind callee = SerializerKind.JSON;
 
     @Param({"TEXT_16", "TEXT_1024"})
-    public Arguments arguments = Arguments.TEXT_16;
+    public SamplePayload arguments = SamplePayload.TEXT_16;
 
     @Param({"1", "100000"})
     public int registrations = 1;
 
-    private MemoryClient calling;
-    private MemoryClient called;
-    private Template[] calls;
-    private Template yield;
+    private MemoryClient callerClient;
+    private MemoryClient calleeClient;
+    private MessageTemplate[] calls;
+    private MessageTemplate yield;
     private int next;
 
     @Setup
     public void prepare() throws IOException {
         MemoryRouter router = new MemoryRouter();
-        calling = router.join(caller);
-        called = router.join(callee);
-        calls = new Template[registrations];
+        callerClient = router.join(caller);
+        calleeClient = router.join(callee);
+        calls = new MessageTemplate[registrations];
         for (int i = 0; i < registrations; i++) {
             String procedure = "com.example.device" + i + ".read";
-            called.request(Message.REGISTER, Message.REGISTERED, Map.of(), procedure);
+            calleeClient.request(Message.REGISTER, Message.REGISTERED, Map.of(), procedure);
             calls[i] =
-                    Template.of(
+                    MessageTemplate.of(
                             caller.format(), Message.CALL, Map.of(), procedure, arguments.list());
         }
-        yield = Template.of(callee.format(), Message.YIELD, Map.of(), arguments.list());
+        yield = MessageTemplate.of(callee.format(), Message.YIELD, Map.of(), arguments.list());
     }
 
     @Benchmark
     public long call() {
         next = next + 1 < registrations ? next + 1 : 0;
-        calling.request(calls[next]);
-        called.send(yield, called.expect(Message.INVOCATION));
-        return calling.expect(Message.RESULT);
+        callerClient.request(calls[next]);
+        calleeClient.send(yield, calleeClient.expect(Message.INVOCATION));
+        return callerClient.expect(Message.RESULT);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * JMH benchmarks of what happens to a message inside the router: decoding and encoding, next to the
- * libraries that decode whole messages, and the way through the core between connections in memory.
+ * JMH benchmarks for the router's message processing: encoding and decoding, compared with
+ * libraries that fully decode messages, and routing through the core over in-memory connections.
  */
 @NullMarked
 package io.patchbay.bench.micro;

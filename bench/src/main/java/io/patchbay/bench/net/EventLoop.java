@@ -1,6 +1,6 @@
 package io.patchbay.bench.net;
 
-import io.patchbay.bench.wire.Bytes;
+import io.patchbay.bench.wire.ByteArrayBuilder;
 import io.patchbay.bench.wire.Framing;
 
 import org.jspecify.annotations.Nullable;
@@ -21,24 +21,24 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Drives any number of connections on the calling thread, one turn at a time. */
+/** An NIO selector loop that serves any number of connections on the calling thread. */
 public final class EventLoop implements AutoCloseable {
     private static final int TRANSFER_BYTES = 1 << 18;
     private static final int POOLED_BUFFERS = 64;
     private static final int POOLED_BYTES = 1 << 20;
-    private static final long LONGEST_WAIT_MS = 20;
+    private static final long MAX_SELECT_MS = 20;
 
-    /** What a thread may wake up too late by. */
-    private static final long LATENESS_NANOS = 100_000;
+    /** The allowance for thread wake-up latency. */
+    private static final long WAKEUP_SLACK_NANOS = 100_000;
 
     private final Selector selector;
-    private final Alarm alarm;
+    private final WakeupTimer wakeupTimer;
     private final ByteBuffer incoming = ByteBuffer.allocateDirect(TRANSFER_BYTES);
     private final ByteBuffer outgoing = ByteBuffer.allocateDirect(TRANSFER_BYTES);
     private final byte[] received = new byte[TRANSFER_BYTES];
-    private final Deque<Bytes> pool = new ArrayDeque<>();
-    private List<Connection> unflushed = new ArrayList<>();
-    private List<Connection> flushing = new ArrayList<>();
+    private final Deque<ByteArrayBuilder> pool = new ArrayDeque<>();
+    private List<NioConnection> unflushed = new ArrayList<>();
+    private List<NioConnection> flushing = new ArrayList<>();
 
     public EventLoop() {
         try {
@@ -46,19 +46,19 @@ public final class EventLoop implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        alarm = new Alarm(selector::wakeup);
+        wakeupTimer = new WakeupTimer(selector::wakeup);
     }
 
     /**
-     * Begins to connect; the handler hears the rest.
+     * Starts a connection attempt and reports the outcome to the handler.
      *
-     * @param source local address to connect from, or null for the system's choice
+     * @param source the local address, or {@code null} to let the system choose
      */
-    public Connection connect(
+    public NioConnection connect(
             InetSocketAddress target,
             @Nullable InetAddress source,
             Framing framing,
-            ConnectionHandler handler)
+            NioConnectionHandler handler)
             throws IOException {
         SocketChannel channel = SocketChannel.open();
         channel.configureBlocking(false);
@@ -68,76 +68,80 @@ public final class EventLoop implements AutoCloseable {
         }
         channel.connect(target);
         SelectionKey key = channel.register(selector, SelectionKey.OP_CONNECT);
-        Connection connection = new Connection(this, channel, key, framing, handler);
+        NioConnection connection = new NioConnection(this, channel, key, framing, handler);
         key.attach(connection);
         return connection;
     }
 
     /**
-     * One turn that waits for the network until {@code deadlineNanos} at most, by {@link
-     * System#nanoTime}, and a few ms at most. It sleeps until shortly before the deadline, so that
-     * whoever shares the machine finds it as free as a client of its own would leave it.
+     * Runs one iteration, waiting for I/O until {@code deadlineNanos} (a {@link System#nanoTime}
+     * value), but for at most {@link #MAX_SELECT_MS}. Blocks until shortly before the deadline
+     * instead of spinning, to leave the CPU to other processes.
      */
-    public void turn(long deadlineNanos) {
+    public void runOnce(long deadlineNanos) {
         flush();
-        long wait = deadlineNanos - System.nanoTime();
+        long remainingNanos = deadlineNanos - System.nanoTime();
         try {
-            if (wait < LATENESS_NANOS) {
-                selector.selectNow(EventLoop::ready);
+            if (remainingNanos < WAKEUP_SLACK_NANOS) {
+                selector.selectNow(EventLoop::processKey);
                 return;
             }
-            if (wait < TimeUnit.MILLISECONDS.toNanos(LONGEST_WAIT_MS)) {
-                alarm.set(deadlineNanos - LATENESS_NANOS);
+            if (remainingNanos < TimeUnit.MILLISECONDS.toNanos(MAX_SELECT_MS)) {
+                wakeupTimer.setDeadline(deadlineNanos - WAKEUP_SLACK_NANOS);
             }
-            selector.select(EventLoop::ready, LONGEST_WAIT_MS);
+            selector.select(EventLoop::processKey, MAX_SELECT_MS);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Turns until {@code deadlineNanos}. */
+    /** Runs the loop until {@code deadlineNanos}. */
     public void runUntil(long deadlineNanos) {
         while (System.nanoTime() < deadlineNanos) {
-            turn(deadlineNanos);
+            runOnce(deadlineNanos);
         }
         flush();
     }
 
-    /** Turns until {@code done}, for {@code limitNanos} at most; says whether it was done. */
-    public boolean runUntil(BooleanSupplier done, long limitNanos) {
-        long deadline = System.nanoTime() + limitNanos;
+    /**
+     * Runs the loop until {@code done} is true.
+     *
+     * @return {@code false} on timeout
+     */
+    public boolean runUntil(BooleanSupplier done, long timeoutNanos) {
+        long deadline = System.nanoTime() + timeoutNanos;
         while (!done.getAsBoolean()) {
             if (System.nanoTime() >= deadline) {
                 return false;
             }
-            turn(deadline);
+            runOnce(deadline);
         }
         flush();
         return true;
     }
 
-    private static void ready(SelectionKey key) {
-        Connection connection = (Connection) key.attachment();
-        connection.ready();
+    private static void processKey(SelectionKey key) {
+        NioConnection connection = (NioConnection) key.attachment();
+        connection.onReady();
     }
 
     private void flush() {
-        List<Connection> batch = unflushed;
+        List<NioConnection> batch = unflushed;
         unflushed = flushing;
         flushing = batch;
-        for (Connection connection : batch) {
+        for (NioConnection connection : batch) {
             connection.flush();
         }
         batch.clear();
     }
 
-    void needsFlush(Connection connection) {
+    void scheduleFlush(NioConnection connection) {
         unflushed.add(connection);
     }
 
     /**
-     * Reads what has arrived into {@link #received()}; returns the number of bytes, -1 at the end
-     * of the stream.
+     * Reads available data into {@link #received()} and returns the number of bytes, or -1 at end
+     * of stream.
      */
     int read(SocketChannel channel) throws IOException {
         incoming.clear();
@@ -152,7 +156,10 @@ public final class EventLoop implements AutoCloseable {
         return received;
     }
 
-    /** Writes what the socket takes of {@code [from, to)}; returns the number of bytes. */
+    /**
+     * Writes as much of {@code [from, to)} as the socket accepts and returns the number of bytes
+     * written.
+     */
     int write(SocketChannel channel, byte[] data, int from, int to) throws IOException {
         int written = 0;
         while (from + written < to) {
@@ -167,12 +174,12 @@ public final class EventLoop implements AutoCloseable {
         return written;
     }
 
-    Bytes borrow() {
-        Bytes pooled = pool.pollLast();
-        return pooled == null ? new Bytes(1024) : pooled;
+    ByteArrayBuilder acquireBuffer() {
+        ByteArrayBuilder pooled = pool.pollLast();
+        return pooled == null ? new ByteArrayBuilder(1024) : pooled;
     }
 
-    void giveBack(Bytes buffer) {
+    void releaseBuffer(ByteArrayBuilder buffer) {
         if (pool.size() < POOLED_BUFFERS && buffer.capacity() <= POOLED_BYTES) {
             buffer.clear();
             pool.addLast(buffer);
@@ -182,7 +189,7 @@ public final class EventLoop implements AutoCloseable {
     /** Closes every connection and the selector. */
     @Override
     public void close() {
-        alarm.close();
+        wakeupTimer.close();
         try {
             for (SelectionKey key : selector.keys()) {
                 key.channel().close();

@@ -9,11 +9,12 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 
 /**
- * Where the router listens: {@code rs://host:port}, {@code ws://host:port/path}, or {@code
- * relay://host:port} for the bare relay; {@code mqtt://host:port} for an MQTT broker.
+ * The address of the system under test: {@code rs://host:port} or {@code ws://host:port/path} for a
+ * router, {@code relay://host:port} for the bare relay, or {@code mqtt://host:port} for an MQTT
+ * broker.
  */
 public record Target(Scheme scheme, InetSocketAddress address, String path) {
-    /** What is spoken at the address. */
+    /** The protocol of the target. */
     public enum Scheme {
         RS,
         WS,
@@ -22,9 +23,10 @@ public record Target(Scheme scheme, InetSocketAddress address, String path) {
     }
 
     /**
-     * Reads a URL.
+     * Parses a URL.
      *
-     * @throws IllegalArgumentException if {@code url} is none of the above, or its host is unknown
+     * @throws IllegalArgumentException if the URL is malformed, its scheme is unsupported or its
+     *     host cannot be resolved
      */
     public static Target of(String url) {
         URI uri = URI.create(url);
@@ -55,7 +57,7 @@ public record Target(Scheme scheme, InetSocketAddress address, String path) {
         return address.getAddress().isLoopbackAddress();
     }
 
-    /** A new connection's framing for WAMP in {@code format}. */
+    /** Creates the framing for a new WAMP connection. */
     public Framing wampFraming(Format format) {
         return switch (scheme) {
             case RS -> new RawSocketFraming(format);
@@ -63,7 +65,12 @@ public record Target(Scheme scheme, InetSocketAddress address, String path) {
                     new WebSocketFraming(
                             format, address.getHostString() + ":" + address.getPort(), path);
             case RELAY, MQTT ->
-                    throw new IllegalArgumentException("no WAMP is spoken at " + address);
+                    throw new IllegalArgumentException(
+                            "scheme "
+                                    + scheme
+                                    + " of target "
+                                    + address
+                                    + " is not a WAMP transport");
         };
     }
 }

@@ -1,7 +1,7 @@
 /**
- * Sockets: one event loop, one thread, non-blocking. Writes of one turn leave in one system call
- * per connection, so that the generator stays cheaper than what it measures. Knows frames, not what
- * is in them.
+ * Single-threaded, non-blocking networking for the load generator. The writes of each event-loop
+ * iteration are batched into one system call per connection, so that the generator uses less CPU
+ * than the system under test. Frame contents are not interpreted.
  */
 @NullMarked
 package io.patchbay.bench.net;

@@ -5,34 +5,37 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A figure to show and what it should be: {@code figure}, {@code figure<=limit} or {@code
- * figure>=limit}.
+ * A metric to report, with an optional threshold: {@code metric}, {@code metric<=limit} or {@code
+ * metric>=limit}.
  */
-record Expectation(String figure, boolean atMost, OptionalDouble limit) {
-    private static final Pattern FORM = Pattern.compile("(\\w+)(?:([<>])=([0-9.]+))?");
+record Expectation(String metric, boolean isUpperBound, OptionalDouble limit) {
+    private static final Pattern SYNTAX = Pattern.compile("(\\w+)(?:([<>])=([0-9.]+))?");
 
     static Expectation parse(String text) {
-        Matcher m = FORM.matcher(text);
+        Matcher m = SYNTAX.matcher(text);
         if (!m.matches()) {
-            throw new IllegalArgumentException("expected figure<=limit, got " + text);
+            throw new IllegalArgumentException(
+                    "expected metric, metric<=limit or metric>=limit, got " + text);
         }
-        boolean atMost = !">".equals(m.group(2));
+        boolean isUpperBound = !">".equals(m.group(2));
         String limit = m.group(3);
         return new Expectation(
                 m.group(1),
-                atMost,
+                isUpperBound,
                 limit == null
                         ? OptionalDouble.empty()
                         : OptionalDouble.of(Double.parseDouble(limit)));
     }
 
-    /** The limit for people, with whether {@code value} keeps it. */
+    /** Formats the threshold with a pass or fail mark for {@code value}. */
     String verdict(double value) {
         if (limit.isEmpty()) {
             return "–";
         }
         double bound = limit.getAsDouble();
-        boolean kept = atMost ? value <= bound : value >= bound;
-        return (atMost ? "≤ " : "≥ ") + Numbers.show(bound) + (kept ? " ✓" : " ✗");
+        boolean satisfied = isUpperBound ? value <= bound : value >= bound;
+        return (isUpperBound ? "≤ " : "≥ ")
+                + NumberFormatter.format(bound)
+                + (satisfied ? " ✓" : " ✗");
     }
 }

@@ -3,21 +3,24 @@ package io.patchbay.bench.report;
 import java.util.Collection;
 import java.util.List;
 
-/** The values of one figure over several runs, in ascending order. */
+/** The values of one metric across several runs, in ascending order. */
 record Series(List<Double> sorted) {
     static Series of(Collection<Double> values) {
         return new Series(values.stream().sorted().toList());
     }
 
-    static Series of(Collection<Run> runs, String figure) {
-        return of(runs.stream().flatMap(run -> run.number(figure).stream().boxed()).toList());
+    static Series of(Collection<RunResult> runs, String metric) {
+        return of(runs.stream().flatMap(run -> run.number(metric).stream().boxed()).toList());
     }
 
     boolean isEmpty() {
         return sorted.isEmpty();
     }
 
-    /** Must not be empty; of an even number of values, the mean of the middle two. */
+    /**
+     * Returns the median, averaging the middle two values if the count is even. The series must not
+     * be empty.
+     */
     double median() {
         int half = sorted.size() / 2;
         double upper = sorted.get(half);

@@ -9,29 +9,33 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/** Prints the tables for a file of results; exit code 3 if it holds failed runs. */
+/** Prints a result file as Markdown tables. Exits with code 3 if the file contains failed runs. */
 @Command(
         name = "table",
         description =
-                "Prints results as Markdown. They are told apart by their tags case, side (a, b),"
+                "Prints results as Markdown tables, using the tags case, side (a, b),"
                         + " round and expect.")
 public final class TableCommand implements Callable<Integer> {
-    private static final int FAILED_RUNS = 3;
+    private static final int EXIT_FAILED_RUNS = 3;
 
-    @Parameters(paramLabel = "FILE", description = "JSON lines of load runs")
+    @Parameters(paramLabel = "FILE", description = "load results in JSON Lines format")
     private Path file = Path.of("results.jsonl");
 
     @Override
     public Integer call() throws IOException {
-        List<Run> runs = Files.readAllLines(file).stream().map(Run::parse).toList();
-        System.out.print(Markdown.text(Comparison.of(runs)));
+        List<RunResult> runs = Files.readAllLines(file).stream().map(RunResult::parse).toList();
+        System.out.print(MarkdownReport.render(CaseComparison.of(runs)));
         List<String> failed =
-                runs.stream().filter(Run::failed).map(TableCommand::failure).distinct().toList();
+                runs.stream()
+                        .filter(RunResult::failed)
+                        .map(TableCommand::failure)
+                        .distinct()
+                        .toList();
         failed.forEach(System.out::println);
-        return failed.isEmpty() ? 0 : FAILED_RUNS;
+        return failed.isEmpty() ? 0 : EXIT_FAILED_RUNS;
     }
 
-    private static String failure(Run run) {
+    private static String failure(RunResult run) {
         return "Failed: %s, side %s: %s"
                 .formatted(run.text("case"), run.text("side"), run.text("failure"));
     }

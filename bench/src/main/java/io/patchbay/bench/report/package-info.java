@@ -1,6 +1,6 @@
 /**
- * Turns the JSON lines of many runs into one table for people: medians, ratios, spread. Knows
- * nothing of how the lines came to be.
+ * Summarizes the JSON results of many runs as tables of medians, ratios and ranges. Independent of
+ * the load generator.
  */
 @NullMarked
 package io.patchbay.bench.report;

@@ -14,7 +14,7 @@ final class CborSyntax implements Syntax {
     private static final int DOUBLE = 27;
 
     @Override
-    public void number(Bytes out, long value) {
+    public void writeNumber(ByteArrayBuilder out, long value) {
         head(out, UNSIGNED, value);
     }
 
@@ -30,44 +30,44 @@ final class CborSyntax implements Syntax {
     }
 
     @Override
-    public void bool(Bytes out, boolean value) {
+    public void writeBoolean(ByteArrayBuilder out, boolean value) {
         out.put(value ? 0xf5 : 0xf4);
     }
 
     @Override
-    public void text(Bytes out, String value) {
+    public void writeString(ByteArrayBuilder out, String value) {
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
         head(out, TEXT, utf8.length);
         out.put(utf8);
     }
 
     @Override
-    public void beginArray(Bytes out, int size) {
+    public void beginArray(ByteArrayBuilder out, int size) {
         head(out, ARRAY, size);
     }
 
     @Override
-    public void beginMap(Bytes out, int size) {
+    public void beginMap(ByteArrayBuilder out, int size) {
         head(out, MAP, size);
     }
 
     @Override
-    public void endArray(Bytes out) {}
+    public void endArray(ByteArrayBuilder out) {}
 
     @Override
-    public void endMap(Bytes out) {}
+    public void endMap(ByteArrayBuilder out) {}
 
     @Override
-    public void comma(Bytes out) {}
+    public void writeElementSeparator(ByteArrayBuilder out) {}
 
     @Override
-    public void colon(Bytes out) {}
+    public void writeKeySeparator(ByteArrayBuilder out) {}
 
     @Override
-    public void enterArray(Cursor in) {
+    public void enterArray(MessageCursor in) {
         int head = in.next();
         if (head >> 5 != ARRAY) {
-            throw new WireFault("not a CBOR array: " + in.text());
+            throw new WireProtocolException("not a CBOR array: " + in.preview());
         }
         int info = head & 0x1f;
         if (info != INDEFINITE) {
@@ -76,7 +76,7 @@ final class CborSyntax implements Syntax {
     }
 
     @Override
-    public long number(Cursor in) {
+    public long readNumber(MessageCursor in) {
         int head = in.next();
         int info = head & 0x1f;
         if (head >> 5 == UNSIGNED) {
@@ -88,10 +88,10 @@ final class CborSyntax implements Syntax {
         if (head >> 5 == SIMPLE && info == DOUBLE) {
             return (long) Double.longBitsToDouble(in.bigEndian(8));
         }
-        throw new WireFault("not a CBOR number: " + in.text());
+        throw new WireProtocolException("not a CBOR number: " + in.preview());
     }
 
-    private void head(Bytes out, int major, long argument) {
+    private void head(ByteArrayBuilder out, int major, long argument) {
         int width = numberSize(argument) - 1;
         if (width == 0) {
             out.put(major << 5 | (int) argument);
@@ -101,7 +101,7 @@ final class CborSyntax implements Syntax {
         }
     }
 
-    private static long argument(Cursor in, int info) {
+    private static long argument(MessageCursor in, int info) {
         return info < 24 ? info : in.bigEndian(1 << (info - 24));
     }
 }

@@ -2,7 +2,7 @@ package io.patchbay.bench.wire;
 
 import java.util.List;
 
-/** The serializers of WAMP, with the names that the two transports negotiate them by. */
+/** The WAMP serializers, with their RawSocket IDs and WebSocket subprotocols. */
 public enum Format {
     JSON(1, "wamp.2.json", new JsonSyntax()),
     MSGPACK(2, "wamp.2.msgpack", new MsgpackSyntax()),
@@ -36,10 +36,10 @@ public enum Format {
         return syntax;
     }
 
-    /** Encodes a whole message. */
-    public byte[] message(Object... elements) {
-        Bytes out = new Bytes();
-        syntax.value(out, List.of(elements));
+    /** Encodes a complete message. */
+    public byte[] encode(Object... elements) {
+        ByteArrayBuilder out = new ByteArrayBuilder();
+        syntax.writeValue(out, List.of(elements));
         return out.toArray();
     }
 }

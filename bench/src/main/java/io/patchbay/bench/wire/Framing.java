@@ -1,46 +1,43 @@
 package io.patchbay.bench.wire;
 
 /**
- * How one connection opens and delimits messages. May hold the state of that connection; one
- * thread.
+ * The client-side handshake and message framing of a transport. May hold per-connection state. Not
+ * thread-safe.
  */
 public interface Framing {
-    /** What the client sends first. */
-    byte[] opening();
+    /** Returns the bytes that the client sends after connecting. */
+    byte[] handshakeRequest();
 
     /**
-     * Reads the server's answer to the opening from {@code [from, to)}.
+     * Reads the server's handshake response from {@code [from, to)}.
      *
-     * @return the index after it, or -1 while it is incomplete
-     * @throws WireFault if the server refused
+     * @return the index after the response, or -1 if it is incomplete
+     * @throws WireProtocolException if the server rejected the handshake
      */
-    int accept(byte[] data, int from, int to);
+    int readHandshakeResponse(byte[] data, int from, int to);
 
-    /** Writes what precedes a message of {@code length} bytes. */
-    void begin(Bytes out, int length);
+    /** Writes the frame header for a message of {@code length} bytes. */
+    void beginFrame(ByteArrayBuilder out, int length);
+
+    /** Completes a frame whose body was appended at {@code bodyStart} after {@link #beginFrame}. */
+    void endFrame(ByteArrayBuilder out, int bodyStart);
+
+    /** Appends a pong frame with the given ping payload. */
+    void writePong(ByteArrayBuilder out, byte[] data, int from, int length);
 
     /**
-     * Completes a message whose bytes were appended since {@link #begin}; they start at {@code
-     * bodyStart}.
-     */
-    void end(Bytes out, int bodyStart);
-
-    /** Appends the answer to a ping. */
-    void pong(Bytes out, byte[] data, int from, int length);
-
-    /**
-     * Reads one frame from {@code [from, to)} and tells {@code sink} what it was.
+     * Reads one frame from {@code [from, to)} and passes it to {@code sink}.
      *
-     * @return the index after it, or {@code from} while it is incomplete
+     * @return the index after the frame, or {@code from} if it is incomplete
      */
-    int next(byte[] data, int from, int to, Sink sink);
+    int readFrame(byte[] data, int from, int to, Sink sink);
 
     /** Receives frames; the bytes are valid during the call only. */
     interface Sink {
-        void message(byte[] data, int from, int length);
+        void onMessage(byte[] data, int from, int length);
 
-        void ping(byte[] data, int from, int length);
+        void onPing(byte[] data, int from, int length);
 
-        void closed(String reason);
+        void onClose(String reason);
     }
 }

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 
 final class JsonSyntax implements Syntax {
     @Override
-    public void number(Bytes out, long value) {
+    public void writeNumber(ByteArrayBuilder out, long value) {
         int size = numberSize(value);
         out.reserve(size);
         long divisor = 1;
@@ -26,60 +26,60 @@ final class JsonSyntax implements Syntax {
     }
 
     @Override
-    public void bool(Bytes out, boolean value) {
+    public void writeBoolean(ByteArrayBuilder out, boolean value) {
         out.put(String.valueOf(value).getBytes(StandardCharsets.US_ASCII));
     }
 
     @Override
-    public void text(Bytes out, String value) {
+    public void writeString(ByteArrayBuilder out, String value) {
         out.put('"');
         out.put(value.getBytes(StandardCharsets.UTF_8));
         out.put('"');
     }
 
     @Override
-    public void beginArray(Bytes out, int size) {
+    public void beginArray(ByteArrayBuilder out, int size) {
         out.put('[');
     }
 
     @Override
-    public void endArray(Bytes out) {
+    public void endArray(ByteArrayBuilder out) {
         out.put(']');
     }
 
     @Override
-    public void beginMap(Bytes out, int size) {
+    public void beginMap(ByteArrayBuilder out, int size) {
         out.put('{');
     }
 
     @Override
-    public void endMap(Bytes out) {
+    public void endMap(ByteArrayBuilder out) {
         out.put('}');
     }
 
     @Override
-    public void comma(Bytes out) {
+    public void writeElementSeparator(ByteArrayBuilder out) {
         out.put(',');
     }
 
     @Override
-    public void colon(Bytes out) {
+    public void writeKeySeparator(ByteArrayBuilder out) {
         out.put(':');
     }
 
     @Override
-    public void enterArray(Cursor in) {
-        skipBetween(in);
+    public void enterArray(MessageCursor in) {
+        skipSeparators(in);
         if (in.next() != '[') {
-            throw new WireFault("not a JSON array: " + in.text());
+            throw new WireProtocolException("not a JSON array: " + in.preview());
         }
     }
 
     @Override
-    public long number(Cursor in) {
-        skipBetween(in);
+    public long readNumber(MessageCursor in) {
+        skipSeparators(in);
         if (!isDigit(in.peek())) {
-            throw new WireFault("not a JSON number: " + in.text());
+            throw new WireProtocolException("not a JSON number: " + in.preview());
         }
         long value = digits(in);
         if (in.hasNext() && in.peek() == '.') {
@@ -89,13 +89,13 @@ final class JsonSyntax implements Syntax {
         return value;
     }
 
-    private static void skipBetween(Cursor in) {
+    private static void skipSeparators(MessageCursor in) {
         while (in.peek() <= ' ' || in.peek() == ',') {
             in.next();
         }
     }
 
-    private static long digits(Cursor in) {
+    private static long digits(MessageCursor in) {
         long value = 0;
         while (in.hasNext() && isDigit(in.peek())) {
             value = 10 * value + in.next() - '0';

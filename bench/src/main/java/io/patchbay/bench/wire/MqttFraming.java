@@ -1,8 +1,8 @@
 package io.patchbay.bench.wire;
 
 /**
- * MQTT 3.1.1 as far as it takes to publish with QoS 1: a message that is sent is the rest of a
- * PUBLISH, one that comes is the rest of its PUBACK.
+ * The subset of MQTT 3.1.1 needed to publish with QoS 1. Outbound messages are PUBLISH packets and
+ * inbound messages are PUBACK packets, both without the fixed header.
  */
 public final class MqttFraming implements Framing {
     private static final byte[] CONNECT = {
@@ -16,23 +16,25 @@ public final class MqttFraming implements Framing {
     private static final int PUBACK_BYTES = 4;
 
     @Override
-    public byte[] opening() {
+    public byte[] handshakeRequest() {
         return CONNECT.clone();
     }
 
     @Override
-    public int accept(byte[] data, int from, int to) {
+    public int readHandshakeResponse(byte[] data, int from, int to) {
         if (to - from < CONNACK_BYTES) {
             return -1;
         }
         if (data[from] != CONNACK || data[from + 3] != 0) {
-            throw new WireFault("refused by the MQTT broker: %02x".formatted(data[from + 3]));
+            throw new WireProtocolException(
+                    "MQTT broker rejected the connection with return code %02x"
+                            .formatted(data[from + 3]));
         }
         return from + CONNACK_BYTES;
     }
 
     @Override
-    public void begin(Bytes out, int length) {
+    public void beginFrame(ByteArrayBuilder out, int length) {
         out.put(PUBLISH_QOS_1);
         int rest = length;
         for (; rest > 0x7f; rest >>>= 7) {
@@ -42,22 +44,22 @@ public final class MqttFraming implements Framing {
     }
 
     @Override
-    public void end(Bytes out, int bodyStart) {}
+    public void endFrame(ByteArrayBuilder out, int bodyStart) {}
 
     @Override
-    public void pong(Bytes out, byte[] data, int from, int length) {
-        throw new IllegalStateException("a broker sends no pings");
+    public void writePong(ByteArrayBuilder out, byte[] data, int from, int length) {
+        throw new IllegalStateException("unexpected ping from an MQTT broker");
     }
 
     @Override
-    public int next(byte[] data, int from, int to, Sink sink) {
+    public int readFrame(byte[] data, int from, int to, Sink sink) {
         if (to - from < PUBACK_BYTES) {
             return from;
         }
         if (data[from] == PUBACK) {
-            sink.message(data, from + 2, PUBACK_BYTES - 2);
+            sink.onMessage(data, from + 2, PUBACK_BYTES - 2);
         } else {
-            sink.closed("the MQTT broker sent a packet of type %02x".formatted(data[from]));
+            sink.onClose("unexpected MQTT packet type %02x".formatted(data[from]));
         }
         return from + PUBACK_BYTES;
     }

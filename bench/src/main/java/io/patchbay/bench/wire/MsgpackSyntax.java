@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 
 final class MsgpackSyntax implements Syntax {
     @Override
-    public void number(Bytes out, long value) {
+    public void writeNumber(ByteArrayBuilder out, long value) {
         switch (numberSize(value)) {
             case 1 -> out.put((int) value);
             case 2 -> tagged(out, 0xcc, value, 1);
@@ -26,12 +26,12 @@ final class MsgpackSyntax implements Syntax {
     }
 
     @Override
-    public void bool(Bytes out, boolean value) {
+    public void writeBoolean(ByteArrayBuilder out, boolean value) {
         out.put(value ? 0xc3 : 0xc2);
     }
 
     @Override
-    public void text(Bytes out, String value) {
+    public void writeString(ByteArrayBuilder out, String value) {
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
         if (utf8.length < 0x20) {
             out.put(0xa0 | utf8.length);
@@ -46,7 +46,7 @@ final class MsgpackSyntax implements Syntax {
     }
 
     @Override
-    public void beginArray(Bytes out, int size) {
+    public void beginArray(ByteArrayBuilder out, int size) {
         if (size < 0x10) {
             out.put(0x90 | size);
         } else {
@@ -55,7 +55,7 @@ final class MsgpackSyntax implements Syntax {
     }
 
     @Override
-    public void beginMap(Bytes out, int size) {
+    public void beginMap(ByteArrayBuilder out, int size) {
         if (size < 0x10) {
             out.put(0x80 | size);
         } else {
@@ -64,39 +64,42 @@ final class MsgpackSyntax implements Syntax {
     }
 
     @Override
-    public void endArray(Bytes out) {}
+    public void endArray(ByteArrayBuilder out) {}
 
     @Override
-    public void endMap(Bytes out) {}
+    public void endMap(ByteArrayBuilder out) {}
 
     @Override
-    public void comma(Bytes out) {}
+    public void writeElementSeparator(ByteArrayBuilder out) {}
 
     @Override
-    public void colon(Bytes out) {}
+    public void writeKeySeparator(ByteArrayBuilder out) {}
 
     @Override
-    public void enterArray(Cursor in) {
+    public void enterArray(MessageCursor in) {
         int tag = in.next();
         switch (tag) {
             case 0xdc -> in.bigEndian(2);
             case 0xdd -> in.bigEndian(4);
             default -> {
                 if (tag >> 4 != 0x9) {
-                    throw new WireFault("not a MessagePack array: " + in.text());
+                    throw new WireProtocolException("not a MessagePack array: " + in.preview());
                 }
             }
         }
     }
 
     @Override
-    public long number(Cursor in) {
+    public long readNumber(MessageCursor in) {
         int tag = in.next();
         return tag < 0x80 ? tag : tagged(in, tag);
     }
 
-    /** Signed forms carry ids too: some encoders choose them for positive values. */
-    private static long tagged(Cursor in, int tag) {
+    /**
+     * Reads the number after a type tag. Accepts signed types because some encoders use them for
+     * positive IDs.
+     */
+    private static long tagged(MessageCursor in, int tag) {
         return switch (tag) {
             case 0xcc, 0xd0 -> in.bigEndian(1);
             case 0xcd, 0xd1 -> in.bigEndian(2);
@@ -104,11 +107,11 @@ final class MsgpackSyntax implements Syntax {
             case 0xcf, 0xd3 -> in.bigEndian(8);
             case 0xca -> (long) Float.intBitsToFloat((int) in.bigEndian(4));
             case 0xcb -> (long) Double.longBitsToDouble(in.bigEndian(8));
-            default -> throw new WireFault("not a MessagePack number: " + in.text());
+            default -> throw new WireProtocolException("not a MessagePack number: " + in.preview());
         };
     }
 
-    private static void tagged(Bytes out, int tag, long value, int width) {
+    private static void tagged(ByteArrayBuilder out, int tag, long value, int width) {
         out.put(tag);
         out.putBigEndian(value, width);
     }

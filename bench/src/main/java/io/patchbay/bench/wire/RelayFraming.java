@@ -1,8 +1,8 @@
 package io.patchbay.bench.wire;
 
 /**
- * The bare relay's framing: one byte says which role the connection plays, then raw socket frames;
- * no answer, no WAMP.
+ * Framing for the bare relay: one role byte, followed by RawSocket frames with non-WAMP payloads.
+ * There is no handshake response.
  */
 public final class RelayFraming implements Framing {
     private final Role role;
@@ -11,7 +11,7 @@ public final class RelayFraming implements Framing {
         this.role = role;
     }
 
-    /** Which end of the relay a connection is. */
+    /** The role of a relay connection. */
     public enum Role {
         CALLER('C'),
         CALLEE('E');
@@ -28,28 +28,28 @@ public final class RelayFraming implements Framing {
     }
 
     @Override
-    public byte[] opening() {
+    public byte[] handshakeRequest() {
         return new byte[] {(byte) role.code()};
     }
 
     @Override
-    public int accept(byte[] data, int from, int to) {
+    public int readHandshakeResponse(byte[] data, int from, int to) {
         return from;
     }
 
     @Override
-    public void begin(Bytes out, int length) {
-        LengthPrefix.write(out, LengthPrefix.MESSAGE, length);
+    public void beginFrame(ByteArrayBuilder out, int length) {
+        RawSocketFrames.writeHeader(out, RawSocketFrames.MESSAGE, length);
     }
 
     @Override
-    public void end(Bytes out, int bodyStart) {}
+    public void endFrame(ByteArrayBuilder out, int bodyStart) {}
 
     @Override
-    public void pong(Bytes out, byte[] data, int from, int length) {}
+    public void writePong(ByteArrayBuilder out, byte[] data, int from, int length) {}
 
     @Override
-    public int next(byte[] data, int from, int to, Sink sink) {
-        return LengthPrefix.next(data, from, to, sink);
+    public int readFrame(byte[] data, int from, int to, Sink sink) {
+        return RawSocketFrames.readFrame(data, from, to, sink);
     }
 }

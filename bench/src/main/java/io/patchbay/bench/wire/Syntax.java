@@ -5,75 +5,77 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One serialization format: writes any value ahead of time, reads array heads and ids only.
- * Stateless.
+ * A minimal, stateless codec for one serialization format. It writes values for pre-encoded
+ * messages, but reads only array headers and IDs.
  */
 public sealed interface Syntax permits JsonSyntax, MsgpackSyntax, CborSyntax {
     /** Writes a non-negative integer. */
-    void number(Bytes out, long value);
+    void writeNumber(ByteArrayBuilder out, long value);
 
-    /** Bytes that {@link #number} takes for {@code value}. */
+    /** Returns the encoded size of {@code value} in bytes. */
     int numberSize(long value);
 
-    void bool(Bytes out, boolean value);
+    void writeBoolean(ByteArrayBuilder out, boolean value);
 
-    /** Writes a string; the JSON form expects it to need no escapes. */
-    void text(Bytes out, String value);
+    /** Writes a string. For JSON, the string must not require escaping. */
+    void writeString(ByteArrayBuilder out, String value);
 
-    void beginArray(Bytes out, int size);
+    void beginArray(ByteArrayBuilder out, int size);
 
-    void endArray(Bytes out);
+    void endArray(ByteArrayBuilder out);
 
-    void beginMap(Bytes out, int size);
+    void beginMap(ByteArrayBuilder out, int size);
 
-    void endMap(Bytes out);
+    void endMap(ByteArrayBuilder out);
 
-    /** Writes what stands between two elements. */
-    void comma(Bytes out);
+    /** Writes the separator between two elements, if the format has one. */
+    void writeElementSeparator(ByteArrayBuilder out);
 
-    /** Writes what stands between a key and its value. */
-    void colon(Bytes out);
+    /** Writes the separator between a key and its value, if the format has one. */
+    void writeKeySeparator(ByteArrayBuilder out);
 
-    /** Moves past the head of an array, onto its first element. */
-    void enterArray(Cursor in);
+    /** Advances past an array header to the first element. */
+    void enterArray(MessageCursor in);
 
     /**
-     * Reads a non-negative number, with what precedes it between elements. A fraction is dropped.
+     * Reads a non-negative number, skipping leading separators and discarding any fractional part.
      */
-    long number(Cursor in);
+    long readNumber(MessageCursor in);
 
-    /** Writes a boolean, a non-negative whole number, a string, a list or a map of such. */
-    default void value(Bytes out, Object value) {
+    /** Writes a boolean, a non-negative integer, a string, or a list or map of these. */
+    default void writeValue(ByteArrayBuilder out, Object value) {
         switch (value) {
-            case Boolean b -> bool(out, b);
-            case Number n -> number(out, n.longValue());
-            case String s -> text(out, s);
-            case List<?> list -> array(out, list);
-            case Map<?, ?> map -> map(out, map);
-            default -> throw new IllegalArgumentException("not a wire value: " + value.getClass());
+            case Boolean b -> writeBoolean(out, b);
+            case Number n -> writeNumber(out, n.longValue());
+            case String s -> writeString(out, s);
+            case List<?> list -> writeArray(out, list);
+            case Map<?, ?> map -> writeMap(out, map);
+            default ->
+                    throw new IllegalArgumentException(
+                            "unsupported value type: " + value.getClass());
         }
     }
 
-    private void array(Bytes out, List<?> elements) {
+    private void writeArray(ByteArrayBuilder out, List<?> elements) {
         beginArray(out, elements.size());
         for (Iterator<?> i = elements.iterator(); i.hasNext(); ) {
-            value(out, i.next());
+            writeValue(out, i.next());
             if (i.hasNext()) {
-                comma(out);
+                writeElementSeparator(out);
             }
         }
         endArray(out);
     }
 
-    private void map(Bytes out, Map<?, ?> entries) {
+    private void writeMap(ByteArrayBuilder out, Map<?, ?> entries) {
         beginMap(out, entries.size());
         for (Iterator<? extends Map.Entry<?, ?>> i = entries.entrySet().iterator(); i.hasNext(); ) {
             Map.Entry<?, ?> entry = i.next();
-            value(out, entry.getKey());
-            colon(out);
-            value(out, entry.getValue());
+            writeValue(out, entry.getKey());
+            writeKeySeparator(out);
+            writeValue(out, entry.getValue());
             if (i.hasNext()) {
-                comma(out);
+                writeElementSeparator(out);
             }
         }
         endMap(out);

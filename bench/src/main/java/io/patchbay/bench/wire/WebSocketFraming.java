@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * WAMP over WebSocket (RFC 6455), client side: masks what it sends, joins fragments, offers no
- * extension.
+ * Client-side WebSocket framing (RFC 6455). Masks outbound frames, reassembles fragments and
+ * negotiates no extensions.
  */
 public final class WebSocketFraming implements Framing {
     private static final VarHandle LONG =
@@ -23,15 +23,15 @@ public final class WebSocketFraming implements Framing {
     private static final int PONG = 0xa;
 
     /**
-     * One key for all frames: a router must unmask each all the same, and a new one a frame would
-     * cost the generator.
+     * A fixed masking key. The router must still unmask every frame, and a new key per frame would
+     * slow down the load generator.
      */
     private static final int MASK = 0x5ac31f97;
 
     private final Format format;
     private final String host;
     private final String path;
-    private final Bytes fragments = new Bytes(0);
+    private final ByteArrayBuilder fragments = new ByteArrayBuilder(0);
 
     public WebSocketFraming(Format format, String host, String path) {
         this.format = format;
@@ -40,7 +40,7 @@ public final class WebSocketFraming implements Framing {
     }
 
     @Override
-    public byte[] opening() {
+    public byte[] handshakeRequest() {
         return """
         GET %s HTTP/1.1
         Host: %s
@@ -58,19 +58,19 @@ public final class WebSocketFraming implements Framing {
     }
 
     @Override
-    public int accept(byte[] data, int from, int to) {
-        int end = endOfHead(data, from, to);
+    public int readHandshakeResponse(byte[] data, int from, int to) {
+        int end = endOfHeaders(data, from, to);
         if (end < 0) {
             return -1;
         }
         String head = new String(data, from, end - from, StandardCharsets.ISO_8859_1);
         if (!head.startsWith("HTTP/1.1 101")) {
-            throw new WireFault("WebSocket refused: " + head.strip());
+            throw new WireProtocolException("WebSocket handshake rejected: " + head.strip());
         }
         return end;
     }
 
-    private static int endOfHead(byte[] data, int from, int to) {
+    private static int endOfHeaders(byte[] data, int from, int to) {
         for (int i = from + 3; i < to; i++) {
             if (data[i] == '\n'
                     && data[i - 1] == '\r'
@@ -83,24 +83,24 @@ public final class WebSocketFraming implements Framing {
     }
 
     @Override
-    public void begin(Bytes out, int length) {
+    public void beginFrame(ByteArrayBuilder out, int length) {
         header(out, format.isText() ? TEXT : BINARY, length);
     }
 
     @Override
-    public void end(Bytes out, int bodyStart) {
+    public void endFrame(ByteArrayBuilder out, int bodyStart) {
         mask(out.array(), bodyStart, out.size());
     }
 
     @Override
-    public void pong(Bytes out, byte[] data, int from, int length) {
+    public void writePong(ByteArrayBuilder out, byte[] data, int from, int length) {
         header(out, PONG, length);
         int bodyStart = out.size();
         out.put(data, from, length);
-        end(out, bodyStart);
+        endFrame(out, bodyStart);
     }
 
-    private static void header(Bytes out, int opcode, int length) {
+    private static void header(ByteArrayBuilder out, int opcode, int length) {
         out.put(FIN | opcode);
         if (length < 126) {
             out.put(MASKED | length);
@@ -115,10 +115,10 @@ public final class WebSocketFraming implements Framing {
     }
 
     private static void mask(byte[] data, int from, int to) {
-        long wide = ((long) MASK << 32) | (MASK & 0xffff_ffffL);
+        long mask64 = ((long) MASK << 32) | (MASK & 0xffff_ffffL);
         int i = from;
         for (; i + 8 <= to; i += 8) {
-            LONG.set(data, i, (long) LONG.get(data, i) ^ wide);
+            LONG.set(data, i, (long) LONG.get(data, i) ^ mask64);
         }
         for (int shift = 24; i < to; i++, shift = (shift + 24) % 32) {
             data[i] ^= (byte) (MASK >>> shift);
@@ -126,47 +126,51 @@ public final class WebSocketFraming implements Framing {
     }
 
     @Override
-    public int next(byte[] data, int from, int to, Sink sink) {
+    public int readFrame(byte[] data, int from, int to, Sink sink) {
         if (to - from < 2) {
             return from;
         }
-        int form = data[from + 1] & 0x7f;
-        int wide = form == 127 ? 8 : form == 126 ? 2 : 0;
-        int body = from + 2 + wide;
-        if (body > to) {
+        int lengthCode = data[from + 1] & 0x7f;
+        int extendedLengthBytes = lengthCode == 127 ? 8 : lengthCode == 126 ? 2 : 0;
+        int bodyOffset = from + 2 + extendedLengthBytes;
+        if (bodyOffset > to) {
             return from;
         }
-        long length = wide == 0 ? form : bigEndian(data, from + 2, wide);
-        if (length > to - body) {
+        long length =
+                extendedLengthBytes == 0
+                        ? lengthCode
+                        : bigEndian(data, from + 2, extendedLengthBytes);
+        if (length > to - bodyOffset) {
             return from;
         }
-        deliver(data[from], data, body, (int) length, sink);
-        return body + (int) length;
+        deliver(data[from], data, bodyOffset, (int) length, sink);
+        return bodyOffset + (int) length;
     }
 
-    private void deliver(byte first, byte[] data, int body, int length, Sink sink) {
-        switch (first & 0xf) {
+    private void deliver(byte firstByte, byte[] data, int bodyOffset, int length, Sink sink) {
+        switch (firstByte & 0xf) {
             case CLOSE ->
-                    sink.closed(
-                            "WebSocket close " + (length < 2 ? 1005 : bigEndian(data, body, 2)));
-            case PING -> sink.ping(data, body, length);
+                    sink.onClose(
+                            "WebSocket closed with status "
+                                    + (length < 2 ? 1005 : bigEndian(data, bodyOffset, 2)));
+            case PING -> sink.onPing(data, bodyOffset, length);
             case PONG -> {}
-            case CONTINUATION -> fragment(first, data, body, length, sink);
+            case CONTINUATION -> fragment(firstByte, data, bodyOffset, length, sink);
             default -> {
-                if (first < 0) {
-                    sink.message(data, body, length);
+                if (firstByte < 0) {
+                    sink.onMessage(data, bodyOffset, length);
                 } else {
-                    fragment(first, data, body, length, sink);
+                    fragment(firstByte, data, bodyOffset, length, sink);
                 }
             }
         }
     }
 
-    private void fragment(byte first, byte[] data, int body, int length, Sink sink) {
-        fragments.put(data, body, length);
-        boolean last = first < 0;
+    private void fragment(byte firstByte, byte[] data, int bodyOffset, int length, Sink sink) {
+        fragments.put(data, bodyOffset, length);
+        boolean last = firstByte < 0;
         if (last) {
-            sink.message(fragments.array(), 0, fragments.size());
+            sink.onMessage(fragments.array(), 0, fragments.size());
             fragments.clear();
         }
     }

@@ -1,7 +1,7 @@
 /**
- * Bytes on the wire: just enough of JSON, MessagePack, CBOR, raw socket and WebSocket to drive a
- * router cheaply. Encodes messages ahead of time and reads no more of an incoming one than its type
- * and first ids. Knows no sockets and no clock.
+ * Minimal JSON, MessagePack, CBOR, RawSocket and WebSocket codecs for low-overhead load generation.
+ * Outbound messages are pre-encoded, and only the type and leading IDs of inbound messages are
+ * decoded. Uses no sockets or clocks.
  */
 @NullMarked
 package io.patchbay.bench.wire;

@@ -11,26 +11,26 @@ class CallerTest {
     private final Caller caller = new Caller(ids::incrementAndGet, 2);
 
     @Test
-    void anAnswerTellsWhenItsCallWasDue() {
+    void returnsScheduledTimeOnCompletion() {
         caller.call(100);
         caller.call(200);
 
-        assertThat(caller.answered(2)).isEqualTo(200);
-        assertThat(caller.answered(1)).isEqualTo(100);
-        assertThat(caller.underWay()).isZero();
+        assertThat(caller.complete(2)).isEqualTo(200);
+        assertThat(caller.complete(1)).isEqualTo(100);
+        assertThat(caller.inFlight()).isZero();
     }
 
     @Test
-    void aSecondAnswerIsUnknown() {
+    void returnsUnknownForDuplicateResponse() {
         caller.call(100);
-        caller.answered(1);
+        caller.complete(1);
 
-        assertThat(caller.answered(1)).isEqualTo(Caller.UNKNOWN);
-        assertThat(caller.underWay()).isZero();
+        assertThat(caller.complete(1)).isEqualTo(Caller.UNKNOWN);
+        assertThat(caller.inFlight()).isZero();
     }
 
     @Test
-    void isFullAtItsLimit() {
+    void isFullAtInFlightLimit() {
         caller.call(100);
         assertThat(caller.isFull()).isFalse();
         caller.call(200);
@@ -38,13 +38,13 @@ class CallerTest {
     }
 
     @Test
-    void aCallOvertakenByALapIsLost() {
+    void countsCallAsLostWhenSlotIsReused() {
         caller.call(100);
         caller.call(200);
-        caller.answered(2);
+        caller.complete(2);
         caller.call(300);
 
-        assertThat(caller.underWay()).isEqualTo(1);
+        assertThat(caller.inFlight()).isEqualTo(1);
         assertThat(caller.lost()).isEqualTo(2);
     }
 }

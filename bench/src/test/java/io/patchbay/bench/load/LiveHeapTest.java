@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class LiveHeapTest {
     @Test
-    void readsTheTotalOfAHistogram() {
+    void parsesHistogramTotal() {
         String table =
                 " num     #instances         #bytes  class name\n"
                         + "   1:  2  48  [B\n"
@@ -17,9 +17,9 @@ class LiveHeapTest {
     }
 
     @Test
-    void whatJcmdRefusesIsAFailure() {
+    void throwsOnJcmdError() {
         assertThatThrownBy(() -> LiveHeap.parse("42: No such process"))
-                .isInstanceOf(LoadFailure.class)
+                .isInstanceOf(LoadRunException.class)
                 .hasMessageContaining("No such process");
     }
 }

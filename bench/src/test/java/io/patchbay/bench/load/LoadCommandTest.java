@@ -37,7 +37,7 @@ class LoadCommandTest {
     }
 
     @Test
-    void callsAreEchoed() throws IOException {
+    void completesEchoCalls() throws IOException {
         JsonNode result = load("rpc", "--callers", "2", "--depth", "3", "--verify");
 
         assertThat(result.get("calls").asInt()).isPositive();
@@ -47,7 +47,7 @@ class LoadCommandTest {
     }
 
     @Test
-    void openLoopKeepsToItsRate() throws IOException {
+    void maintainsOpenLoopRate() throws IOException {
         JsonNode result = load("rpc", "--rate", "200");
 
         assertThat(result.get("calls_per_s").asDouble()).isBetween(100.0, 300.0);
@@ -55,7 +55,7 @@ class LoadCommandTest {
     }
 
     @Test
-    void failedCallsAreErrorsAndDoNotStopTheRun() throws IOException {
+    void countsFailedCallsWithoutAborting() throws IOException {
         JsonNode result = load("scale", "--kind", "rpc", "--match", "prefix", "--count", "5");
 
         assertThat(result.get("errors").asInt()).isPositive();
@@ -72,7 +72,7 @@ class LoadCommandTest {
     }
 
     @Test
-    void eventsReachThoseSubscribersOfAnyPatternThatTheyAreFor() throws IOException {
+    void appliesSubscriberFiltersAcrossMatchPolicies() throws IOException {
         JsonNode result =
                 load(
                         "pubsub",
@@ -108,7 +108,7 @@ class LoadCommandTest {
     }
 
     @Test
-    void idleSessionsAreCountedAndTheirMemoryMeasured() throws IOException {
+    void reportsIdleSessionCountAndMemory() throws IOException {
         JsonNode result =
                 load("idle", "--sessions", "100", "--hold", "0.1", "--pid", pid(), "--heap");
 
@@ -129,10 +129,10 @@ class LoadCommandTest {
     }
 
     @Test
-    void aRefusedLoginEndsTheRun() throws IOException {
+    void abortsOnRejectedLogin() throws IOException {
         JsonNode report = load("logins", "--user", "joe", "--password", "wrong");
 
-        assertThat(report.get("failure").asText()).contains("a login failed", "refused");
+        assertThat(report.get("failure").asText()).contains("login failed", "rejected");
     }
 
     @Test
@@ -154,7 +154,7 @@ class LoadCommandTest {
     }
 
     @Test
-    void tagsAndCpuStandInTheResult() throws IOException {
+    void reportsTagsAndRouterUsage() throws IOException {
         JsonNode result = load("rpc", "--tag", "side=a", "--pid", pid());
 
         assertThat(result.get("side").asText()).isEqualTo("a");
@@ -162,44 +162,45 @@ class LoadCommandTest {
     }
 
     @Test
-    void aRefusedSessionEndsTheRun() throws IOException {
+    void abortsOnRejectedSession() throws IOException {
         JsonNode result = load("rpc", "--realm", "closed");
 
         assertThat(result.get("failure").asText()).contains("no_such_realm");
     }
 
     @Test
-    void nobodyListeningEndsTheRun() throws IOException {
+    void abortsWhenConnectionIsRefused() throws IOException {
         router.close();
 
         assertThat(load("pubsub").has("failure")).isTrue();
     }
 
     @Test
-    void remoteHostsAndEndlessRunsAreRefused() {
-        assertThat(line().execute("rpc", "--url", "rs://192.0.2.1:1")).isEqualTo(ExitCode.USAGE);
-        assertThat(line().execute("rpc", "--url", router.url(), "--seconds", "9999"))
+    void rejectsRemoteHostAndExcessiveDuration() {
+        assertThat(commandLine().execute("rpc", "--url", "rs://192.0.2.1:1"))
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(commandLine().execute("rpc", "--url", router.url(), "--seconds", "9999"))
                 .isEqualTo(ExitCode.USAGE);
     }
 
     @Test
-    void publicationsForNobodyAreRefused() {
-        assertThat(line().execute("pubsub", "--url", router.url(), "--exclude", "10"))
+    void rejectsExcludingAllSubscribers() {
+        assertThat(commandLine().execute("pubsub", "--url", router.url(), "--exclude", "10"))
                 .isEqualTo(ExitCode.USAGE);
     }
 
-    private JsonNode load(String workload, String... more) throws IOException {
+    private JsonNode load(String workload, String... extraArguments) throws IOException {
         Path out = directory.resolve("out.jsonl");
         Files.deleteIfExists(out);
         List<String> arguments =
                 new ArrayList<>(List.of(workload, "--url", router.url(), "--out", out.toString()));
         arguments.addAll(List.of("--warmup", "0.1", "--seconds", "0.4", "--connect-seconds", "10"));
-        arguments.addAll(List.of(more));
-        line().execute(arguments.toArray(String[]::new));
+        arguments.addAll(List.of(extraArguments));
+        commandLine().execute(arguments.toArray(String[]::new));
         return new ObjectMapper().readTree(Files.readString(out));
     }
 
-    private static CommandLine line() {
+    private static CommandLine commandLine() {
         return new CommandLine(new LoadCommand())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setErr(new PrintWriter(Writer.nullWriter()));

@@ -10,11 +10,11 @@ class MeasurementTest {
     private final Report report = new Report();
 
     @Test
-    void countsWhatIsDoneWhileItRuns() {
-        measurement.done(System.nanoTime(), System.nanoTime());
+    void countsOnlyCompletionsWithinWindow() {
+        measurement.recordCompletion(System.nanoTime(), System.nanoTime());
         measurement.start();
-        measurement.done(System.nanoTime(), System.nanoTime());
-        measurement.done(System.nanoTime(), System.nanoTime());
+        measurement.recordCompletion(System.nanoTime(), System.nanoTime());
+        measurement.recordCompletion(System.nanoTime(), System.nanoTime());
         measurement.stop();
 
         measurement.report(report, "calls");
@@ -23,11 +23,11 @@ class MeasurementTest {
     }
 
     @Test
-    void aLateAnswerCountsForLatencyButNotForThroughput() {
+    void lateResponseCountsForLatencyButNotThroughput() {
         measurement.start();
         long due = System.nanoTime();
         measurement.stop();
-        measurement.done(due, due + 5_000_000_000L);
+        measurement.recordCompletion(due, due + 5_000_000_000L);
 
         measurement.report(report, "calls");
 
@@ -37,10 +37,10 @@ class MeasurementTest {
     }
 
     @Test
-    void whatWasDueEarlierHasNoLatency() {
+    void ignoresLatencyOfOperationScheduledBeforeWindow() {
         long due = System.nanoTime() - 5_000_000_000L;
         measurement.start();
-        measurement.done(due, System.nanoTime());
+        measurement.recordCompletion(due, System.nanoTime());
         measurement.stop();
 
         measurement.report(report, "calls");

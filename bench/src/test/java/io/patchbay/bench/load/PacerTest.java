@@ -8,14 +8,14 @@ class PacerTest {
     private final Pacer pacer = new Pacer(1000, 5_000_000);
 
     @Test
-    void operationsAreDueAtEvenGapsFromTheStart() {
+    void schedulesOperationsAtFixedIntervals() {
         assertThat(pacer.take()).isEqualTo(5_000_000);
         assertThat(pacer.take()).isEqualTo(6_000_000);
         assertThat(pacer.take()).isEqualTo(7_000_000);
     }
 
     @Test
-    void aLateOperationKeepsItsDueTime() {
+    void preservesScheduledTimeOfLateOperation() {
         assertThat(pacer.isDue(4_999_999)).isFalse();
         assertThat(pacer.isDue(90_000_000)).isTrue();
         assertThat(pacer.take()).isEqualTo(5_000_000);
@@ -23,7 +23,7 @@ class PacerTest {
     }
 
     @Test
-    void countsWhatWasDueAndNotTaken() {
+    void countsOverdueOperations() {
         pacer.take();
 
         assertThat(pacer.dueBefore(8_000_000)).isEqualTo(2);

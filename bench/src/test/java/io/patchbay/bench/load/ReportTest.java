@@ -8,7 +8,7 @@ import java.util.Map;
 
 class ReportTest {
     @Test
-    void isOneFlatObjectInOrder() {
+    void writesFlatObjectInInsertionOrder() {
         Report report =
                 new Report().put("calls", 12L).put("seconds", 0.5).putAll(Map.of("side", "a"));
 
@@ -17,7 +17,7 @@ class ReportTest {
     }
 
     @Test
-    void textIsQuotedAndNoNumberIsNull() {
+    void escapesStringsAndWritesNanAsNull() {
         Report report = new Report().put("error", "say \"no\"\\\n").put("ratio", Double.NaN);
 
         assertThat(report.toJson())

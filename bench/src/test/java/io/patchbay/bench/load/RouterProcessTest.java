@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class RouterProcessTest {
     @Test
-    void readsWhatLinuxAccountsFor() {
+    void parsesProcStatAndStatus() {
         String stat = "42 (a) b) c) S 1 42 42 0 -1 4194304 100 0 0 0 250 50 0 0 20 0 30 0 1 2 3";
         String status = "Name:\tjava\nVmRSS:\t    2048 kB\nThreads:\t30\n";
 
@@ -18,32 +18,32 @@ class RouterProcessTest {
     }
 
     @Test
-    void usageSinceKeepsTheMemoryOfNow() {
+    void usageDeltaRetainsCurrentMemory() {
         RouterProcess.Usage before = new RouterProcess.Usage(10, 20, 300);
 
-        RouterProcess.Usage since = new RouterProcess.Usage(15, 27, 200).since(before);
+        RouterProcess.Usage delta = new RouterProcess.Usage(15, 27, 200).since(before);
 
-        assertThat(since).isEqualTo(new RouterProcess.Usage(5, 7, 200));
-        assertThat(since.cpuNanos()).isEqualTo(12);
+        assertThat(delta).isEqualTo(new RouterProcess.Usage(5, 7, 200));
+        assertThat(delta.cpuNanos()).isEqualTo(12);
     }
 
     @Test
-    void anUnknownRouterUsesNothing() {
-        assertThat(RouterProcess.of(0).isKnown()).isFalse();
+    void reportsZeroUsageWithoutPid() {
+        assertThat(RouterProcess.of(0).isMonitored()).isFalse();
         assertThat(RouterProcess.of(0).usage().cpuNanos()).isZero();
     }
 
     @Test
-    void thisProcessIsAJavaOne() {
+    void detectsCurrentProcessAsJvm() {
         RouterProcess self = RouterProcess.of(ProcessHandle.current().pid());
 
         assertThat(self.usage().residentBytes()).isPositive();
-        assertThat(self.jvm()).hasValue(ProcessHandle.current().pid());
+        assertThat(self.jvmPid()).hasValue(ProcessHandle.current().pid());
     }
 
     @Test
-    void noSuchProcessIsAFailure() {
+    void throwsForUnknownPid() {
         assertThatThrownBy(() -> RouterProcess.of(Integer.MAX_VALUE))
-                .isInstanceOf(LoadFailure.class);
+                .isInstanceOf(LoadRunException.class);
     }
 }

@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.stream.StreamSupport;
 
 /**
- * The least router that the driver can be tried against: JSON over raw socket, no validation, one
- * lock. Refuses the realm {@code closed} and passwords other than {@code open sesame}, fails calls
- * to unknown procedures, can drop every tenth event.
+ * A minimal router for testing the load generator: JSON over RawSocket, no validation and one
+ * global lock. It rejects the realm {@code closed} and passwords other than {@code open sesame},
+ * fails calls to unknown procedures, and optionally drops every tenth event.
  */
 final class TestRouter implements AutoCloseable {
     private final ObjectMapper json = new ObjectMapper();
@@ -56,46 +56,47 @@ final class TestRouter implements AutoCloseable {
         }
     }
 
-    private synchronized void route(Peer from, JsonNode m) throws IOException {
-        long id = m.path(1).asLong();
-        switch (m.get(0).asInt()) {
-            case MessageType.HELLO -> from.greet(m.get(1).asText(), m.get(2));
-            case MessageType.AUTHENTICATE -> from.welcome(m.get(1).asText().equals("open sesame"));
+    private synchronized void route(Peer sender, JsonNode message) throws IOException {
+        long id = message.path(1).asLong();
+        switch (message.get(0).asInt()) {
+            case MessageType.HELLO -> sender.onHello(message.get(1).asText(), message.get(2));
+            case MessageType.AUTHENTICATE ->
+                    sender.completeHandshake(message.get(1).asText().equals("open sesame"));
             case MessageType.SUBSCRIBE -> {
                 subscribers
-                        .computeIfAbsent(m.get(3).asText(), topic -> new ArrayList<>())
-                        .add(from);
-                from.send(MessageType.SUBSCRIBED, id, 1);
+                        .computeIfAbsent(message.get(3).asText(), topic -> new ArrayList<>())
+                        .add(sender);
+                sender.send(MessageType.SUBSCRIBED, id, 1);
             }
             case MessageType.REGISTER -> {
-                callees.put(m.get(3).asText(), from);
-                from.send(MessageType.REGISTERED, id, 1);
+                callees.put(message.get(3).asText(), sender);
+                sender.send(MessageType.REGISTERED, id, 1);
             }
             case MessageType.PUBLISH -> {
-                publish(m);
-                if (m.get(2).path("acknowledge").asBoolean()) {
-                    from.send(MessageType.PUBLISHED, id, ++lastId);
+                publish(message);
+                if (message.get(2).path("acknowledge").asBoolean()) {
+                    sender.send(MessageType.PUBLISHED, id, ++lastId);
                 }
             }
-            case MessageType.CALL -> call(from, m);
-            case MessageType.YIELD -> calls.remove(id).answer(m.get(3));
-            default -> throw new IOException("unexpected " + m);
+            case MessageType.CALL -> call(sender, message);
+            case MessageType.YIELD -> calls.remove(id).sendResult(message.get(3));
+            default -> throw new IOException("unexpected " + message);
         }
     }
 
-    private void publish(JsonNode m) throws IOException {
-        for (Peer subscriber : matching(m.get(3).asText())) {
-            if (!subscriber.isAddressed(m.get(2))) {
+    private void publish(JsonNode message) throws IOException {
+        for (Peer subscriber : matching(message.get(3).asText())) {
+            if (!subscriber.isEligible(message.get(2))) {
                 continue;
             }
             lastId++;
             if (!dropsEvents || lastId % 10 != 0) {
-                subscriber.send(MessageType.EVENT, 1, lastId, Map.of(), m.get(4));
+                subscriber.send(MessageType.EVENT, 1, lastId, Map.of(), message.get(4));
             }
         }
     }
 
-    /** Who has subscribed to what the topic begins with. */
+    /** Returns the subscribers whose pattern is a prefix of the topic. */
     private List<Peer> matching(String topic) {
         List<Peer> found = new ArrayList<>();
         subscribers.forEach(
@@ -103,23 +104,23 @@ final class TestRouter implements AutoCloseable {
         return found;
     }
 
-    private void call(Peer from, JsonNode m) throws IOException {
-        Peer callee = callees.get(m.get(3).asText());
+    private void call(Peer sender, JsonNode message) throws IOException {
+        Peer callee = callees.get(message.get(3).asText());
         if (callee == null) {
-            from.send(
+            sender.send(
                     MessageType.ERROR,
                     MessageType.CALL,
-                    m.get(1),
+                    message.get(1),
                     Map.of(),
                     "wamp.error.no_such_procedure");
             return;
         }
-        calls.put(++lastId, new Call(from, m.get(1).asLong()));
-        callee.send(MessageType.INVOCATION, lastId, 1, Map.of(), m.get(4));
+        calls.put(++lastId, new Call(sender, message.get(1).asLong()));
+        callee.send(MessageType.INVOCATION, lastId, 1, Map.of(), message.get(4));
     }
 
     private record Call(Peer caller, long id) {
-        void answer(JsonNode arguments) throws IOException {
+        void sendResult(JsonNode arguments) throws IOException {
             caller.send(MessageType.RESULT, id, Map.of(), arguments);
         }
     }
@@ -146,15 +147,15 @@ final class TestRouter implements AutoCloseable {
             }
         }
 
-        void greet(String realm, JsonNode details) throws IOException {
+        void onHello(String realm, JsonNode details) throws IOException {
             if (details.get("authmethods").get(0).asText().equals("password")) {
                 send(MessageType.CHALLENGE, "password", Map.of());
             } else {
-                welcome(!realm.equals("closed"));
+                completeHandshake(!realm.equals("closed"));
             }
         }
 
-        void welcome(boolean admitted) throws IOException {
+        void completeHandshake(boolean admitted) throws IOException {
             if (admitted) {
                 id = ++lastId;
                 send(MessageType.WELCOME, id, Map.of());
@@ -163,7 +164,7 @@ final class TestRouter implements AutoCloseable {
             }
         }
 
-        boolean isAddressed(JsonNode options) {
+        boolean isEligible(JsonNode options) {
             return !isListed(options.path("exclude"))
                     && (!options.has("eligible") || isListed(options.get("eligible")));
         }

@@ -12,7 +12,7 @@ class UriFamilyTest {
     @EnumSource
     void eachUriIsMatchedByOnePatternOnly(UriFamily family) {
         for (int index : new int[] {0, 1, 10, 97, 100}) {
-            String uri = family.match(index);
+            String uri = family.matchingUri(index);
 
             assertThat(IntStream.range(0, 200).filter(i -> matches(family, family.pattern(i), uri)))
                     .containsExactly(index);

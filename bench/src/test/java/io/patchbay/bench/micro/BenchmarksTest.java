@@ -12,11 +12,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 
-/** A benchmark that does not do what it says is worse than none. */
+/** Verifies that the benchmarks perform the operations they claim to measure. */
 class BenchmarksTest {
     @ParameterizedTest
     @CsvSource({"JSON, JSON", "MSGPACK, MSGPACK", "CBOR, CBOR", "JSON, MSGPACK", "CBOR, JSON"})
-    void everyCallIsAnswered(Wire caller, Wire callee) throws IOException {
+    void routingBenchmarkCompletesEveryCall(SerializerKind caller, SerializerKind callee)
+            throws IOException {
         RoutingBenchmark benchmark = new RoutingBenchmark();
         benchmark.caller = caller;
         benchmark.callee = callee;
@@ -30,7 +31,7 @@ class BenchmarksTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void everyCallOfWhoHasManyGrantsIsAnswered(boolean secured) throws IOException {
+    void authorizationBenchmarkCompletesEveryCall(boolean secured) throws IOException {
         AuthorizationBenchmark benchmark = new AuthorizationBenchmark();
         benchmark.secured = secured;
         benchmark.procedures = 1000;
@@ -42,7 +43,7 @@ class BenchmarksTest {
     }
 
     @Test
-    void whoeverHasATicketOrAKeyLogsIn() throws Exception {
+    void loginBenchmarkAuthenticatesWithTicketAndCryptosign() throws Exception {
         LoginBenchmark benchmark = new LoginBenchmark();
         benchmark.prepare();
 
@@ -55,7 +56,7 @@ class BenchmarksTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyPublicationReachesTheLastSubscriber(Wire wire) throws IOException {
+    void everyPublicationReachesTheLastSubscriber(SerializerKind wire) throws IOException {
         FanOutBenchmark benchmark = new FanOutBenchmark();
         benchmark.publisher = wire;
         benchmark.subscribers = 5;
@@ -68,10 +69,10 @@ class BenchmarksTest {
 
     @ParameterizedTest
     @EnumSource
-    void codecAndLibraryReadTheSameMessage(Wire wire) throws IOException {
+    void codecAndLibraryReadTheSameMessage(SerializerKind wire) throws IOException {
         CodecBenchmark benchmark = new CodecBenchmark();
         benchmark.wire = wire;
-        benchmark.arguments = Arguments.RECORDS_20;
+        benchmark.arguments = SamplePayload.RECORDS_20;
         benchmark.prepare();
 
         assertThat(benchmark.decodeCall().type()).isEqualTo(Message.CALL);

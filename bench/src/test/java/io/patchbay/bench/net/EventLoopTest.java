@@ -11,20 +11,23 @@ class EventLoopTest {
     private static final int ATTEMPTS = 100;
 
     @Test
-    void wakesUpWhenAnOperationIsDueAndNotBefore() {
+    void wakesUpNearDeadline() {
         try (EventLoop loop = new EventLoop()) {
-            long gap = Duration.ofMillis(2).toNanos();
+            long delayNanos = Duration.ofMillis(2).toNanos();
 
-            long[] took =
-                    LongStream.range(0, ATTEMPTS).map(i -> waitFor(loop, gap)).sorted().toArray();
+            long[] elapsedNanos =
+                    LongStream.range(0, ATTEMPTS)
+                            .map(i -> waitFor(loop, delayNanos))
+                            .sorted()
+                            .toArray();
 
-            assertThat(took[0]).isGreaterThan(gap / 2);
+            assertThat(elapsedNanos[0]).isGreaterThan(delayNanos / 2);
         }
     }
 
     private static long waitFor(EventLoop loop, long nanos) {
-        long since = System.nanoTime();
-        loop.turn(since + nanos);
-        return System.nanoTime() - since;
+        long startNanos = System.nanoTime();
+        loop.runOnce(startNanos + nanos);
+        return System.nanoTime() - startNanos;
     }
 }

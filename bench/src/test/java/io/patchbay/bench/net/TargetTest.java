@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TargetTest {
     @Test
-    void readsSchemeAddressAndPath() {
+    void parsesSchemeAddressAndPath() {
         Target target = Target.of("ws://127.0.0.1:18080/ws");
 
         assertThat(target.scheme()).isEqualTo(Target.Scheme.WS);
@@ -19,7 +19,7 @@ class TargetTest {
     }
 
     @Test
-    void pathIsTheRootIfThereIsNone() {
+    void defaultsToRootPath() {
         assertThat(Target.of("ws://127.0.0.1:1").path()).isEqualTo("/");
     }
 
@@ -36,7 +36,7 @@ class TargetTest {
                 "127.0.0.1:1",
                 "rs://host.invalid:1"
             })
-    void anythingElseIsRefused(String url) {
+    void rejectsInvalidUrl(String url) {
         assertThatThrownBy(() -> Target.of(url)).isInstanceOf(IllegalArgumentException.class);
     }
 }

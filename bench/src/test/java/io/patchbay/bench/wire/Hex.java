@@ -2,7 +2,7 @@ package io.patchbay.bench.wire;
 
 import java.util.HexFormat;
 
-/** Byte vectors as hexadecimal text; blanks are for the eye. */
+/** Parses hexadecimal test vectors, ignoring spaces. */
 final class Hex {
     private Hex() {}
 

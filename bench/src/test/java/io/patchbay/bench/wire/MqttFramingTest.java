@@ -7,32 +7,32 @@ import org.junit.jupiter.api.Test;
 
 class MqttFramingTest {
     private final Framing framing = new MqttFraming();
-    private final Frames frames = new Frames();
+    private final RecordingFrameSink frames = new RecordingFrameSink();
 
     @Test
-    void acceptsTheAnswerOnceItIsWhole() {
-        assertThat(framing.accept(Hex.bytes("20 02 00"), 0, 3)).isEqualTo(-1);
-        assertThat(framing.accept(Hex.bytes("20 02 00 00 40"), 0, 5)).isEqualTo(4);
+    void waitsForCompleteConnack() {
+        assertThat(framing.readHandshakeResponse(Hex.bytes("20 02 00"), 0, 3)).isEqualTo(-1);
+        assertThat(framing.readHandshakeResponse(Hex.bytes("20 02 00 00 40"), 0, 5)).isEqualTo(4);
     }
 
     @Test
-    void refusalIsAFault() {
-        assertThatThrownBy(() -> framing.accept(Hex.bytes("20 02 00 05"), 0, 4))
-                .isInstanceOf(WireFault.class)
+    void throwsOnRejectedConnection() {
+        assertThatThrownBy(() -> framing.readHandshakeResponse(Hex.bytes("20 02 00 05"), 0, 4))
+                .isInstanceOf(WireProtocolException.class)
                 .hasMessageContaining("05");
     }
 
     @Test
     void writesTypeAndLengthBeforeTheMessage() {
-        Bytes out = new Bytes();
+        ByteArrayBuilder out = new ByteArrayBuilder();
 
-        framing.begin(out, 321);
+        framing.beginFrame(out, 321);
 
         assertThat(out.toArray()).isEqualTo(Hex.bytes("32 c1 02"));
     }
 
     @Test
-    void readsAcknowledgementsAndLeavesAnIncompleteOne() {
+    void readsOnlyCompletePubacks() {
         int used = frames.readAll(framing, Hex.bytes("40 02 00 07  40 02 01 02  40 02"));
 
         assertThat(used).isEqualTo(8);
@@ -40,9 +40,9 @@ class MqttFramingTest {
     }
 
     @Test
-    void anyOtherPacketClosesTheConnection() {
+    void closesOnUnexpectedPacket() {
         frames.readAll(framing, Hex.bytes("e0 00 00 00"));
 
-        assertThat(frames.closings).hasSize(1);
+        assertThat(frames.closeReasons).hasSize(1);
     }
 }

@@ -7,37 +7,37 @@ import org.junit.jupiter.api.Test;
 
 class RawSocketFramingTest {
     private final Framing framing = new RawSocketFraming(Format.MSGPACK);
-    private final Frames frames = new Frames();
+    private final RecordingFrameSink frames = new RecordingFrameSink();
 
     @Test
-    void offersItsSerializerAndTheGreatestLength() {
-        assertThat(framing.opening()).isEqualTo(Hex.bytes("7f f2 00 00"));
+    void advertisesSerializerAndMaximumLength() {
+        assertThat(framing.handshakeRequest()).isEqualTo(Hex.bytes("7f f2 00 00"));
     }
 
     @Test
-    void acceptsTheAnswerOnceItIsWhole() {
-        assertThat(framing.accept(Hex.bytes("7f f2 00"), 0, 3)).isEqualTo(-1);
-        assertThat(framing.accept(Hex.bytes("7f a2 00 00 99"), 0, 5)).isEqualTo(4);
+    void waitsForCompleteHandshakeResponse() {
+        assertThat(framing.readHandshakeResponse(Hex.bytes("7f f2 00"), 0, 3)).isEqualTo(-1);
+        assertThat(framing.readHandshakeResponse(Hex.bytes("7f a2 00 00 99"), 0, 5)).isEqualTo(4);
     }
 
     @Test
-    void refusalIsAFault() {
-        assertThatThrownBy(() -> framing.accept(Hex.bytes("7f 10 00 00"), 0, 4))
-                .isInstanceOf(WireFault.class)
+    void throwsOnRejectedHandshake() {
+        assertThatThrownBy(() -> framing.readHandshakeResponse(Hex.bytes("7f 10 00 00"), 0, 4))
+                .isInstanceOf(WireProtocolException.class)
                 .hasMessageContaining("7f 10");
     }
 
     @Test
-    void writesALengthBeforeTheMessage() {
-        Bytes out = new Bytes();
+    void writesLengthPrefix() {
+        ByteArrayBuilder out = new ByteArrayBuilder();
 
-        framing.begin(out, 0x01_0203);
+        framing.beginFrame(out, 0x01_0203);
 
         assertThat(out.toArray()).isEqualTo(Hex.bytes("00 01 02 03"));
     }
 
     @Test
-    void readsMessagesAndPingsAndLeavesAnIncompleteFrame() {
+    void readsOnlyCompleteMessageAndPingFrames() {
         byte[] data = Hex.bytes("00000002 aabb  01000001 cc  02000000  00000003 dd");
 
         int used = frames.readAll(framing, data);
@@ -51,14 +51,14 @@ class RawSocketFramingTest {
     void unknownFrameTypeClosesTheConnection() {
         frames.readAll(framing, Hex.bytes("07000000"));
 
-        assertThat(frames.closings).hasSize(1);
+        assertThat(frames.closeReasons).hasSize(1);
     }
 
     @Test
-    void answersAPing() {
-        Bytes out = new Bytes();
+    void writesPong() {
+        ByteArrayBuilder out = new ByteArrayBuilder();
 
-        framing.pong(out, Hex.bytes("cc"), 0, 1);
+        framing.writePong(out, Hex.bytes("cc"), 0, 1);
 
         assertThat(out.toArray()).isEqualTo(Hex.bytes("02000001 cc"));
     }

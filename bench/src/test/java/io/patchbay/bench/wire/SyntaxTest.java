@@ -29,7 +29,7 @@ class SyntaxTest {
         "4294967296, cf 00 00 00 01 00 00 00 00, 1b 00 00 00 01 00 00 00 00",
         "9007199254740992, cf 00 20 00 00 00 00 00 00, 1b 00 20 00 00 00 00 00 00",
     })
-    void numbersTakeTheShortestForm(long value, String msgpack, String cbor) {
+    void usesShortestNumberEncoding(long value, String msgpack, String cbor) {
         assertThat(number(Format.MSGPACK, value)).isEqualTo(Hex.bytes(msgpack));
         assertThat(number(Format.CBOR, value)).isEqualTo(Hex.bytes(cbor));
         assertThat(number(Format.JSON, value)).asString().isEqualTo(Long.toString(value));
@@ -37,27 +37,27 @@ class SyntaxTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyNumberIsReadBackAndItsSizeKnown(Format format) {
+    void roundTripsNumbersAndPredictsTheirSize(Format format) {
         for (int bits = 0; bits <= 53; bits++) {
             for (long value = Math.max(0, (1L << bits) - 1); value <= 1L << bits; value++) {
                 byte[] encoded = number(format, value);
 
                 assertThat(encoded).hasSize(format.syntax().numberSize(value));
-                assertThat(format.syntax().number(cursor(encoded))).isEqualTo(value);
+                assertThat(format.syntax().readNumber(cursor(encoded))).isEqualTo(value);
             }
         }
     }
 
     @Test
-    void wholeMessagesAreEncoded() {
+    void encodesCompleteMessages() {
         Object[] message = {1, "realm1", Map.of("roles", Map.of()), List.of(true, false)};
 
-        assertThat(Format.JSON.message(message))
+        assertThat(Format.JSON.encode(message))
                 .asString()
                 .isEqualTo("[1,\"realm1\",{\"roles\":{}},[true,false]]");
-        assertThat(Format.MSGPACK.message(message))
+        assertThat(Format.MSGPACK.encode(message))
                 .isEqualTo(Hex.bytes("94 01 a6 7265616c6d31 81 a5 726f6c6573 80 92 c3 c2"));
-        assertThat(Format.CBOR.message(message))
+        assertThat(Format.CBOR.encode(message))
                 .isEqualTo(Hex.bytes("84 01 66 7265616c6d31 a1 65 726f6c6573 a0 82 f5 f4"));
     }
 
@@ -68,7 +68,7 @@ class SyntaxTest {
         "256, da 01 00, 79 01 00",
         "65536, db 00 01 00 00, 7a 00 01 00 00"
     })
-    void longTextsHaveALongHead(int length, String msgpack, String cbor) {
+    void usesExtendedHeaderForLongStrings(int length, String msgpack, String cbor) {
         String text = "x".repeat(length);
 
         assertThat(text(Format.MSGPACK, text)).startsWith(Hex.bytes(msgpack)).endsWith('x');
@@ -84,7 +84,7 @@ class SyntaxTest {
                 "92 d0 32 d3 0000000000000007",
                 "92 cb 4049000000000000 ca 40e00000"
             })
-    void msgpackIsReadInAnyForm(String encoded) {
+    void readsAlternativeMsgpackEncodings(String encoded) {
         assertThat(typeAndId(Format.MSGPACK, Hex.bytes(encoded))).containsExactly(50, 7);
     }
 
@@ -96,52 +96,53 @@ class SyntaxTest {
                 "98 02 18 32 07",
                 "82 fb 4049000000000000 fa 40e00000"
             })
-    void cborIsReadInAnyForm(String encoded) {
+    void readsAlternativeCborEncodings(String encoded) {
         assertThat(typeAndId(Format.CBOR, Hex.bytes(encoded))).containsExactly(50, 7);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"[50,7]", " [ 50 , 7 ] ", "[50.0,\n7.00,{}]"})
-    void jsonIsReadInAnyForm(String encoded) {
+    void readsJsonWithWhitespaceAndFractions(String encoded) {
         assertThat(typeAndId(Format.JSON, encoded.getBytes(StandardCharsets.US_ASCII)))
                 .containsExactly(50, 7);
     }
 
     @Test
-    void whatIsNoMessageIsRefused() {
+    void rejectsMalformedMessages() {
         assertThatThrownBy(() -> typeAndId(Format.JSON, new byte[] {'{'}))
-                .isInstanceOf(WireFault.class);
+                .isInstanceOf(WireProtocolException.class);
         assertThatThrownBy(() -> typeAndId(Format.JSON, new byte[] {'[', '"'}))
-                .isInstanceOf(WireFault.class);
+                .isInstanceOf(WireProtocolException.class);
         assertThatThrownBy(() -> typeAndId(Format.MSGPACK, Hex.bytes("81")))
-                .isInstanceOf(WireFault.class);
+                .isInstanceOf(WireProtocolException.class);
         assertThatThrownBy(() -> typeAndId(Format.MSGPACK, Hex.bytes("92 c3")))
-                .isInstanceOf(WireFault.class);
+                .isInstanceOf(WireProtocolException.class);
         assertThatThrownBy(() -> typeAndId(Format.CBOR, Hex.bytes("a1")))
-                .isInstanceOf(WireFault.class);
+                .isInstanceOf(WireProtocolException.class);
         assertThatThrownBy(() -> typeAndId(Format.CBOR, Hex.bytes("82 18")))
-                .hasMessageContaining("ends early");
+                .hasMessageContaining("truncated message");
     }
 
     private static List<Integer> typeAndId(Format format, byte[] message) {
-        Cursor cursor = cursor(message);
+        MessageCursor cursor = cursor(message);
         format.syntax().enterArray(cursor);
-        return List.of((int) format.syntax().number(cursor), (int) format.syntax().number(cursor));
+        return List.of(
+                (int) format.syntax().readNumber(cursor), (int) format.syntax().readNumber(cursor));
     }
 
     private static byte[] number(Format format, long value) {
-        Bytes out = new Bytes(1);
-        format.syntax().number(out, value);
+        ByteArrayBuilder out = new ByteArrayBuilder(1);
+        format.syntax().writeNumber(out, value);
         return out.toArray();
     }
 
     private static byte[] text(Format format, String value) {
-        Bytes out = new Bytes();
-        format.syntax().text(out, value);
+        ByteArrayBuilder out = new ByteArrayBuilder();
+        format.syntax().writeString(out, value);
         return out.toArray();
     }
 
-    private static Cursor cursor(byte[] data) {
-        return new Cursor().over(data, 0, data.length);
+    private static MessageCursor cursor(byte[] data) {
+        return new MessageCursor().wrap(data, 0, data.length);
     }
 }

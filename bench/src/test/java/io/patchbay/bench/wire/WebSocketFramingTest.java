@@ -11,11 +11,11 @@ import java.nio.charset.StandardCharsets;
 
 class WebSocketFramingTest {
     private final Framing framing = new WebSocketFraming(Format.CBOR, "127.0.0.1:8080", "/ws");
-    private final Frames frames = new Frames();
+    private final RecordingFrameSink frames = new RecordingFrameSink();
 
     @Test
-    void asksForItsSubprotocol() {
-        assertThat(framing.opening())
+    void requestsSubprotocol() {
+        assertThat(framing.handshakeRequest())
                 .asString(StandardCharsets.US_ASCII)
                 .startsWith("GET /ws HTTP/1.1\r\nHost: 127.0.0.1:8080\r\n")
                 .contains("\r\nSec-WebSocket-Protocol: wamp.2.cbor\r\n")
@@ -23,26 +23,27 @@ class WebSocketFramingTest {
     }
 
     @Test
-    void acceptsTheAnswerUpToTheEmptyLine() {
-        byte[] answer =
+    void waitsForCompleteHandshakeResponse() {
+        byte[] response =
                 "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n"
                         .getBytes(StandardCharsets.US_ASCII);
 
-        assertThat(framing.accept(answer, 0, answer.length - 1)).isEqualTo(-1);
-        assertThat(framing.accept(answer, 0, answer.length)).isEqualTo(answer.length);
+        assertThat(framing.readHandshakeResponse(response, 0, response.length - 1)).isEqualTo(-1);
+        assertThat(framing.readHandshakeResponse(response, 0, response.length))
+                .isEqualTo(response.length);
     }
 
     @Test
-    void refusalIsAFault() {
-        byte[] answer = "HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+    void throwsOnRejectedHandshake() {
+        byte[] response = "HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-        assertThatThrownBy(() -> framing.accept(answer, 0, answer.length))
+        assertThatThrownBy(() -> framing.readHandshakeResponse(response, 0, response.length))
                 .hasMessageContaining("400");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 7, 8, 9, 125, 126, 65_535, 65_536})
-    void whatItMasksCanBeUnmasked(int length) {
+    void masksPayload(int length) {
         byte[] message = new byte[length];
         for (int i = 0; i < length; i++) {
             message[i] = (byte) i;
@@ -56,16 +57,16 @@ class WebSocketFramingTest {
     }
 
     @Test
-    void jsonTravelsAsText() {
-        Bytes out = new Bytes();
+    void sendsJsonAsTextFrame() {
+        ByteArrayBuilder out = new ByteArrayBuilder();
 
-        new WebSocketFraming(Format.JSON, "h", "/").begin(out, 2);
+        new WebSocketFraming(Format.JSON, "h", "/").beginFrame(out, 2);
 
         assertThat(out.array()[0]).isEqualTo((byte) 0x81);
     }
 
     @Test
-    void readsEveryLengthAndLeavesAnIncompleteFrame() {
+    void readsOnlyCompleteFramesInAllLengthEncodings() {
         byte[] data = Hex.bytes("82 01 aa  82 7e 0002 bbbb  82 7f 0000000000000001 cc  82 03 dd");
 
         int used = frames.readAll(framing, data);
@@ -76,7 +77,7 @@ class WebSocketFramingTest {
     }
 
     @Test
-    void joinsFragmentsAroundAPing() {
+    void reassemblesFragmentsWithInterleavedPing() {
         frames.readAll(framing, Hex.bytes("02 01 aa  89 01 ee  00 01 bb  80 01 cc"));
 
         assertThat(frames.messages).containsExactly(Hex.bytes("aabbcc"));
@@ -84,18 +85,18 @@ class WebSocketFramingTest {
     }
 
     @Test
-    void closingNamesItsCode() {
+    void reportsCloseStatus() {
         frames.readAll(framing, Hex.bytes("88 02 03ea"));
 
-        assertThat(frames.closings).containsExactly("WebSocket close 1002");
+        assertThat(frames.closeReasons).containsExactly("WebSocket closed with status 1002");
     }
 
     private byte[] sent(byte[] message) {
-        Bytes out = new Bytes();
-        framing.begin(out, message.length);
+        ByteArrayBuilder out = new ByteArrayBuilder();
+        framing.beginFrame(out, message.length);
         int bodyStart = out.size();
         out.put(message);
-        framing.end(out, bodyStart);
+        framing.endFrame(out, bodyStart);
         return out.toArray();
     }
 

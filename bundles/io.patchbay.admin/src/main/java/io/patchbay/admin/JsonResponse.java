@@ -5,14 +5,14 @@ import io.patchbay.json.Json;
 
 import org.jspecify.annotations.Nullable;
 
-/** Answers with JSON. */
+/** Factory for HTTP responses with a JSON body. */
 public final class JsonResponse {
     private JsonResponse() {}
 
     /**
-     * An answer.
+     * Creates a response.
      *
-     * @param value maps, lists, strings, numbers, booleans and nulls
+     * @param value the body, composed of maps, lists, strings, numbers, booleans and nulls
      */
     public static HttpResponse of(int status, @Nullable Object value) {
         return HttpResponse.of(status, "application/json", Json.write(value));

@@ -9,7 +9,10 @@ import org.osgi.service.component.annotations.Component;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Answers {@code GET /ping} with 204: the process lives and its event loops turn. */
+/**
+ * Liveness probe. Responds to {@code GET /ping} with 204, which shows that the process and its
+ * event loops are running.
+ */
 @Component(property = HttpRoute.LISTENER + "=admin")
 public final class PingRoute implements HttpRoute {
     @Override
@@ -20,6 +23,6 @@ public final class PingRoute implements HttpRoute {
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         return CompletableFuture.completedStage(
-                ReadOnly.refusal(request).orElseGet(() -> HttpResponse.of(204)));
+                ReadOnlyCheck.rejection(request).orElseGet(() -> HttpResponse.of(204)));
     }
 }

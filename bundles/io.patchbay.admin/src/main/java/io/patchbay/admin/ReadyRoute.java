@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Answers {@code GET /ready} with 204 once no {@link ReadyCheck} waits for anything, and with 503
- * and what they wait for until then.
+ * Readiness probe. Responds to {@code GET /ready} with 204 if every {@link ReadyCheck} passes,
+ * otherwise with 503 and the pending conditions.
  */
 @Component(property = HttpRoute.LISTENER + "=admin")
 public final class ReadyRoute implements HttpRoute {
@@ -42,11 +42,12 @@ public final class ReadyRoute implements HttpRoute {
 
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return CompletableFuture.completedStage(ReadOnly.refusal(request).orElseGet(this::answer));
+        return CompletableFuture.completedStage(
+                ReadOnlyCheck.rejection(request).orElseGet(this::readinessResponse));
     }
 
-    private HttpResponse answer() {
-        List<String> waiting =
+    private HttpResponse readinessResponse() {
+        List<String> pending =
                 checks.stream()
                         .map(ReadyRoute::waitingFor)
                         .flatMap(Optional::stream)
@@ -54,16 +55,19 @@ public final class ReadyRoute implements HttpRoute {
                         .toList();
         var notReady = new LinkedHashMap<String, Object>();
         notReady.put("ready", false);
-        notReady.put("waitingFor", waiting);
-        return waiting.isEmpty() ? HttpResponse.of(204) : JsonResponse.of(503, notReady);
+        notReady.put("waitingFor", pending);
+        return pending.isEmpty() ? HttpResponse.of(204) : JsonResponse.of(503, notReady);
     }
 
-    /** A check that fails is no reason to be ready, nor to tell nothing about the others. */
+    /**
+     * Runs one check. A check that throws counts as not ready and does not hide the results of the
+     * others.
+     */
     private static Optional<String> waitingFor(ReadyCheck check) {
         try {
             return check.waitingFor();
         } catch (RuntimeException | LinkageError e) {
-            return Optional.of(check.getClass().getName() + ", whose check fails: " + e);
+            return Optional.of(check.getClass().getName() + " (readiness check failed: " + e + ")");
         }
     }
 }

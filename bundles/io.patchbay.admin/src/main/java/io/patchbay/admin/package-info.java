@@ -1,7 +1,7 @@
 /**
- * Liveness and readiness over HTTP.
+ * HTTP liveness and readiness probes.
  *
- * <p>Private to its bundle.
+ * <p>Not exported.
  */
 @NullMarked
 package io.patchbay.admin;

@@ -22,27 +22,27 @@ class AdminRoutesTest {
     private final ReadyRoute ready = new ReadyRoute();
 
     @Test
-    void pingIsAnswered() {
-        HttpResponse response = ask(new PingRoute(), "GET");
+    void pingReturns204() {
+        HttpResponse response = send(new PingRoute(), "GET");
 
         assertThat(response.status()).isEqualTo(204);
         assertThat(response.body()).isEmpty();
     }
 
     @Test
-    void nobodyWaitsSoItIsReady() {
+    void readyWhenAllChecksPass() {
         ready.bind(Optional::empty);
 
-        assertThat(ask(ready, "GET").status()).isEqualTo(204);
+        assertThat(send(ready, "GET").status()).isEqualTo(204);
     }
 
     @Test
-    void saysWhatItWaitsFor() {
+    void listsPendingConditionsWhenNotReady() {
         ready.bind(() -> Optional.of("the store"));
         ready.bind(Optional::empty);
         ready.bind(() -> Optional.of("a \"quoted\" \\ line\n"));
 
-        HttpResponse response = ask(ready, "GET");
+        HttpResponse response = send(ready, "GET");
 
         assertThat(response.status()).isEqualTo(503);
         assertThat(response.headers()).containsEntry("content-type", List.of("application/json"));
@@ -53,34 +53,34 @@ class AdminRoutesTest {
     }
 
     @Test
-    void becomesReadyWhenTheLastOneIsUp() {
+    void becomesReadyWhenLastCheckPasses() {
         var waiting = new AtomicReference<>(Optional.of("realms"));
         ready.bind(waiting::get);
-        assertThat(ask(ready, "GET").status()).isEqualTo(503);
+        assertThat(send(ready, "GET").status()).isEqualTo(503);
 
         waiting.set(Optional.empty());
 
-        assertThat(ask(ready, "GET").status()).isEqualTo(204);
+        assertThat(send(ready, "GET").status()).isEqualTo(204);
     }
 
     @Test
-    void aCheckThatLeftIsNotWaitedFor() {
+    void ignoresUnboundCheck() {
         ReadyCheck check = () -> Optional.of("ever");
         ready.bind(check);
 
         ready.unbind(check);
 
-        assertThat(ask(ready, "GET").status()).isEqualTo(204);
+        assertThat(send(ready, "GET").status()).isEqualTo(204);
     }
 
     @Test
-    void aCheckThatFailsIsNamed() {
+    void reportsCheckThatThrows() {
         ready.bind(
                 () -> {
                     throw new IllegalStateException("broken");
                 });
 
-        HttpResponse response = ask(ready, "GET");
+        HttpResponse response = send(ready, "GET");
 
         assertThat(response.status()).isEqualTo(503);
         assertThat(text(response)).contains("AdminRoutesTest").contains("broken");
@@ -88,13 +88,13 @@ class AdminRoutesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"POST", "PUT", "DELETE", "PATCH", "OPTIONS"})
-    void onlyReads(String method) {
-        assertThat(ask(ready, method).status()).isEqualTo(405);
-        assertThat(ask(new PingRoute(), method).headers())
+    void rejectsMethodsOtherThanGetAndHead(String method) {
+        assertThat(send(ready, method).status()).isEqualTo(405);
+        assertThat(send(new PingRoute(), method).headers())
                 .containsEntry("allow", List.of("GET, HEAD"));
     }
 
-    private static HttpResponse ask(HttpRoute route, String method) {
+    private static HttpResponse send(HttpRoute route, String method) {
         var request =
                 new HttpRequest(
                         method, route.path(), Map.of(), Map.of(), new byte[0], TestClient.local());

@@ -3,20 +3,19 @@ package io.patchbay.bridge;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
-/**
- * How long to wait before something is tried again: twice as long each time, and never the same for
- * all who wait.
- */
-record Backoff(Duration least, Duration most) {
-    static final Backoff OF_LINKS = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(30));
+/** Exponential backoff with jitter. */
+record Backoff(Duration min, Duration max) {
+    static final Backoff RECONNECT = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(30));
 
     /**
-     * @param attempts how often it was tried in vain, from 1
-     * @return in nanoseconds, between half of the time and all of it
+     * Returns the delay before the next attempt.
+     *
+     * @param attempts the number of failed attempts, starting at 1
+     * @return a random delay in nanoseconds, between 50% and 100% of the capped exponential delay
      */
-    long nanos(int attempts) {
-        long time = least.toNanos() << Math.min(attempts - 1, 20);
-        long bounded = time <= 0 ? most.toNanos() : Math.min(time, most.toNanos());
+    long delayNanos(int attempts) {
+        long delay = min.toNanos() << Math.min(attempts - 1, 20);
+        long bounded = delay <= 0 ? max.toNanos() : Math.min(delay, max.toNanos());
         return bounded / 2 + ThreadLocalRandom.current().nextLong(bounded / 2 + 1);
     }
 }

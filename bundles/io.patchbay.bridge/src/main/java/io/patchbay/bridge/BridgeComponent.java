@@ -1,11 +1,11 @@
 package io.patchbay.bridge;
 
 import io.patchbay.api.bridge.BridgeConnector;
-import io.patchbay.api.cluster.ChannelUser;
 import io.patchbay.api.cluster.Cluster;
-import io.patchbay.api.cluster.Expulsion;
+import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.cluster.NodeRemovalListener;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.SecretProvider;
 import io.patchbay.api.config.Secrets;
 import io.patchbay.api.health.ReadyCheck;
@@ -19,12 +19,12 @@ import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
-import io.patchbay.api.transport.Peer;
-import io.patchbay.bridge.queue.Formats;
-import io.patchbay.bridge.spec.InvalidSpec;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
-import io.patchbay.bridge.spec.Names;
-import io.patchbay.bridge.takeover.Replicator;
+import io.patchbay.bridge.spec.SpecNames;
+import io.patchbay.bridge.takeover.QueueReplicator;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -57,8 +57,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The bridges as OSGi sees them. Begins with what it knows from files, before there is a store, so
- * that events are collected as soon as there are realms.
+ * The Declarative Services component of the bridge. It starts from the specifications on disk
+ * without waiting for the store, so that events are queued as soon as realms exist.
  */
 @Component(
         name = BridgeComponent.PID,
@@ -67,8 +67,8 @@ import java.util.concurrent.TimeUnit;
             ManagementProcedures.class,
             MetricSource.class,
             ReadyCheck.class,
-            ChannelUser.class,
-            Expulsion.class,
+            ClusterProtocol.class,
+            NodeRemovalListener.class,
             Runnable.class
         },
         property = "patchbay.shutdown=sources")
@@ -77,25 +77,29 @@ public final class BridgeComponent
         implements ManagementProcedures,
                 MetricSource,
                 ReadyCheck,
-                ChannelUser,
-                Expulsion,
+                ClusterProtocol,
+                NodeRemovalListener,
                 Runnable,
                 BridgeProcedures.Control {
     static final String PID = "io.patchbay.bridge";
 
-    /** {@code etc/io.patchbay.bridge.cfg}. */
+    /** The settings in {@code etc/io.patchbay.bridge.cfg}. */
     @ObjectClassDefinition(name = "Patchbay bridges")
     @interface Config {
-        @AttributeDefinition(description = "Links and mappings, relative to the base directory")
+        @AttributeDefinition(
+                description =
+                        "JSON file that defines links and mappings, relative to the base directory")
         String file() default "etc/bridges.json";
 
-        @AttributeDefinition(description = "Where queues are, relative to the base directory")
+        @AttributeDefinition(
+                description = "Directory for the queues, relative to the base directory")
         String folder() default "data/bridge";
 
         @AttributeDefinition(
                 description =
-                        "After so long without a node another one sends what it had queued; 0 ="
-                                + " never")
+                        "Milliseconds that a node must be unreachable before another"
+                                + " node sends its queued events; 0 disables failover and queue"
+                                + " replication")
         int takeover_timeout_ms() default 5_000;
     }
 
@@ -107,22 +111,24 @@ public final class BridgeComponent
                     task -> Thread.ofPlatform().name("patchbay-bridge").daemon().unstarted(task));
     private final Map<String, Serializer> serializers = new ConcurrentHashMap<>();
     private final Secrets secrets = new Secrets();
-    private final DiskLoop disk = new DiskLoop("patchbay-bridge-replicas");
-    private final Owners owners = new Owners();
-    private final StateEvents stateEvents = new StateEvents();
-    private final Complaints complaints =
-            new Complaints((mapping, cause) -> LOG.warn("Mapping {}: {}", mapping, cause));
+    private final BlockingIoLoop diskLoop = new BlockingIoLoop("patchbay-bridge-replicas");
+    private final ShardAssignment shardAssignment = new ShardAssignment();
+    private final MappingStatePublisher stateEvents = new MappingStatePublisher();
+    private final MappingErrorLogger errorLogger =
+            new MappingErrorLogger(
+                    (mapping, cause) ->
+                            LOG.warn("Mapping {} reports an error: {}", mapping, cause));
     private final BundleContext bundle;
     private final Path base;
-    private final Specs specs;
-    private final Replicator replicator;
-    private final Bridges bridges;
+    private final BridgeSpecRepository specs;
+    private final QueueReplicator replicator;
+    private final BridgeRegistry bridges;
     private final BridgeProcedures procedures;
     private BridgeSettings settings;
-    private WatchedFile file;
+    private BridgeFileWatcher file;
     private volatile boolean isRoutingReady;
     private volatile @Nullable Store store;
-    private Store.@Nullable Listening listening;
+    private Store.@Nullable ListenerRegistration storeRegistration;
 
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
@@ -138,34 +144,34 @@ public final class BridgeComponent
             @Reference EventTaps taps) {
         this.bundle = bundle;
         this.base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
-        this.settings = settings(properties, base);
-        this.file = new WatchedFile(settings.file());
-        this.specs = new Specs(settings.folder());
+        this.settings = readSettings(properties, base);
+        this.file = new BridgeFileWatcher(settings.file());
+        this.specs = new BridgeSpecRepository(settings.directory());
         String agent = "Patchbay-" + bundle.getBundle().getVersion();
-        Formats formats = name -> Optional.ofNullable(serializers.get(name));
+        FormatLookup formats = name -> Optional.ofNullable(serializers.get(name));
         this.replicator =
-                new Replicator(
-                        settings.folder().resolve("_replicas"),
+                new QueueReplicator(
+                        settings.directory().resolve("_replicas"),
                         formats,
-                        settings.takeoverTimeout(),
-                        disk);
-        var around =
-                new Surroundings(
+                        settings.failoverTimeout(),
+                        diskLoop);
+        var context =
+                new BridgeContext(
                         sessions,
                         taps,
                         () -> isRoutingReady,
                         formats,
-                        settings.folder(),
+                        settings.directory(),
                         specs::origin,
                         Map.of("node", "patchbay", "agent", agent),
-                        owners,
+                        shardAssignment,
                         replicator);
-        secrets.add(new SecretFiles(base.resolve("etc/secrets")));
-        this.bridges = new Bridges(around, new LinkSecrets(secrets));
+        secrets.add(new FileSecretProvider(base.resolve("etc/secrets")));
+        this.bridges = new BridgeRegistry(context, new LinkSecretResolver(secrets));
         this.procedures = new BridgeProcedures(this, task -> Thread.ofVirtual().start(task));
-        file.check();
-        apply();
-        worker.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.SECONDS);
+        file.reloadIfChanged();
+        applyConfiguration();
+        worker.scheduleWithFixedDelay(this::runMaintenance, 1, 1, TimeUnit.SECONDS);
         worker.execute(this::enableSourcesWhenReady);
     }
 
@@ -180,7 +186,7 @@ public final class BridgeComponent
         long delayMillis = READY_POLL_MILLIS;
         try {
             if (routingChecksPass()) {
-                follow();
+                applyStoredSpecs();
                 isRoutingReady = true;
                 return;
             }
@@ -195,7 +201,7 @@ public final class BridgeComponent
     private boolean routingChecksPass() {
         try {
             return store != null
-                    && !owners.isSearching()
+                    && !shardAssignment.isSearching()
                     && bundle
                             .getServiceReferences(ReadyCheck.class, "(" + ReadyCheck.ROUTING + ")")
                             .stream()
@@ -222,56 +228,63 @@ public final class BridgeComponent
         bridges.stopSources();
     }
 
-    private static BridgeSettings settings(Map<String, Object> properties, Path base) {
+    private static BridgeSettings readSettings(Map<String, Object> properties, Path base) {
         try {
             return BridgeSettings.of(properties, base);
-        } catch (InvalidSetting e) {
-            LOG.error("{}; the default configuration is in force", e.getMessage());
+        } catch (InvalidSettingException e) {
+            LOG.error("{}; using the default configuration", e.getMessage());
             return BridgeSettings.of(Map.of(), base);
         }
     }
 
-    /** Links and the file change at once, and mappings go on. */
+    /**
+     * Applies changes to the links and the file path immediately, without restarting unchanged
+     * mappings.
+     */
     @Modified
     void modified(Map<String, Object> properties) {
         try {
             BridgeSettings changed = BridgeSettings.of(properties, base);
-            worker.execute(() -> change(changed));
-        } catch (InvalidSetting e) {
-            LOG.error("{}; the previous configuration stays in force", e.getMessage());
+            worker.execute(() -> applySettings(changed));
+        } catch (InvalidSettingException e) {
+            LOG.error("{}; keeping the previous configuration", e.getMessage());
         }
     }
 
-    private void change(BridgeSettings changed) {
-        if (!changed.folder().equals(settings.folder())
-                || !changed.takeoverTimeout().equals(settings.takeoverTimeout())) {
-            LOG.warn("{}: another folder or timeout takes effect at the next start", PID);
+    private void applySettings(BridgeSettings changed) {
+        if (!changed.directory().equals(settings.directory())
+                || !changed.failoverTimeout().equals(settings.failoverTimeout())) {
+            LOG.warn(
+                    "{}: changes to the queue directory or failover timeout take"
+                            + " effect after a restart",
+                    PID);
         }
         if (!changed.file().equals(settings.file())) {
-            file = new WatchedFile(changed.file());
-            file.check();
+            file = new BridgeFileWatcher(changed.file());
+            file.reloadIfChanged();
         }
         settings = changed;
-        apply();
+        applyConfiguration();
     }
 
-    private void apply() {
+    private void applyConfiguration() {
         specs.configure(settings.links(), file.content());
         bridges.apply(specs.links(), specs.mappings());
     }
 
-    private void look() {
+    private void runMaintenance() {
         try {
-            if (file.check()) {
-                apply();
+            if (file.reloadIfChanged()) {
+                applyConfiguration();
             }
-            replicator.look();
-            stateEvents.tell(bridges, events);
+            replicator.tick();
+            stateEvents.publishChanges(bridges, events);
             for (Mapping mapping : bridges.mappings()) {
-                complaints.hear(mapping.spec().name(), mapping.complaint(), System.nanoTime());
+                errorLogger.update(
+                        mapping.spec().name(), mapping.currentOrRecentError(), System.nanoTime());
             }
         } catch (RuntimeException e) {
-            LOG.error("The bridges could not be looked after", e);
+            LOG.error("Periodic bridge maintenance failed; retrying in one second", e);
         }
     }
 
@@ -280,7 +293,7 @@ public final class BridgeComponent
         worker.shutdown();
         bridges.close();
         replicator.close();
-        disk.close();
+        diskLoop.close();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -303,20 +316,22 @@ public final class BridgeComponent
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addConnector(BridgeConnector connector, Map<String, Object> properties) {
-        bridges.add(name(properties), connector);
+        bridges.addConnector(connectorName(properties), connector);
     }
 
-    /** Waits until its links are closed, while its bundle is still there. */
+    /**
+     * Blocks until the connector's links are closed, so that they close before its bundle stops.
+     */
     void removeConnector(BridgeConnector connector, Map<String, Object> properties) {
         try {
-            bridges.remove(name(properties), connector);
+            bridges.removeConnector(connectorName(properties), connector);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static String name(Map<String, Object> properties) {
-        return Names.connector(String.valueOf(properties.get(BridgeConnector.NAME)));
+    private static String connectorName(Map<String, Object> properties) {
+        return SpecNames.normalize(String.valueOf(properties.get(BridgeConnector.NAME)));
     }
 
     @Reference(
@@ -324,12 +339,12 @@ public final class BridgeComponent
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void addCluster(Cluster cluster) {
-        owners.connect(cluster);
+        shardAssignment.connect(cluster);
         replicator.connect(cluster);
     }
 
     void removeCluster(Cluster cluster) {
-        owners.disconnect(cluster);
+        shardAssignment.disconnect(cluster);
         bridges.awaitSourcesSettled(); // while the links to other nodes are still open
         replicator.disconnect(cluster);
     }
@@ -340,13 +355,13 @@ public final class BridgeComponent
     }
 
     @Override
-    public Peer open(Connection channel, Node node, int index) {
+    public ConnectionHandler open(Connection channel, Node node, int index) {
         return replicator.open(channel, node, index);
     }
 
     @Override
-    public void expel(String node) {
-        replicator.expel(node);
+    public void onNodeRemoved(String node) {
+        replicator.onNodeRemoved(node);
     }
 
     @Reference(
@@ -355,48 +370,48 @@ public final class BridgeComponent
             policyOption = ReferencePolicyOption.GREEDY)
     void addStore(Store added) {
         store = added;
-        listening =
+        storeRegistration =
                 added.listen(
                         changes -> {
                             if (changes.stream().anyMatch(it -> it.map().startsWith("bridge."))) {
-                                settled();
+                                reconcile();
                             }
                         });
-        settled();
+        reconcile();
     }
 
     void removeStore(Store removed) {
-        Store.Listening ending = listening;
-        if (store == removed && ending != null) {
-            ending.close();
+        Store.ListenerRegistration registration = storeRegistration;
+        if (store == removed && registration != null) {
+            registration.close();
             store = null;
         }
     }
 
     @Override
-    public CompletionStage<Void> settled() {
+    public CompletionStage<Void> reconcile() {
         try {
-            return CompletableFuture.runAsync(this::follow, worker);
+            return CompletableFuture.runAsync(this::applyStoredSpecs, worker);
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.completedStage(null); // it is all over
+            return CompletableFuture.completedStage(null); // already deactivated
         }
     }
 
-    private void follow() {
+    private void applyStoredSpecs() {
         Store current = store;
         if (current != null) {
-            specs.read(current);
+            specs.load(current);
             bridges.apply(specs.links(), specs.mappings());
         }
     }
 
     @Override
-    public Specs specs() {
+    public BridgeSpecRepository specs() {
         return specs;
     }
 
     @Override
-    public Bridges bridges() {
+    public BridgeRegistry bridges() {
         return bridges;
     }
 
@@ -404,28 +419,31 @@ public final class BridgeComponent
     public Store store() {
         Store current = store;
         if (current == null) {
-            throw ManagementError.because(
-                    ManagementError.INTERNAL_ERROR, "the store is not there now");
+            throw ManagementError.exception(
+                    ManagementError.INTERNAL_ERROR, "the store is unavailable");
         }
         return current;
     }
 
     @Override
-    public void check(MappingSpec spec) throws InvalidSpec {
+    public void validate(MappingSpec spec) throws InvalidSpecException {
         if (bridges.isOpen(spec.link())) {
-            dryRun(spec).compile();
+            dryRun(spec).validate();
         }
     }
 
     @Override
-    public Map<String, Object> check(MappingSpec spec, Map<String, Object> sample)
-            throws InvalidSpec, Unsendable {
-        return dryRun(spec).show(sample);
+    public Map<String, Object> preview(MappingSpec spec, Map<String, Object> sample)
+            throws InvalidSpecException, ConversionException {
+        return dryRun(spec).preview(sample);
     }
 
     private DryRun dryRun(MappingSpec spec) {
         return new DryRun(
-                spec, bridges.words(spec.link()), specs.origin(), bridges.around().formats());
+                spec,
+                bridges.templateContext(spec.link()),
+                specs.origin(),
+                bridges.context().formats());
     }
 
     @Override
@@ -445,8 +463,11 @@ public final class BridgeComponent
             return Optional.of("the stored bridge mappings are being loaded");
         }
         return bridges.mappings().stream()
-                .filter(mapping -> mapping.spec().isAwaited() && !mapping.trouble().isEmpty())
-                .map(mapping -> "mapping " + mapping.spec().name() + ": " + mapping.trouble())
+                .filter(
+                        mapping ->
+                                mapping.spec().isRequiredForReadiness()
+                                        && !mapping.currentError().isEmpty())
+                .map(mapping -> "mapping " + mapping.spec().name() + ": " + mapping.currentError())
                 .findFirst();
     }
 }

@@ -1,123 +1,129 @@
 package io.patchbay.bridge;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.bridge.takeover.Replicator;
+import io.patchbay.bridge.takeover.QueueReplicator;
 
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The figures of mappings, for whoever collects metrics. */
+/** Exports the metrics of bridge links and mappings. */
 final class BridgeMetrics {
-    private static final double MILLIS = 1e3;
+    private static final double MILLIS_PER_SECOND = 1e3;
 
     private BridgeMetrics() {}
 
-    static void collect(Bridges bridges, Sink sink) {
+    static void collect(BridgeRegistry bridges, Sink sink) {
         bridges.mappings().forEach(mapping -> collect(mapping, sink));
         bridges.links()
                 .forEach(
                         (name, link) ->
                                 sink.gauge(
                                         "patchbay_bridge_link_up",
-                                        "Whether a link to a broker works",
-                                        link.trouble().isEmpty() ? 1 : 0,
+                                        "Whether the connection to the broker is healthy",
+                                        link.currentError().isEmpty() ? 1 : 0,
                                         "link",
                                         name));
     }
 
     private static void collect(Mapping mapping, Sink sink) {
         String name = mapping.spec().name();
-        Figures figures = mapping.figures;
+        MappingStats stats = mapping.stats;
         counter(
                 sink,
                 "patchbay_bridge_in_total",
-                "Events and records that came to a mapping",
-                figures.in,
+                "Events and records received by the mapping",
+                stats.received,
                 name);
         counter(
                 sink,
                 "patchbay_bridge_out_total",
-                "Events and records that the other side accepted",
-                figures.out,
+                "Events and records accepted by the destination",
+                stats.delivered,
                 name);
         counter(
                 sink,
                 "patchbay_bridge_retried_total",
-                "Attempts that had to be repeated",
-                figures.retried,
+                "Delivery attempts that failed with a retriable error",
+                stats.retried,
                 name);
         counter(
                 sink,
                 "patchbay_bridge_failed_total",
-                "Events and records that became dead letters",
-                figures.failed,
+                "Events and records sent to the dead-letter queue",
+                stats.failed,
                 name);
         counter(
                 sink,
                 "patchbay_bridge_filtered_total",
-                "Events and records that were not wanted",
-                figures.filtered,
+                "Events and records excluded by the mapping's filter",
+                stats.filtered,
                 name);
         counter(
                 sink,
                 "patchbay_bridge_looped_total",
-                "Events and records that came in a circle",
-                figures.looped,
+                "Events and records discarded by loop detection",
+                stats.looped,
                 name);
         Map.of(
-                        "full", figures.droppedFull,
-                        "old", figures.droppedOld,
-                        "once", figures.droppedOnce)
+                        "full", stats.droppedFull,
+                        "old", stats.droppedExpired,
+                        "once", stats.droppedAtMostOnce)
                 .forEach((reason, count) -> dropped(sink, name, reason, count.sum()));
-        dropped(sink, name, "dead", mapping.letters.dropped());
-        Mapping.Depth depth = mapping.depth();
-        gauge(sink, "patchbay_bridge_queue_events", "Events that wait", depth.size(), name);
-        gauge(sink, "patchbay_bridge_queue_bytes", "What waits, in bytes", depth.bytes(), name);
+        dropped(sink, name, "dead", mapping.deadLetters.dropped());
+        Mapping.QueueDepth depth = mapping.queueDepth();
+        gauge(sink, "patchbay_bridge_queue_events", "Number of queued events", depth.size(), name);
+        gauge(
+                sink,
+                "patchbay_bridge_queue_bytes",
+                "Size of the queued events, in bytes",
+                depth.bytes(),
+                name);
         gauge(
                 sink,
                 "patchbay_bridge_lag",
-                "Records that the broker has and the mapping has not received",
+                "Records on the broker that the mapping has not consumed yet",
                 mapping.lag(),
                 name);
-        double age = Mapping.age(depth.oldest()) / MILLIS;
+        double age = Mapping.ageMillis(depth.oldestTimestamp()) / MILLIS_PER_SECOND;
         gauge(
                 sink,
                 "patchbay_bridge_oldest_seconds",
-                "Age of the oldest event that is on its way",
+                "Age of the oldest queued event, in seconds",
                 age,
                 name);
         gauge(
                 sink,
                 "patchbay_bridge_dead_letters",
-                "Dead letters that are kept",
-                mapping.letters.size(),
+                "Number of entries in the dead-letter queue",
+                mapping.deadLetters.size(),
                 name);
         counter(
                 sink,
                 "patchbay_bridge_taken_over_total",
-                "Events that nodes had queued that are gone",
-                figures.takenOver,
+                "Events taken over from the queues of failed nodes",
+                stats.takenOver,
                 name);
-        Replicator.Standing standing = mapping.around.replicator().standing(name);
+        QueueReplicator.ReplicationStatus replication = mapping.context.replicator().status(name);
         gauge(
                 sink,
                 "patchbay_bridge_unfollowed_bytes",
-                "What waits and is on no other node yet, in bytes",
-                standing.behind(),
+                "Queued bytes not yet replicated to another node",
+                replication.unreplicatedBytes(),
                 name);
-        standing.followed()
+        replication
+                .replicaBytes()
                 .forEach(
                         (node, bytes) ->
                                 sink.gauge(
                                         "patchbay_bridge_followed_bytes",
-                                        "What another node has queued, in bytes",
+                                        "Bytes held in the replica of another node's queue",
                                         bytes,
                                         "mapping",
                                         name,
                                         "node",
                                         node));
-        double isUp = mapping.trouble().isEmpty() ? 1 : 0;
-        gauge(sink, "patchbay_bridge_mapping_up", "Whether a mapping works", isUp, name);
+        double isUp = mapping.currentError().isEmpty() ? 1 : 0;
+        gauge(sink, "patchbay_bridge_mapping_up", "Whether the mapping is healthy", isUp, name);
     }
 
     private static void counter(
@@ -132,7 +138,7 @@ final class BridgeMetrics {
     private static void dropped(Sink sink, String mapping, String reason, double count) {
         sink.counter(
                 "patchbay_bridge_dropped_total",
-                "Events and records that were lost",
+                "Events and records dropped, by reason",
                 count,
                 "mapping",
                 mapping,

@@ -6,10 +6,10 @@ import io.patchbay.api.config.Secrets;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.session.WampException;
 import io.patchbay.api.store.Store;
 import io.patchbay.bridge.queue.DeadLetter;
-import io.patchbay.bridge.spec.InvalidSpec;
+import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.wamp.Payload;
@@ -24,39 +24,43 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** {@code bondy.bridge.*}. What concerns queues is about this node. */
+/**
+ * The {@code bondy.bridge.*} management procedures. Queue operations apply to the local node only.
+ */
 final class BridgeProcedures {
     private static final String NAME = "name";
     private static final String LINK = "link";
     private static final String MAPPING = "mapping";
-    private static final String TROUBLE = "trouble";
-    private static final int AT_ONCE = 10_000;
+    private static final String ERROR = "trouble";
+    private static final int MAX_PAGE_SIZE = 10_000;
 
     private final Control control;
     private final Executor worker;
 
-    /** What is managed. */
+    /** The bridge operations that the procedures depend on. */
     interface Control {
-        /** Finds what can never work, as far as that can be told before the link is open. */
-        void check(MappingSpec spec) throws InvalidSpec;
+        /** Validates a mapping's templates and options. Does nothing if its link is not open. */
+        void validate(MappingSpec spec) throws InvalidSpecException;
 
-        Specs specs();
+        BridgeSpecRepository specs();
 
-        Bridges bridges();
+        BridgeRegistry bridges();
 
-        /** The store; a failure if there is none. */
+        /** Returns the store, or throws if it is unavailable. */
         Store store();
 
-        /** What a mapping would make of a sample. */
-        Map<String, Object> check(MappingSpec spec, Map<String, Object> sample)
-                throws InvalidSpec, Unsendable;
+        /** Returns the result of applying a mapping to a sample, without sending anything. */
+        Map<String, Object> preview(MappingSpec spec, Map<String, Object> sample)
+                throws InvalidSpecException, ConversionException;
 
-        /** Waits until what is stored is at work. */
-        CompletionStage<Void> settled();
+        /** Applies the stored specifications. The stage completes when they are in effect. */
+        CompletionStage<Void> reconcile();
     }
 
     /**
-     * @param worker for what takes time
+     * Creates the procedures.
+     *
+     * @param worker the executor for blocking file operations
      */
     BridgeProcedures(Control control, Executor worker) {
         this.control = control;
@@ -67,69 +71,76 @@ final class BridgeProcedures {
         return List.of(
                 onMaster("bridge.link.add", this::addLink, LINK),
                 onMaster("bridge.link.update", this::updateLink, NAME, LINK),
-                onMaster("bridge.link.remove", call -> remove(call, Specs.LINKS), NAME),
-                onMaster("bridge.link.get", call -> answer(link(linkSpec(call))), NAME),
+                onMaster(
+                        "bridge.link.remove",
+                        call -> remove(call, BridgeSpecRepository.LINKS),
+                        NAME),
+                onMaster(
+                        "bridge.link.get",
+                        call -> result(describeLink(requireLinkSpec(call))),
+                        NAME),
                 onMaster("bridge.link.list", this::listLinks),
                 onMaster("bridge.add", this::add, MAPPING),
                 onMaster("bridge.update", this::update, NAME, MAPPING),
-                onMaster("bridge.remove", call -> remove(call, Specs.MAPPINGS), NAME),
-                onMaster("bridge.get", call -> answer(spec(call).json()), NAME),
+                onMaster(
+                        "bridge.remove", call -> remove(call, BridgeSpecRepository.MAPPINGS), NAME),
+                onMaster("bridge.get", call -> result(requireMappingSpec(call).json()), NAME),
                 onMaster("bridge.list", this::list),
                 onMaster("bridge.pause", call -> pause(call, true), NAME),
                 onMaster("bridge.resume", call -> pause(call, false), NAME),
-                onMaster("bridge.status", this::status).optionally(NAME),
-                onMaster("bridge.check", this::check, MAPPING).optionally("sample"),
-                onMaster("bridge.dead_letter.list", this::listLetters, NAME),
-                onMaster("bridge.dead_letter.replay", this::replay, NAME).optionally("ids"),
-                onMaster("bridge.dead_letter.purge", this::purge, NAME).optionally("ids"));
+                onMaster("bridge.status", this::status).withOptionalArgs(NAME),
+                onMaster("bridge.check", this::check, MAPPING).withOptionalArgs("sample"),
+                onMaster("bridge.dead_letter.list", this::listDeadLetters, NAME),
+                onMaster("bridge.dead_letter.replay", this::replay, NAME).withOptionalArgs("ids"),
+                onMaster("bridge.dead_letter.purge", this::purge, NAME).withOptionalArgs("ids"));
     }
 
-    private static CompletionStage<Payload> answer(Object result) {
+    private static CompletionStage<Payload> result(Object result) {
         return CompletableFuture.completedStage(Payload.of(result));
     }
 
-    private static WampFailure invalid(InvalidSpec e, String field) {
-        return ManagementError.because(
+    private static WampException invalid(InvalidSpecException e, String field) {
+        return ManagementError.exception(
                 ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), field);
     }
 
-    private static WampFailure notFound(String what, String name) {
-        return ManagementError.because(
-                ManagementError.NOT_FOUND, "there is no " + what + " '" + name + "'", NAME);
+    private static WampException notFound(String kind, String name) {
+        return ManagementError.exception(
+                ManagementError.NOT_FOUND, kind + " '" + name + "' does not exist", NAME);
     }
 
     private CompletionStage<Payload> addLink(ManagementCall call) {
-        LinkSpec spec = readLink(call.dict(LINK));
+        LinkSpec spec = readLink(call.dictArg(LINK));
         if (control.specs().links().stream().anyMatch(link -> link.name().equals(spec.name()))) {
-            throw exists(spec.name());
+            throw alreadyExists(spec.name());
         }
-        return put(Specs.LINKS, spec.name(), spec.toJson(), link(spec));
+        return put(BridgeSpecRepository.LINKS, spec.name(), spec.toJson(), describeLink(spec));
     }
 
     private CompletionStage<Payload> updateLink(ManagementCall call) {
-        LinkSpec before = linkSpec(call);
-        var json = Secrets.restored(call.dict(LINK), before.toJson());
-        json.put(NAME, before.name());
+        LinkSpec previous = requireLinkSpec(call);
+        var json = Secrets.restoreRedacted(call.dictArg(LINK), previous.toJson());
+        json.put(NAME, previous.name());
         LinkSpec spec = readLink(json);
-        return put(Specs.LINKS, spec.name(), spec.toJson(), link(spec));
+        return put(BridgeSpecRepository.LINKS, spec.name(), spec.toJson(), describeLink(spec));
     }
 
     private static LinkSpec readLink(Map<String, Object> json) {
-        json.remove(TROUBLE); // is told, and may be sent back
+        json.remove(ERROR); // read-only field that clients may echo back
         try {
             return LinkSpec.read(json);
-        } catch (InvalidSpec e) {
+        } catch (InvalidSpecException e) {
             throw invalid(e, LINK);
         }
     }
 
-    private static WampFailure exists(String name) {
-        return ManagementError.because(
-                ManagementError.ALREADY_EXISTS, "there is a '" + name + "' already", NAME);
+    private static WampException alreadyExists(String name) {
+        return ManagementError.exception(
+                ManagementError.ALREADY_EXISTS, "'" + name + "' already exists", NAME);
     }
 
-    private LinkSpec linkSpec(ManagementCall call) {
-        String name = call.string(NAME);
+    private LinkSpec requireLinkSpec(ManagementCall call) {
+        String name = call.stringArg(NAME);
         return control.specs().links().stream()
                 .filter(link -> link.name().equals(name))
                 .findFirst()
@@ -137,38 +148,38 @@ final class BridgeProcedures {
     }
 
     private CompletionStage<Payload> listLinks(ManagementCall call) {
-        return answer(control.specs().links().stream().map(this::link).toList());
+        return result(control.specs().links().stream().map(this::describeLink).toList());
     }
 
-    private Map<String, Object> link(LinkSpec spec) {
-        Map<String, Object> shown = Secrets.hidden(spec.toJson());
-        String trouble = control.bridges().trouble(spec.name());
-        shown.put(TROUBLE, trouble == null ? "" : trouble);
-        return shown;
+    private Map<String, Object> describeLink(LinkSpec spec) {
+        Map<String, Object> view = Secrets.redact(spec.toJson());
+        String error = control.bridges().linkError(spec.name());
+        view.put(ERROR, error == null ? "" : error);
+        return view;
     }
 
     private CompletionStage<Payload> add(ManagementCall call) {
-        MappingSpec spec = checked(call.dict(MAPPING));
+        MappingSpec spec = readAndValidate(call.dictArg(MAPPING));
         if (control.specs().mappings().stream().anyMatch(it -> it.name().equals(spec.name()))) {
-            throw exists(spec.name());
+            throw alreadyExists(spec.name());
         }
-        return put(Specs.MAPPINGS, spec.name(), spec.json(), spec.json());
+        return put(BridgeSpecRepository.MAPPINGS, spec.name(), spec.json(), spec.json());
     }
 
     private CompletionStage<Payload> update(ManagementCall call) {
-        MappingSpec before = spec(call);
-        var json = call.dict(MAPPING);
-        json.put(NAME, before.name());
-        MappingSpec spec = checked(json);
-        return put(Specs.MAPPINGS, spec.name(), spec.json(), spec.json());
+        MappingSpec previous = requireMappingSpec(call);
+        var json = call.dictArg(MAPPING);
+        json.put(NAME, previous.name());
+        MappingSpec spec = readAndValidate(json);
+        return put(BridgeSpecRepository.MAPPINGS, spec.name(), spec.json(), spec.json());
     }
 
-    private MappingSpec checked(Map<String, Object> json) {
+    private MappingSpec readAndValidate(Map<String, Object> json) {
         MappingSpec spec = readMapping(json);
         try {
-            control.check(spec);
+            control.validate(spec);
             return spec;
-        } catch (InvalidSpec e) {
+        } catch (InvalidSpecException e) {
             throw invalid(e, MAPPING);
         }
     }
@@ -176,13 +187,13 @@ final class BridgeProcedures {
     private static MappingSpec readMapping(Map<String, Object> json) {
         try {
             return MappingSpec.read(json);
-        } catch (InvalidSpec e) {
+        } catch (InvalidSpecException e) {
             throw invalid(e, MAPPING);
         }
     }
 
-    private MappingSpec spec(ManagementCall call) {
-        String name = call.string(NAME);
+    private MappingSpec requireMappingSpec(ManagementCall call) {
+        String name = call.stringArg(NAME);
         return control.specs().mappings().stream()
                 .filter(mapping -> mapping.name().equals(name))
                 .findFirst()
@@ -190,98 +201,105 @@ final class BridgeProcedures {
     }
 
     private CompletionStage<Payload> list(ManagementCall call) {
-        return answer(control.specs().mappings().stream().map(MappingSpec::json).toList());
+        return result(control.specs().mappings().stream().map(MappingSpec::json).toList());
     }
 
     private CompletionStage<Payload> pause(ManagementCall call, boolean isPaused) {
-        return Specs.pause(control.store(), spec(call).name(), isPaused)
-                .thenCompose(done -> control.settled())
+        return BridgeSpecRepository.pause(
+                        control.store(), requireMappingSpec(call).name(), isPaused)
+                .thenCompose(done -> control.reconcile())
                 .thenApply(done -> Payload.EMPTY);
     }
 
     private CompletionStage<Payload> put(
             String map, String name, Map<String, Object> json, Object result) {
-        checkChangeable(map, name);
-        return Specs.put(control.store(), map, name, json)
-                .thenCompose(done -> control.settled())
+        checkModifiable(map, name);
+        return BridgeSpecRepository.put(control.store(), map, name, json)
+                .thenCompose(done -> control.reconcile())
                 .thenApply(done -> Payload.of(result));
     }
 
     private CompletionStage<Payload> remove(ManagementCall call, String map) {
-        String name = map.equals(Specs.LINKS) ? linkSpec(call).name() : spec(call).name();
-        checkChangeable(map, name);
-        return Specs.remove(control.store(), map, name)
-                .thenCompose(done -> control.settled())
+        String name =
+                map.equals(BridgeSpecRepository.LINKS)
+                        ? requireLinkSpec(call).name()
+                        : requireMappingSpec(call).name();
+        checkModifiable(map, name);
+        return BridgeSpecRepository.remove(control.store(), map, name)
+                .thenCompose(done -> control.reconcile())
                 .thenApply(done -> Payload.EMPTY);
     }
 
-    private void checkChangeable(String map, String name) {
+    private void checkModifiable(String map, String name) {
         if (control.specs().isConfigured(map, name)) {
-            throw ManagementError.because(
+            throw ManagementError.exception(
                     ManagementError.INVALID_VALUE,
-                    "'" + name + "' is in a file of etc/, and can be changed only there",
+                    "'" + name + "' is defined in a file in etc/ and can be changed only there",
                     NAME);
         }
     }
 
     private CompletionStage<Payload> status(ManagementCall call) {
         return call.has(NAME)
-                ? answer(running(call).status())
-                : answer(control.bridges().mappings().stream().map(Mapping::status).toList());
+                ? result(runningMapping(call).status())
+                : result(control.bridges().mappings().stream().map(Mapping::status).toList());
     }
 
-    private Mapping running(ManagementCall call) {
-        String name = call.string(NAME);
+    private Mapping runningMapping(ManagementCall call) {
+        String name = call.stringArg(NAME);
         return control.bridges().mapping(name).orElseThrow(() -> notFound(MAPPING, name));
     }
 
     private CompletionStage<Payload> check(ManagementCall call) {
-        var json = call.dict(MAPPING);
+        var json = call.dictArg(MAPPING);
         json.putIfAbsent(NAME, "check");
         MappingSpec spec = readMapping(json);
-        Map<String, Object> sample = call.has("sample") ? call.dict("sample") : Map.of();
+        Map<String, Object> sample = call.has("sample") ? call.dictArg("sample") : Map.of();
         try {
-            return answer(control.check(spec, sample));
-        } catch (InvalidSpec e) {
+            return result(control.preview(spec, sample));
+        } catch (InvalidSpecException e) {
             throw invalid(e, MAPPING);
-        } catch (Unsendable e) {
-            throw ManagementError.because(
+        } catch (ConversionException e) {
+            throw ManagementError.exception(
                     ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), "sample");
         }
     }
 
-    private CompletionStage<Payload> listLetters(ManagementCall call) {
-        Mapping mapping = running(call);
-        int limit = (int) call.number("limit", AT_ONCE, 100);
-        long after = call.number("after", Long.MAX_VALUE, 0) - 1;
-        return inTime(
+    private CompletionStage<Payload> listDeadLetters(ManagementCall call) {
+        Mapping mapping = runningMapping(call);
+        int limit = (int) call.longKwarg("limit", MAX_PAGE_SIZE, 100);
+        long after = call.longKwarg("after", Long.MAX_VALUE, 0) - 1;
+        return runAsync(
                 () -> {
-                    var shown = new ArrayList<Map<String, Object>>();
-                    for (DeadLetter letter : mapping.letters.list(after, limit)) {
-                        var one = new LinkedHashMap<String, Object>();
-                        one.put("id", letter.id() + 1);
-                        one.put("time", letter.time());
-                        one.put("cause", letter.cause());
-                        one.put("content", mapping.show(letter));
-                        shown.add(one);
+                    var view = new ArrayList<Map<String, Object>>();
+                    for (DeadLetter deadLetter : mapping.deadLetters.list(after, limit)) {
+                        var entry = new LinkedHashMap<String, Object>();
+                        entry.put("id", deadLetter.id() + 1);
+                        entry.put("time", deadLetter.time());
+                        entry.put("cause", deadLetter.cause());
+                        entry.put("content", mapping.describe(deadLetter));
+                        view.add(entry);
                     }
-                    return shown;
+                    return view;
                 });
     }
 
     private CompletionStage<Payload> replay(ManagementCall call) {
-        Mapping mapping = running(call);
+        Mapping mapping = runningMapping(call);
         List<Long> ids = ids(call);
-        return inTime(() -> (long) mapping.replay(ids));
+        return runAsync(() -> (long) mapping.replay(ids));
     }
 
     private CompletionStage<Payload> purge(ManagementCall call) {
-        Mapping mapping = running(call);
+        Mapping mapping = runningMapping(call);
         List<Long> ids = ids(call);
-        return inTime(() -> (long) mapping.letters.remove(mapping.ids(ids)));
+        return runAsync(() -> (long) mapping.deadLetters.remove(mapping.selectDeadLetterIds(ids)));
     }
 
-    /** Callers count from 1, as WAMP does with ids; none stands for all. */
+    /**
+     * Converts the caller's IDs, which start at 1 like WAMP IDs, to internal IDs. An empty list
+     * selects all dead letters.
+     */
     private static List<Long> ids(ManagementCall call) {
         return switch (call.arguments().get("ids")) {
             case null -> List.of();
@@ -289,23 +307,25 @@ final class BridgeProcedures {
             case List<?> list when list.stream().allMatch(Long.class::isInstance) ->
                     list.stream().map(id -> (Long) id - 1).toList();
             default ->
-                    throw ManagementError.because(
-                            ManagementError.INVALID_DATATYPE, "'ids' is no list of ids", "ids");
+                    throw ManagementError.exception(
+                            ManagementError.INVALID_DATATYPE,
+                            "'ids' must be an integer or a list of integers",
+                            "ids");
         };
     }
 
-    /** Something that reads or writes files. */
-    private interface Work {
+    /** A task that performs blocking file I/O. */
+    private interface IoTask {
         Object run() throws IOException;
     }
 
-    private CompletionStage<Payload> inTime(Work work) {
+    private CompletionStage<Payload> runAsync(IoTask task) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return Payload.of(work.run());
+                        return Payload.of(task.run());
                     } catch (IOException e) {
-                        throw ManagementError.because(
+                        throw ManagementError.exception(
                                 ManagementError.INTERNAL_ERROR, String.valueOf(e.getMessage()));
                     }
                 },

@@ -12,39 +12,39 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What {@code etc/io.patchbay.bridge.cfg} says. The keys {@code broker_bridge.*} are those of
- * {@code bondy.conf}: what stands under {@code broker_bridge.kafka} are the settings of a link
- * {@code kafka}.
+ * The settings in {@code etc/io.patchbay.bridge.cfg}. The {@code broker_bridge.*} keys follow
+ * {@code bondy.conf}: the keys under {@code broker_bridge.kafka} configure a link named {@code
+ * kafka}.
  *
- * @param file links and mappings
- * @param folder where queues are
- * @param takeoverTimeout after so long without a node another one sends what it had queued; zero:
- *     never
- * @param links those of the keys
+ * @param file the file that defines links and mappings
+ * @param directory the queue directory
+ * @param failoverTimeout how long a node must be unreachable before another node sends its queued
+ *     events; zero disables failover
+ * @param links the links defined by {@code broker_bridge.*} keys
  */
-record BridgeSettings(Path file, Path folder, Duration takeoverTimeout, List<LinkSpec> links) {
+record BridgeSettings(Path file, Path directory, Duration failoverTimeout, List<LinkSpec> links) {
     private static final String PREFIX = "broker_bridge.";
 
-    /** Names of topics may have dots, and are one key whatever they have. */
+    /** Keys under this section are not split further, because topic names may contain dots. */
     private static final String TOPICS = "topics";
 
     static BridgeSettings of(Map<String, Object> properties, Path base) {
         Settings settings =
                 Settings.of(BridgeComponent.PID, BridgeComponent.Config.class, properties);
         return new BridgeSettings(
-                base.resolve(settings.path("file").orElse(Path.of("etc/bridges.json"))),
-                base.resolve(settings.path("folder").orElse(Path.of("data/bridge"))),
-                Duration.ofMillis(settings.integer("takeover.timeout.ms", 0, Integer.MAX_VALUE)),
-                links(properties));
+                base.resolve(settings.getPath("file").orElse(Path.of("etc/bridges.json"))),
+                base.resolve(settings.getPath("folder").orElse(Path.of("data/bridge"))),
+                Duration.ofMillis(settings.getInt("takeover.timeout.ms", 0, Integer.MAX_VALUE)),
+                parseLinks(properties));
     }
 
-    private static List<LinkSpec> links(Map<String, Object> properties) {
+    private static List<LinkSpec> parseLinks(Map<String, Object> properties) {
         var links = new TreeMap<String, Map<String, Object>>();
         properties.forEach(
                 (key, value) -> {
                     String[] parts = key.split("\\.", 3);
                     if (key.startsWith(PREFIX) && parts.length == 3) {
-                        put(
+                        putNested(
                                 links.computeIfAbsent(parts[1], name -> new LinkedHashMap<>()),
                                 parts[2],
                                 value.toString().strip());
@@ -61,22 +61,22 @@ record BridgeSettings(Path file, Path folder, Duration takeoverTimeout, List<Lin
         return specs;
     }
 
-    @SuppressWarnings("unchecked") // whatever is under a key with a dot was put there here
-    private static void put(Map<String, Object> into, String key, String value) {
+    @SuppressWarnings("unchecked") // all nested maps are created by this method
+    private static void putNested(Map<String, Object> target, String key, String value) {
         int dot = key.indexOf('.');
         if (dot < 0) {
-            into.put(key, value);
+            target.put(key, value);
             return;
         }
         String first = key.substring(0, dot);
         String rest = key.substring(dot + 1);
-        Object inner = into.computeIfAbsent(first, name -> new LinkedHashMap<String, Object>());
-        if (!(inner instanceof Map<?, ?> map)) {
-            into.put(key, value);
+        Object nested = target.computeIfAbsent(first, name -> new LinkedHashMap<String, Object>());
+        if (!(nested instanceof Map<?, ?> map)) {
+            target.put(key, value);
         } else if (first.equals(TOPICS)) {
             ((Map<String, Object>) map).put(rest, value);
         } else {
-            put((Map<String, Object>) map, rest, value);
+            putNested((Map<String, Object>) map, rest, value);
         }
     }
 }

@@ -2,14 +2,14 @@ package io.patchbay.bridge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.bridge.Options;
-import io.patchbay.api.bridge.Parcel;
-import io.patchbay.bridge.queue.Event;
-import io.patchbay.bridge.queue.Formats;
-import io.patchbay.bridge.spec.InvalidSpec;
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;
@@ -21,105 +21,118 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Shows what a mapping would make of an event or record, and sends nothing. */
+/** Previews how a mapping converts an event or record, without sending anything. */
 final class DryRun {
     private static final Logger LOG = LoggerFactory.getLogger(DryRun.class);
 
     private final MappingSpec spec;
-    private final Vocabulary words;
-    private final Route route;
-    private final Formats formats;
-    private final Figures figures = new Figures();
+    private final TemplateContext templateContext;
+    private final LoopDetector loopDetector;
+    private final FormatLookup formats;
+    private final MappingStats stats = new MappingStats();
 
-    DryRun(MappingSpec spec, Vocabulary words, String origin, Formats formats) {
+    DryRun(MappingSpec spec, TemplateContext templateContext, String origin, FormatLookup formats) {
         this.spec = spec;
-        this.words = words;
-        this.route = new Route(() -> origin, spec.link());
+        this.templateContext = templateContext;
+        this.loopDetector = new LoopDetector(() -> origin, spec.link());
         this.formats = formats;
     }
 
-    /** Finds what can never work. */
-    void compile() throws InvalidSpec {
+    /**
+     * Compiles the mapping to detect permanent errors. Ignores dependencies that are currently
+     * unavailable.
+     */
+    void validate() throws InvalidSpecException {
         try {
             if (spec.match() == null) {
-                eventMaker(encoding());
+                inboundConverter(encoding());
             } else {
-                parcelMaker();
+                outboundConverter();
             }
-        } catch (InvalidOption e) {
-            throw new InvalidSpec(String.valueOf(e.getMessage()));
-        } catch (IllegalStateException later) {
-            LOG.debug("{} cannot work yet", spec.name(), later);
+        } catch (InvalidOptionException e) {
+            throw new InvalidSpecException(String.valueOf(e.getMessage()));
+        } catch (IllegalStateException e) {
+            LOG.debug(
+                    "Mapping {}: skipping validation because a dependency is unavailable",
+                    spec.name(),
+                    e);
         }
     }
 
-    private ParcelMaker parcelMaker() throws InvalidSpec {
-        return new ParcelMaker(spec, words, route, formats, figures);
+    private OutboundConverter outboundConverter() throws InvalidSpecException {
+        return new OutboundConverter(spec, templateContext, loopDetector, formats, stats);
     }
 
     private String encoding() {
-        return Options.of(object(spec.from())).choice("encoding", Encoding.NAMES);
+        return ConfigReader.of(toStringMap(spec.from()))
+                .getChoice("encoding", PayloadEncoding.NAMES);
     }
 
-    private EventMaker eventMaker(String encoding) throws InvalidSpec {
-        return new EventMaker(spec, encoding, words, route, formats, figures);
+    private InboundConverter inboundConverter(String encoding) throws InvalidSpecException {
+        return new InboundConverter(spec, encoding, templateContext, loopDetector, formats, stats);
     }
 
     /**
-     * @param sample members like those that expressions can read; what is missing is made up
+     * Converts a sample event or record.
+     *
+     * @param sample the fields that expressions can read; missing fields get default values
      */
-    Map<String, Object> show(Map<String, Object> sample) throws InvalidSpec, Unsendable {
-        return spec.match() == null ? showEvent(sample) : showParcel(spec.match(), sample);
+    Map<String, Object> preview(Map<String, Object> sample)
+            throws InvalidSpecException, ConversionException {
+        return spec.match() == null
+                ? previewInbound(sample)
+                : previewOutbound(spec.match(), sample);
     }
 
-    private Map<String, Object> showParcel(MappingSpec.Match match, Map<String, Object> sample)
-            throws InvalidSpec, Unsendable {
-        ParcelMaker maker = parcelMaker();
+    private Map<String, Object> previewOutbound(MappingSpec.Match match, Map<String, Object> sample)
+            throws InvalidSpecException, ConversionException {
+        OutboundConverter converter = outboundConverter();
         var event =
-                new Event(
+                new QueuedEvent(
                         String.valueOf(sample.getOrDefault("topic", match.topic())),
                         1,
                         System.currentTimeMillis(),
-                        Dict.of(object(sample.get("details"))),
-                        Payload.of(list(sample.get("args")), object(sample.get("kwargs"))));
-        Parcel parcel = maker.make("dry-run", event);
-        if (parcel == null) {
+                        Dict.of(toStringMap(sample.get("details"))),
+                        Payload.of(toList(sample.get("args")), toStringMap(sample.get("kwargs"))));
+        BridgeRecord record = converter.convert("dry-run", event);
+        if (record == null) {
             return Map.of("sent", false);
         }
-        var shown = new LinkedHashMap<String, Object>();
-        shown.put("sent", true);
-        shown.put("topic", parcel.topic());
-        if (parcel.key() != null) {
-            shown.put("key", parcel.key());
+        var result = new LinkedHashMap<String, Object>();
+        result.put("sent", true);
+        result.put("topic", record.topic());
+        if (record.key() != null) {
+            result.put("key", record.key());
         }
-        shown.put("headers", parcel.headers());
-        shown.put("value", text(parcel));
-        shown.put("content_type", String.valueOf(parcel.contentType()));
-        var options = new LinkedHashMap<>(maker.options().asMap());
-        options.putAll(parcel.options().asMap());
-        shown.put("options", options);
-        return shown;
+        result.put("headers", record.headers());
+        result.put("value", formatPayload(record));
+        result.put("content_type", String.valueOf(record.contentType()));
+        var options = new LinkedHashMap<>(converter.constantOptions().asMap());
+        options.putAll(record.options().asMap());
+        result.put("options", options);
+        return result;
     }
 
-    private static String text(Parcel parcel) {
-        String type = String.valueOf(parcel.contentType());
+    private static String formatPayload(BridgeRecord record) {
+        String type = String.valueOf(record.contentType());
         boolean isText = type.startsWith("text/") || type.endsWith("/json");
         return isText
-                ? new String(parcel.payload(), UTF_8)
-                : Base64.getEncoder().encodeToString(parcel.payload());
+                ? new String(record.payload(), UTF_8)
+                : Base64.getEncoder().encodeToString(record.payload());
     }
 
-    private Map<String, Object> showEvent(Map<String, Object> sample)
-            throws InvalidSpec, Unsendable {
+    private Map<String, Object> previewInbound(Map<String, Object> sample)
+            throws InvalidSpecException, ConversionException {
         String encoding = encoding();
-        EventMaker maker = eventMaker(encoding);
-        byte[] payload = Encoding.named(encoding, formats).write(sample.get("value"));
+        InboundConverter converter = inboundConverter(encoding);
+        byte[] payload = PayloadEncoding.forName(encoding, formats).write(sample.get("value"));
         var headers = new LinkedHashMap<String, String>();
-        object(sample.get("headers")).forEach((name, value) -> headers.put(name, value.toString()));
+        toStringMap(sample.get("headers"))
+                .forEach((name, value) -> headers.put(name, value.toString()));
         Object key = sample.get("key");
-        EventMaker.Request request =
-                maker.make(
-                        new Parcel(
+        InboundConverter.Request request =
+                converter.convert(
+                        new BridgeRecord(
                                 "dry-run",
                                 String.valueOf(sample.getOrDefault("topic", "topic")),
                                 key == null ? null : key.toString(),
@@ -127,7 +140,7 @@ final class DryRun {
                                 payload,
                                 null,
                                 System.currentTimeMillis(),
-                                Dict.of(object(sample.get("details")))));
+                                Dict.of(toStringMap(sample.get("details")))));
         if (request == null) {
             return Map.of("sent", false);
         }
@@ -144,11 +157,11 @@ final class DryRun {
                 request.options().asMap());
     }
 
-    private static List<Object> list(@Nullable Object value) {
+    private static List<Object> toList(@Nullable Object value) {
         return value instanceof List<?> list ? List.copyOf(list) : List.of();
     }
 
-    private static Map<String, Object> object(@Nullable Object value) {
+    private static Map<String, Object> toStringMap(@Nullable Object value) {
         var object = new LinkedHashMap<String, Object>();
         if (value instanceof Map<?, ?> map) {
             map.forEach((name, item) -> object.put(String.valueOf(name), item));

@@ -1,12 +1,12 @@
 package io.patchbay.bridge;
 
-import io.patchbay.api.bridge.Link;
+import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.bridge.queue.DeadLetter;
-import io.patchbay.bridge.queue.DeadLetters;
-import io.patchbay.bridge.spec.InvalidSpec;
+import io.patchbay.bridge.queue.DeadLetterQueue;
+import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
-import io.patchbay.bridge.takeover.Replicator;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.bridge.takeover.QueueReplicator;
+import io.patchbay.wamp.InvalidOptionException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,37 +20,40 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A mapping at work. It has a thread of its own, on which the connector may take its time, and all
- * that it does there begins anew after a failure.
+ * A running mapping. It has a dedicated thread, so the connector may block, and restarts its
+ * processing after a failure.
  */
 abstract class Mapping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Mapping.class);
-    private static final long PATIENCE_MILLIS = 10_000;
-    private static final long NEWS_MILLIS = 60_000;
+    private static final long STOP_TIMEOUT_MILLIS = 10_000;
+    private static final long RECENT_ERROR_MILLIS = 60_000;
 
-    /** For how long nothing may get through before that is more than a hitch. */
-    private static final long LASTING_MILLIS = 5000;
+    /** How long deliveries must keep failing before the mapping is reported as failing. */
+    private static final long FAILING_THRESHOLD_MILLIS = 5000;
 
-    final Surroundings around;
-    final LinkKeeper link;
-    final Figures figures;
-    final DeadLetters letters;
+    final BridgeContext context;
+    final ConnectionSupervisor link;
+    final MappingStats stats;
+    final DeadLetterQueue deadLetters;
     private final Thread thread;
     private volatile MappingSpec spec;
     private volatile boolean isClosed;
-    private volatile String trouble = "";
+    private volatile String currentError = "";
 
     /**
-     * @param figures go on when a mapping is changed
+     * Creates a mapping without starting it.
+     *
+     * @param stats the statistics, which are preserved across mapping updates
      */
-    Mapping(MappingSpec spec, LinkKeeper link, Surroundings around, Figures figures)
+    Mapping(MappingSpec spec, ConnectionSupervisor link, BridgeContext context, MappingStats stats)
             throws IOException {
         this.spec = spec;
         this.link = link;
-        this.around = around;
-        this.figures = figures;
-        this.letters =
-                new DeadLetters(folder().resolve("dead-letters"), spec.delivery().deadBytes());
+        this.context = context;
+        this.stats = stats;
+        this.deadLetters =
+                new DeadLetterQueue(
+                        directory().resolve("dead-letters"), spec.delivery().maxDeadLetterBytes());
         this.thread = new Thread(this::run, "bridge-" + spec.name());
         thread.setDaemon(true);
     }
@@ -63,13 +66,13 @@ abstract class Mapping implements AutoCloseable {
         return spec;
     }
 
-    final Path folder() {
-        return around.folder().resolve(spec.name());
+    final Path directory() {
+        return context.directory().resolve(spec.name());
     }
 
-    /** Goes on by a specification that differs only in whether it is paused. */
-    final void change(MappingSpec same) {
-        spec = same;
+    /** Applies a specification that differs only in its paused flag. */
+    final void updatePaused(MappingSpec updated) {
+        spec = updated;
         wake();
     }
 
@@ -81,233 +84,243 @@ abstract class Mapping implements AutoCloseable {
         int attempts = 0;
         while (!isClosed) {
             try {
-                serve();
+                process();
                 attempts = 0;
             } catch (InterruptedException e) {
-                LOG.debug("interrupted", e);
+                LOG.debug("Mapping {}: thread interrupted", spec.name(), e);
             } catch (IOException | RuntimeException | LinkageError e) {
-                fail(Causes.words(e), e);
+                recordFailure(ErrorMessages.describe(e), e);
                 attempts++;
-                rest(Backoff.OF_LINKS.nanos(attempts));
+                backOff(Backoff.RECONNECT.delayNanos(attempts));
             }
         }
     }
 
-    /** Does the work, until it is closed or something fails. */
-    abstract void serve() throws IOException, InterruptedException;
+    /** Runs the mapping until it is closed or fails. */
+    abstract void process() throws IOException, InterruptedException;
 
-    /** Works with an open link, while {@link #hasLink}. */
-    abstract void serve(Link open) throws Exception;
+    /** Transfers records over the connection while {@link #canUseLink} is true. */
+    abstract void processConnection(BrokerConnection connection) throws Exception;
 
-    /** Works with the link whenever it is open and this is not paused, until it is over. */
-    final void serveLinks() throws InterruptedException {
+    /**
+     * Leases and uses the connection whenever it is open and the mapping is not paused, until the
+     * mapping must stop.
+     */
+    final void runConnectionLoop() throws InterruptedException {
         int attempts = 0;
-        while (!isOver()) {
+        while (!shouldStop()) {
             if (spec.isPaused()) {
-                link.pause(1_000_000_000);
+                link.awaitSignal(1_000_000_000);
                 continue;
             }
-            Link open = link.take(this::wake, () -> isOver() || spec.isPaused());
-            if (open == null) {
+            BrokerConnection connection =
+                    link.acquire(this::wake, () -> shouldStop() || spec.isPaused());
+            if (connection == null) {
                 continue;
             }
             try {
-                serve(open);
+                processConnection(connection);
                 attempts = 0;
-            } catch (InvalidSpec | InvalidOption | UnsupportedOperationException e) {
-                fail(String.valueOf(e.getMessage()), e);
-                awaitEnd();
+            } catch (InvalidSpecException
+                    | InvalidOptionException
+                    | UnsupportedOperationException e) {
+                recordFailure(String.valueOf(e.getMessage()), e);
+                awaitLinkChange();
             } catch (InterruptedException e) {
                 throw e;
             } catch (Exception | LinkageError e) {
-                fail(Causes.words(e), e);
+                recordFailure(ErrorMessages.describe(e), e);
                 attempts++;
-                rest(Backoff.OF_LINKS.nanos(attempts));
+                backOff(Backoff.RECONNECT.delayNanos(attempts));
             } finally {
-                link.give();
+                link.release();
             }
         }
     }
 
-    /** Leaves what hears for it to the next mapping of its name, if that is to hear the same. */
-    Optional<Ear> bequeath(MappingSpec.Match wanted) {
+    /** Transfers the subscription to this mapping's replacement if it matches the same events. */
+    Optional<MappingSubscription> transferSubscription(MappingSpec.Match match) {
         return Optional.empty();
     }
 
-    /** Nothing more is to come. */
-    void end() {}
+    /** Stops the input. Called before the mapping thread is stopped. */
+    void beforeStop() {}
 
-    /** The thread has ended. */
-    void afterEnd() {}
+    /** Releases resources. Called after waiting for the mapping thread to stop. */
+    void afterStop() {}
 
-    /** Whether {@link #serve()} is to return. */
-    boolean isOver() {
+    /** Returns whether {@link #process()} should return. */
+    boolean shouldStop() {
         return isClosed;
     }
 
-    /** Whether the link may still be used. */
-    final boolean hasLink() {
-        return link.isOpen() && !isOver() && !spec.isPaused();
+    /** Returns whether the link is open and the mapping is neither stopping nor paused. */
+    final boolean canUseLink() {
+        return link.isOpen() && !shouldStop() && !spec.isPaused();
     }
 
-    /** It works, as far as can be told. */
-    final void succeed() {
-        trouble = "";
+    final void clearError() {
+        currentError = "";
     }
 
-    private void awaitEnd() throws InterruptedException {
-        while (hasLink()) {
-            link.pause(1_000_000_000);
+    private void awaitLinkChange() throws InterruptedException {
+        while (canUseLink()) {
+            link.awaitSignal(1_000_000_000);
         }
     }
 
-    private void rest(long nanos) {
+    private void backOff(long nanos) {
         try {
-            link.pause(nanos);
+            link.awaitSignal(nanos);
         } catch (InterruptedException e) {
-            LOG.debug("interrupted", e);
+            LOG.debug("Mapping {}: thread interrupted", spec.name(), e);
         }
     }
 
-    final void fail(String cause, Throwable e) {
-        LOG.debug("Mapping {} fails", spec.name(), e);
-        trouble = cause;
-        figures.trouble(cause);
+    final void recordFailure(String cause, Throwable e) {
+        LOG.debug("Mapping {} failed", spec.name(), e);
+        currentError = cause;
+        stats.recordError(cause);
     }
 
-    final Terms terms() {
-        MappingSpec.Delivery delivery = spec.delivery();
-        return new Terms(
-                delivery.isRepeated(),
-                new Backoff(delivery.retryLeast(), delivery.retryMost()),
+    final DeliveryPolicy deliveryPolicy() {
+        MappingSpec.DeliverySettings delivery = spec.delivery();
+        return new DeliveryPolicy(
+                delivery.isAtLeastOnce(),
+                new Backoff(delivery.minBackoff(), delivery.maxBackoff()),
                 delivery.retryLimit(),
-                delivery.age());
+                delivery.maxAge());
     }
 
-    /** Something has changed that the thread may wait for. */
+    /** Wakes the mapping thread after a state change. */
     void wake() {
         link.signal();
     }
 
-    /** Why it does not work; empty while it does. */
-    final String trouble() {
-        if (!trouble.isEmpty()) {
-            return trouble;
+    /** Returns the current error, or an empty string if the mapping is healthy. */
+    final String currentError() {
+        if (!currentError.isEmpty()) {
+            return currentError;
         }
-        String ofLink = link.trouble();
-        if (!ofLink.isEmpty()) {
-            return "link " + spec.link() + ": " + ofLink;
+        String linkError = link.currentError();
+        if (!linkError.isEmpty()) {
+            return "link " + spec.link() + ": " + linkError;
         }
-        Figures.Trouble lasting = figures.lastingTrouble();
-        return lasting != null && age(lasting.time()) > LASTING_MILLIS ? lasting.cause() : lack();
+        MappingStats.ErrorInfo ongoing = stats.ongoingError();
+        return ongoing != null && ageMillis(ongoing.time()) > FAILING_THRESHOLD_MILLIS
+                ? ongoing.cause()
+                : inputError();
     }
 
-    /** What is missing in the router, so that nothing comes; empty if nothing is. */
-    String lack() {
+    /**
+     * Returns the reason that the mapping cannot receive input, or an empty string if there is
+     * none.
+     */
+    String inputError() {
         return "";
     }
 
-    /** What an operator should know: why it does not work, or what went wrong just now. */
-    final String complaint() {
-        String lasting = trouble();
-        Figures.Trouble last = figures.lastTrouble();
-        return lasting.isEmpty() && last != null && age(last.time()) < NEWS_MILLIS
+    /** Returns the current error, else the last error of the past minute, else an empty string. */
+    final String currentOrRecentError() {
+        String ongoing = currentError();
+        MappingStats.ErrorInfo last = stats.lastError();
+        return ongoing.isEmpty() && last != null && ageMillis(last.time()) < RECENT_ERROR_MILLIS
                 ? last.cause()
-                : lasting;
+                : ongoing;
     }
 
     final String state() {
-        return spec.isPaused() ? "paused" : trouble().isEmpty() ? "running" : "failing";
+        return spec.isPaused() ? "paused" : currentError().isEmpty() ? "running" : "failing";
     }
 
-    /** How many events wait here, how many bytes that is, and since when the oldest does. */
-    record Depth(long size, long bytes, long oldest) {}
+    /** The number of queued events, their size in bytes and the timestamp of the oldest. */
+    record QueueDepth(long size, long bytes, long oldestTimestamp) {}
 
-    abstract Depth depth();
+    abstract QueueDepth queueDepth();
 
-    /** How many events are on disk, once it is closed. */
-    long left() throws IOException {
-        return letters.size();
+    /** Returns the number of events left on disk. Call after closing the mapping. */
+    long remainingEvents() throws IOException {
+        return deadLetters.size();
     }
 
-    /** How many records the broker still has for this node, as far as it tells. */
+    /** Returns this node's consumer lag in records, or 0 if the broker does not report it. */
     long lag() {
         return 0;
     }
 
-    /** Takes dead letters back to where they were before. */
+    /** Resubmits dead letters for delivery and returns how many were replayed. */
     abstract int replay(Collection<Long> ids) throws IOException;
 
-    /** What is in a dead letter, for people. */
-    abstract Map<String, Object> show(DeadLetter letter);
+    /** Returns a human-readable view of a dead letter's content. */
+    abstract Map<String, Object> describe(DeadLetter deadLetter);
 
     final Map<String, Object> status() {
-        Depth depth = depth();
+        QueueDepth depth = queueDepth();
         var status = new LinkedHashMap<String, Object>();
         status.put("name", spec.name());
         status.put("bridge", spec.link());
         status.put("state", state());
-        status.put("trouble", trouble());
-        status.put("in", figures.in.sum());
-        status.put("out", figures.out.sum());
-        status.put("retried", figures.retried.sum());
-        status.put("failed", figures.failed.sum());
-        status.put("filtered", figures.filtered.sum());
-        status.put("looped", figures.looped.sum());
+        status.put("trouble", currentError());
+        status.put("in", stats.received.sum());
+        status.put("out", stats.delivered.sum());
+        status.put("retried", stats.retried.sum());
+        status.put("failed", stats.failed.sum());
+        status.put("filtered", stats.filtered.sum());
+        status.put("looped", stats.looped.sum());
         status.put(
                 "dropped",
                 Map.of(
                         "full",
-                        figures.droppedFull.sum(),
+                        stats.droppedFull.sum(),
                         "old",
-                        figures.droppedOld.sum(),
+                        stats.droppedExpired.sum(),
                         "once",
-                        figures.droppedOnce.sum(),
+                        stats.droppedAtMostOnce.sum(),
                         "dead",
-                        letters.dropped()));
-        status.put("dead_letters", (long) letters.size());
+                        deadLetters.dropped()));
+        status.put("dead_letters", (long) deadLetters.size());
         status.put("queued", depth.size());
         status.put("queued_bytes", depth.bytes());
-        status.put("oldest_ms", age(depth.oldest()));
+        status.put("oldest_ms", ageMillis(depth.oldestTimestamp()));
         status.put("lag", lag());
-        Replicator.Standing standing = around.replicator().standing(spec.name());
-        status.put("follower", standing.follower());
-        status.put("follower_lacks_bytes", standing.behind());
-        status.put("followed", standing.followed());
-        status.put("taken_over", figures.takenOver.sum());
-        Figures.Trouble last = figures.lastTrouble();
+        QueueReplicator.ReplicationStatus replication = context.replicator().status(spec.name());
+        status.put("follower", replication.follower());
+        status.put("follower_lacks_bytes", replication.unreplicatedBytes());
+        status.put("followed", replication.replicaBytes());
+        status.put("taken_over", stats.takenOver.sum());
+        MappingStats.ErrorInfo last = stats.lastError();
         status.put("last_error", last == null ? "" : last.cause());
         status.put("last_error_time", last == null ? 0L : last.time());
         return status;
     }
 
-    static long age(long timestamp) {
+    static long ageMillis(long timestamp) {
         return timestamp == 0 ? 0 : Math.max(0, System.currentTimeMillis() - timestamp);
     }
 
-    /** Letters by their ids; all if none are named. */
-    final List<Long> ids(Collection<Long> named) {
-        return named.isEmpty() ? letters.ids() : List.copyOf(named);
+    /** Returns the requested IDs, or all dead letter IDs if none were requested. */
+    final List<Long> selectDeadLetterIds(Collection<Long> requested) {
+        return requested.isEmpty() ? deadLetters.ids() : List.copyOf(requested);
     }
 
-    /** Ends the work. What waits stays where it is, for whoever has this name next. */
+    /** Stops the mapping. Persisted events remain for the next mapping with the same name. */
     @Override
     public final void close() {
-        end();
+        beforeStop();
         isClosed = true;
         wake();
         try {
-            thread.join(PATIENCE_MILLIS);
+            thread.join(STOP_TIMEOUT_MILLIS);
             if (thread.isAlive()) {
                 thread.interrupt();
-                thread.join(PATIENCE_MILLIS);
+                thread.join(STOP_TIMEOUT_MILLIS);
             }
-            afterEnd();
-            letters.close();
+            afterStop();
+            deadLetters.close();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            LOG.warn("Mapping {} did not close as it should", spec.name(), e);
+            LOG.warn("Failed to close mapping {}", spec.name(), e);
         }
     }
 }

@@ -1,6 +1,7 @@
 /**
- * Bridges: links to brokers, and mappings that say what goes where by them. Private to its bundle;
- * connectors meet it through {@code io.patchbay.api.bridge}.
+ * The bridge runtime. A link is a named connection to an external broker, and a mapping defines
+ * which events or records are forwarded over it. Private to this bundle; connectors use {@code
+ * io.patchbay.api.bridge}.
  */
 @NullMarked
 package io.patchbay.bridge;

@@ -17,26 +17,26 @@ class BridgeComponentTest {
     @TempDir Path base;
 
     private BundleContext context() {
-        return proxy(
+        return stub(
                 BundleContext.class,
                 Map.of(
                         "getProperty",
                         base.toString(),
                         "getBundle",
-                        proxy(Bundle.class, Map.of("getVersion", Version.emptyVersion))));
+                        stub(Bundle.class, Map.of("getVersion", Version.emptyVersion))));
     }
 
-    /** One that gives the same answers each time. */
-    private static <T> T proxy(Class<T> type, Map<String, Object> answers) {
+    /** Creates a stub that returns a fixed value per method name. */
+    private static <T> T stub(Class<T> type, Map<String, Object> returnValues) {
         return type.cast(
                 Proxy.newProxyInstance(
                         type.getClassLoader(),
                         new Class<?>[] {type},
-                        (self, method, arguments) -> answers.get(method.getName())));
+                        (self, method, arguments) -> returnValues.get(method.getName())));
     }
 
     @Test
-    void mappingsGoOnWhileTheConfigurationChanges() throws Exception {
+    void keepsMappingRunningAcrossConfigurationChange() throws Exception {
         Files.createDirectories(base.resolve("etc"));
         Files.writeString(
                 base.resolve("etc/bridges.json"),
@@ -45,13 +45,13 @@ class BridgeComponentTest {
                   "name": "orders", "bridge": "erp", "action": {},
                   "match": {"realm": "realm1", "topic": "com.example.orders"}}]}
                 """);
-        var realm = new LocalRealm();
+        var realm = new FakeRealm();
         var component = new BridgeComponent(context(), Map.of(), realm, realm);
         try {
             Mapping before = component.bridges().mapping("orders").orElseThrow();
 
             component.modified(Map.of("broker_bridge.erp.url", "http://localhost"));
-            component.settled().toCompletableFuture().join();
+            component.reconcile().toCompletableFuture().join();
 
             assertThat(component.specs().links()).hasSize(1);
             assertThat(component.bridges().mapping("orders")).containsSame(before);

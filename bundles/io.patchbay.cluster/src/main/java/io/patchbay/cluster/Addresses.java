@@ -8,19 +8,19 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** Addresses as {@code host:port}; an IPv6 address may stand in brackets. */
+/** Parses and formats {@code host:port} addresses. IPv6 hosts may be enclosed in brackets. */
 final class Addresses {
     private static final int PORT_MAX = 65_535;
 
     private Addresses() {}
 
-    static String of(String host, int port) {
+    static String format(String host, int port) {
         return host.indexOf(':') < 0 || host.startsWith("[")
                 ? host + ":" + port
                 : "[" + host + "]:" + port;
     }
 
-    /** Whether that is a host and a port. */
+    /** Returns whether the address has a host and a valid port. */
     static boolean isValid(String address) {
         int port = port(address);
         return port > 0 && port <= PORT_MAX && !host(address).isEmpty();
@@ -33,7 +33,7 @@ final class Addresses {
                 : host;
     }
 
-    /** -1 if there is none. */
+    /** Returns the port, or -1 if there is none. */
     static int port(String address) {
         try {
             return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
@@ -42,8 +42,8 @@ final class Addresses {
         }
     }
 
-    /** Those by which other machines may reach this one. */
-    static List<String> ofThisMachine() {
+    /** Returns this machine's IPv4 addresses, excluding loopback and link-local ones. */
+    static List<String> localInterfaceAddresses() {
         try {
             return NetworkInterface.networkInterfaces()
                     .flatMap(NetworkInterface::inetAddresses)
@@ -58,7 +58,7 @@ final class Addresses {
         }
     }
 
-    /** Asks the name service, which may block. Unresolved if it knows of no such host. */
+    /** Resolves the host, which may block. Returns an unresolved address if the host is unknown. */
     static InetSocketAddress resolve(String address) {
         String host = host(address);
         try {

@@ -32,7 +32,7 @@ final class Bootstrap {
         this.identity = identity;
         this.seeds = new SeedTracker(settings.seeds());
         this.isForced = settings.forceBootstrap();
-        this.minimumNodes = settings.minimum().nodes();
+        this.minimumNodes = settings.quorum().nodes();
     }
 
     SeedTracker seeds() {
@@ -54,7 +54,7 @@ final class Bootstrap {
         return identity.get().map(loaded -> loaded.negotiate(peer)).orElse(Verdict.RETRY);
     }
 
-    BootstrapVote vote(Hello self, Collection<Link> links) {
+    BootstrapVote vote(HandshakeRequest self, Collection<Link> links) {
         if (claim().state() != State.EMPTY) {
             return BootstrapVote.WAIT;
         }
@@ -65,7 +65,8 @@ final class Bootstrap {
     }
 
     /** See {@link io.patchbay.api.cluster.Cluster#bootstrapBlocker}. */
-    Optional<String> blocker(Hello self, Collection<Link> links, Set<String> emptyNodes) {
+    Optional<String> blocker(
+            HandshakeRequest self, Collection<Link> links, Set<String> emptyNodes) {
         List<Link> linked = links.stream().filter(link -> link.node() != null).toList();
         Optional<String> unconfirmed =
                 describe(
@@ -84,7 +85,7 @@ final class Bootstrap {
                 .or(() -> describe("peers are still waiting for other nodes: ", waiting));
     }
 
-    private Optional<String> localBlocker(Hello self, Collection<Link> links) {
+    private Optional<String> localBlocker(HandshakeRequest self, Collection<Link> links) {
         var linked = new HashMap<String, String>();
         linked.put(self.node().name(), self.address());
         for (Link link : links) {

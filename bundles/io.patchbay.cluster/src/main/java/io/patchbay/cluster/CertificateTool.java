@@ -6,31 +6,31 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Makes the certificates of a cluster: {@code patchbay cluster}. */
+/** The {@code patchbay cluster} command, which generates the certificates of a cluster. */
 public final class CertificateTool {
     private static final String USAGE =
             """
             Usage: patchbay cluster COMMAND
 
-              ca           make the authority of a cluster: etc/tls/cluster-ca.crt and its key, which stays here
-              cert NAME    make the certificate of the node of that name: etc/tls/NAME.crt and NAME.key
-              cert '*'     make one that suits all nodes: etc/tls/any-node.crt and any-node.key
+              ca           create the cluster CA: etc/tls/cluster-ca.crt and its key (do not distribute the key)
+              cert NAME    issue a certificate for the named node: etc/tls/NAME.crt and NAME.key
+              cert '*'     issue a wildcard certificate for all nodes: etc/tls/any-node.crt and any-node.key
 
-            Exit code 0: done, 1: not done, 2: wrong arguments
+            Exit code 0: success, 1: failure, 2: invalid arguments
             """;
 
-    private static final String NAME = "[A-Za-z0-9._@-]{1,64}";
-    private static final String ANY = "*";
+    private static final String NAME_PATTERN = "[A-Za-z0-9._@-]{1,64}";
+    private static final String WILDCARD = "*";
 
-    private final Path folder;
+    private final Path directory;
     private final PrintStream out;
     private final PrintStream err;
 
     /**
-     * @param base the folder that holds {@code etc/}
+     * @param base the directory that contains {@code etc/}
      */
     CertificateTool(Path base, PrintStream out, PrintStream err) {
-        this.folder = base.resolve("etc").resolve("tls");
+        this.directory = base.resolve("etc").resolve("tls");
         this.out = out;
         this.err = err;
     }
@@ -40,14 +40,14 @@ public final class CertificateTool {
         System.exit(new CertificateTool(base, System.out, System.err).run(List.of(arguments)));
     }
 
-    /** The exit code. */
+    /** Runs the command and returns the exit code. */
     int run(List<String> arguments) {
         try {
             return switch (arguments.isEmpty() ? "" : arguments.getFirst()) {
-                case "ca" -> arguments.size() == 1 ? authority() : usage();
+                case "ca" -> arguments.size() == 1 ? createAuthority() : usage();
                 case "cert" ->
-                        arguments.size() == 2 && isName(arguments.get(1))
-                                ? node(arguments.get(1))
+                        arguments.size() == 2 && isValidName(arguments.get(1))
+                                ? issueNodeCertificate(arguments.get(1))
                                 : usage();
                 default -> usage();
             };
@@ -57,8 +57,8 @@ public final class CertificateTool {
         }
     }
 
-    private static boolean isName(String name) {
-        return name.matches(NAME) || name.equals(ANY);
+    private static boolean isValidName(String name) {
+        return name.matches(NAME_PATTERN) || name.equals(WILDCARD);
     }
 
     private int usage() {
@@ -66,30 +66,34 @@ public final class CertificateTool {
         return 2;
     }
 
-    private int authority() throws IOException {
-        Files.createDirectories(folder);
-        KeyPairFiles made = KeyPairFiles.in(folder, "cluster-ca");
-        made.refuseExisting();
-        new Authority(made).create();
-        out.println("The authority is " + made.certificate() + "; every node needs a copy.");
-        out.println("Keep " + made.key() + " safe: who has it can make nodes of this cluster.");
+    private int createAuthority() throws IOException {
+        Files.createDirectories(directory);
+        KeyPairFiles target = KeyPairFiles.in(directory, "cluster-ca");
+        target.requireAbsent();
+        new CertificateAuthority(target).create();
+        out.println(
+                "Created the CA certificate " + target.certificate() + "; copy it to every node.");
+        out.println(
+                "Keep "
+                        + target.key()
+                        + " secret: it can issue node certificates for this cluster.");
         return 0;
     }
 
-    private int node(String name) throws IOException {
-        KeyPairFiles authority = KeyPairFiles.in(folder, "cluster-ca");
+    private int issueNodeCertificate(String name) throws IOException {
+        KeyPairFiles authority = KeyPairFiles.in(directory, "cluster-ca");
         if (!Files.isReadable(authority.key())) {
             throw new IOException(
-                    authority.key() + " cannot be read: make it by `patchbay cluster ca`");
+                    authority.key() + " cannot be read; create it with `patchbay cluster ca`");
         }
-        KeyPairFiles made = KeyPairFiles.in(folder, name.equals(ANY) ? "any-node" : name);
-        made.refuseExisting();
-        new Authority(authority).issue(name, made);
+        KeyPairFiles target = KeyPairFiles.in(directory, name.equals(WILDCARD) ? "any-node" : name);
+        target.requireAbsent();
+        new CertificateAuthority(authority).issue(name, target);
         out.println(
-                "For etc/io.patchbay.cluster.cfg of "
-                        + (name.equals(ANY) ? "any node:" : name + ":"));
-        out.println("tls.certificate.file = etc/tls/" + made.certificate().getFileName());
-        out.println("tls.key.file = etc/tls/" + made.key().getFileName());
+                "Add to etc/io.patchbay.cluster.cfg on "
+                        + (name.equals(WILDCARD) ? "every node:" : name + ":"));
+        out.println("tls.certificate.file = etc/tls/" + target.certificate().getFileName());
+        out.println("tls.key.file = etc/tls/" + target.key().getFileName());
         out.println("tls.client.ca.file = etc/tls/" + authority.certificate().getFileName());
         return 0;
     }

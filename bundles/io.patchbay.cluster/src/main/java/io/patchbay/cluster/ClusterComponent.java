@@ -1,15 +1,15 @@
 package io.patchbay.cluster;
 
-import io.patchbay.api.cluster.ChannelUser;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.ClusterIdentity;
-import io.patchbay.api.cluster.Expulsion;
+import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.cluster.NodeRemovalListener;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.cluster.Watchers.View;
+import io.patchbay.cluster.MembershipListeners.View;
 import io.patchbay.transport.netty.EventLoops;
 import io.patchbay.transport.netty.ListenerSettings;
 import io.patchbay.transport.netty.NettyLoop;
@@ -41,7 +41,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** This node as one of a cluster. */
+/** The Declarative Services component that implements {@link Cluster} for the local node. */
 @Component(
         name = ClusterComponent.PID,
         configurationPid = ClusterComponent.PID,
@@ -55,28 +55,31 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     @ObjectClassDefinition(name = "Cluster")
     @interface Config {
-        @AttributeDefinition(description = "Name of this node, which it keeps; empty = the host's")
+        @AttributeDefinition(description = "Stable name of this node; empty = the host name")
         String name() default "";
 
-        @AttributeDefinition(description = "Name that all nodes of the cluster have in common")
+        @AttributeDefinition(description = "Cluster name, which must be the same on all nodes")
         String cluster() default "patchbay";
 
         @AttributeDefinition(
-                description =
-                        "Where other nodes may be: host, host:port, srv:NAME, file:PATH; by commas")
+                description = "Comma-separated seed nodes: host, host:port, srv:NAME or file:PATH")
         String seeds() default "";
 
-        @AttributeDefinition(description = "Address to listen on; beyond loopback it takes TLS")
+        @AttributeDefinition(
+                description = "Address to listen on; non-loopback addresses require TLS")
         String host() default "127.0.0.1";
 
-        @AttributeDefinition(description = "TCP port; -1 = none: the node stays alone")
-        int port() default ClusterSettings.PORT;
+        @AttributeDefinition(description = "TCP port; -1 disables clustering")
+        int port() default ClusterSettings.DEFAULT_PORT;
 
         @AttributeDefinition(
-                description = "Host or host:port where others reach this node; empty = host")
+                description =
+                        "Host or host:port advertised to other nodes; empty = the listen address")
         String address() default "";
 
-        @AttributeDefinition(description = "After so long without finding anybody it serves alone")
+        @AttributeDefinition(
+                description =
+                        "Time to wait for another node before serving standalone, in milliseconds")
         int search_timeout_ms() default 30_000;
 
         @AttributeDefinition(description = "Initialise a new cluster even if seeds are unreachable")
@@ -84,54 +87,61 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
         @AttributeDefinition(
                 description =
-                        "A node that reaches fewer, itself included, serves no clients; 0 = it"
-                                + " always does")
+                        "Minimum number of reachable nodes, including this one,"
+                                + " required to serve clients; 0 = no minimum")
         int nodes_min() default 0;
 
-        @AttributeDefinition(description = "How long it may reach fewer")
+        @AttributeDefinition(
+                description =
+                        "Time the node may stay below nodes.min before it stops serving, in milliseconds")
         int nodes_min_timeout_ms() default 10_000;
 
         @AttributeDefinition(
-                description = "A node that is away for longer is forgotten, in seconds; 0 = never")
+                description =
+                        "Time after which an unreachable node is evicted, in seconds; 0 = never")
         int absence_limit_s() default 0;
 
-        @AttributeDefinition(description = "A node silent so long is asked whether it is there")
+        @AttributeDefinition(
+                description = "Idle time before a ping is sent to a node, in milliseconds")
         int heartbeat_interval_ms() default 1_000;
 
-        @AttributeDefinition(description = "How long it may take to answer")
+        @AttributeDefinition(
+                description = "Time to wait for the response to a ping, in milliseconds")
         int heartbeat_timeout_ms() default 2_500;
 
-        @AttributeDefinition(description = "Largest message between nodes")
+        @AttributeDefinition(description = "Maximum size of a message between nodes, in bytes")
         int message_limit_bytes() default 33_554_432;
 
-        @AttributeDefinition(description = "What may wait for a node on one channel")
+        @AttributeDefinition(
+                description = "Maximum size of the outbound queue of one channel, in bytes")
         long queue_limit_bytes() default 536_870_912;
 
         @AttributeDefinition(description = "PEM file with the certificate of this node")
         String tls_certificate_file() default "";
 
-        @AttributeDefinition(description = "PEM file with its private key, PKCS#8")
+        @AttributeDefinition(
+                description = "PEM file with the private key of this node, in PKCS#8 format")
         String tls_key_file() default "";
 
-        @AttributeDefinition(description = "PEM file with the authority of the cluster")
+        @AttributeDefinition(description = "PEM file with the certificate of the cluster CA")
         String tls_client_ca_file() default "";
     }
 
     private final EventLoops loops;
-    private final NettyLoop clock;
+    private final NettyLoop timerLoop;
     private final Path base;
     private final Node self;
-    private final Watchers watchers;
-    private final List<ChannelUser> users = new ArrayList<>();
-    private final Runnable giveUp;
-    private final List<String> joined = new ArrayList<>();
-    private final List<Expulsion> expulsions = new CopyOnWriteArrayList<>();
+    private final MembershipListeners listeners;
+    private final List<ClusterProtocol> protocols = new ArrayList<>();
+    private final Runnable shutdownAction;
+    private final List<String> joinedSeeds = new ArrayList<>();
+    private final List<NodeRemovalListener> removalListeners = new CopyOnWriteArrayList<>();
     private Map<String, Object> properties = Map.of();
     private @Nullable ClusterSettings settings;
     private volatile @Nullable Membership membership;
     private volatile boolean isStandalone;
     private final AtomicReference<@Nullable ClusterIdentity> identity = new AtomicReference<>();
-    private volatile String problem = "";
+    private volatile String currentError = "";
 
     @Activate
     public ClusterComponent(
@@ -140,36 +150,40 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                 loops,
                 Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse(".")),
                 properties,
-                () -> stop(bundle));
+                () -> stopFramework(bundle));
     }
 
     /**
-     * @param giveUp called, once or more, if this node cannot be part of the cluster that it found
+     * @param shutdownAction shuts down the router if this node cannot be a member of the cluster;
+     *     may be called more than once
      */
-    ClusterComponent(EventLoops loops, Path base, Map<String, Object> properties, Runnable giveUp) {
-        this.giveUp = giveUp;
+    ClusterComponent(
+            EventLoops loops, Path base, Map<String, Object> properties, Runnable shutdownAction) {
+        this.shutdownAction = shutdownAction;
         this.loops = loops;
-        this.clock = loops.next();
+        this.timerLoop = loops.next();
         this.base = base;
-        String name = Settings.of(PID, Config.class, properties).text("name");
+        String name = Settings.of(PID, Config.class, properties).getString("name");
         this.self =
                 new Node(
                         name.isEmpty() ? HostName.get() : name,
                         new SecureRandom().nextLong(Long.MAX_VALUE));
-        this.watchers = new Watchers(clock, new View(Set.of(self), true, true));
+        this.listeners = new MembershipListeners(timerLoop, new View(Set.of(self), true, true));
         modified(properties);
     }
 
-    /** What is wrong is told once; then the former configuration stays in force. */
+    /**
+     * Applies a configuration. If it fails validation, logs the error and keeps the previous one.
+     */
     @Modified
     synchronized void modified(Map<String, Object> changed) {
         properties = changed;
         try {
             var next = ClusterSettings.of(Settings.of(PID, Config.class, properties), base);
-            ClusterSettings former = settings;
+            ClusterSettings previous = settings;
             settings = next;
-            if (membership != null && former != null && next.differsInSeedsOnly(former)) {
-                membership.lookAt(next.seeds().and(joined));
+            if (membership != null && previous != null && next.differsInSeedsOnly(previous)) {
+                membership.updateSeeds(next.seeds().plus(joinedSeeds));
                 return;
             }
             if (membership != null) {
@@ -177,13 +191,14 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                 membership = null;
             }
             isStandalone = false;
-            problem = "";
+            currentError = "";
             next.listener()
                     .ifPresentOrElse(
-                            listener -> open(next.withSeeds(joined), listener), this::beAlone);
-        } catch (InvalidSetting e) {
+                            listener -> open(next.withSeeds(joinedSeeds), listener),
+                            this::runStandalone);
+        } catch (InvalidSettingException e) {
             LOG.error("{}", e.getMessage());
-            problem = e.getMessage();
+            currentError = e.getMessage();
         }
     }
 
@@ -192,53 +207,56 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
             membership =
                     new Membership(
                             loops,
-                            clock,
+                            timerLoop,
                             self,
                             settings,
                             listener,
-                            folder(),
-                            users,
-                            watchers,
+                            dataDirectory(),
+                            protocols,
+                            listeners,
                             this::identity,
-                            this::conflict,
-                            this::tooLongAway);
-        } catch (InvalidSetting e) {
-            boolean hasOthers =
+                            this::onNameConflict,
+                            this::evict);
+        } catch (InvalidSettingException e) {
+            boolean expectsPeers =
                     !settings.seeds().entries().isEmpty()
-                            || settings.minimum().nodes() > 1
-                            || !new KnownNodes(folder().resolve("nodes")).read().isEmpty();
-            if (hasOthers) {
+                            || settings.quorum().nodes() > 1
+                            || !new KnownNodes(dataDirectory().resolve("nodes")).read().isEmpty();
+            if (expectsPeers) {
                 throw e;
             }
-            // Another router may have that port: this one needs none to serve alone.
-            LOG.warn("{}; no other node can link with this one", e.getMessage());
-            beAlone();
+            // Another router may be using the port, and a standalone node does not need it.
+            LOG.warn("{}; running standalone without a cluster listener", e.getMessage());
+            runStandalone();
         }
     }
 
-    /** There are no others, and none are looked for. */
-    private void beAlone() {
+    /** Publishes a view with only the local node and no discovery in progress. */
+    private void runStandalone() {
         isStandalone = true;
-        watchers.change(new View(Set.of(self), false, false));
+        listeners.update(new View(Set.of(self), false, false));
     }
 
-    private Path folder() {
+    private Path dataDirectory() {
         return base.resolve("data").resolve("cluster");
     }
 
-    /** Two nodes of one name would be taken for one: the later one does not start. */
-    private void conflict(String where) {
-        giveUp(where + ": give this node another name");
+    /**
+     * Shuts down this node because a running node has the same name and the two would be
+     * indistinguishable.
+     */
+    private void onNameConflict(String message) {
+        shutdownNode(message + "; give this node a different name");
     }
 
     @Override
-    public void giveUp(String why) {
-        problem = why;
-        LOG.error("Cluster: {}; this router ends", why);
-        giveUp.run();
+    public void shutdownNode(String reason) {
+        currentError = reason;
+        LOG.error("Cluster: {}; shutting down this router", reason);
+        shutdownAction.run();
     }
 
-    private static void stop(BundleContext bundle) {
+    private static void stopFramework(BundleContext bundle) {
         Thread.ofPlatform()
                 .name("patchbay-cluster-stop")
                 .start(
@@ -246,66 +264,73 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                             try {
                                 bundle.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).stop();
                             } catch (BundleException e) {
-                                LOG.error("The router does not stop", e);
+                                LOG.error("Failed to stop the OSGi framework", e);
                             }
                         });
     }
 
-    /** Looks for others at one more address, until the router ends. */
+    /** Adds a seed address until the router stops. */
     synchronized void join(String address) {
-        joined.add(address);
+        joinedSeeds.add(address);
         modified(properties);
     }
 
-    /** Ends the links with all others; none are made before a change, or the next start. */
+    /**
+     * Closes all links. No new links are opened until the next join, configuration change or
+     * restart.
+     */
     synchronized void leave() {
-        joined.clear();
+        joinedSeeds.clear();
         if (membership != null) {
-            membership.links().forgetAll();
+            membership.links().clearKnownNodes();
             membership.close();
             membership = null;
-            beAlone();
+            runStandalone();
         }
     }
 
-    private void tooLongAway(String name) {
+    private void evict(String name) {
         Thread.ofVirtual()
                 .name("patchbay-cluster-forget")
                 .start(
                         () -> {
-                            if (forget(name)) {
+                            if (removeNode(name)) {
                                 LOG.warn(
-                                        "Cluster: {} was away for too long and is forgotten", name);
+                                        "Cluster: evicted node {}, which was"
+                                                + " unreachable for longer than the eviction"
+                                                + " timeout",
+                                        name);
                             }
                         });
     }
 
     /**
-     * Looks no more for a node that is gone for good: it must not come back with what it had.
-     * Returns whether it was known.
+     * Removes a node permanently. The node must discard its data before it rejoins.
+     *
+     * @return whether the node was known
      */
-    synchronized boolean forget(String name) {
-        boolean known = membership != null && membership.links().forget(name);
+    synchronized boolean removeNode(String name) {
+        boolean known = membership != null && membership.links().removeNode(name);
         if (known) {
-            expulsions.forEach(expulsion -> expulsion.expel(name));
+            removalListeners.forEach(listener -> listener.onNodeRemoved(name));
         }
         return known;
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addExpulsion(Expulsion expulsion) {
-        expulsions.add(expulsion);
+    void addRemovalListener(NodeRemovalListener listener) {
+        removalListeners.add(listener);
     }
 
-    void removeExpulsion(Expulsion expulsion) {
-        expulsions.remove(expulsion);
+    void removeRemovalListener(NodeRemovalListener listener) {
+        removalListeners.remove(listener);
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     synchronized void addIdentity(ClusterIdentity added) {
         identity.set(added);
         if (membership != null && settings != null) {
-            membership.lookAt(settings.seeds().and(joined));
+            membership.updateSeeds(settings.seeds().plus(joinedSeeds));
         }
     }
 
@@ -335,7 +360,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         }
     }
 
-    /** Those to nodes that cannot be reached now, too. */
+    /** Returns all links, including those to unreachable nodes. */
     synchronized List<Link> links() {
         return membership == null ? List.of() : membership.links().all();
     }
@@ -348,21 +373,21 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    synchronized void addUser(ChannelUser user) {
-        users.add(user);
+    synchronized void addProtocol(ClusterProtocol protocol) {
+        protocols.add(protocol);
         if (membership != null) {
-            membership.links().add(user);
+            membership.links().add(protocol);
         }
     }
 
-    synchronized void removeUser(ChannelUser user) {
-        users.remove(user);
+    synchronized void removeProtocol(ClusterProtocol protocol) {
+        protocols.remove(protocol);
         if (membership != null) {
-            membership.links().remove(user);
+            membership.links().remove(protocol);
         }
     }
 
-    /** Where others reach this node; empty if they cannot. */
+    /** Returns the advertised address, or empty if this node is not listening. */
     synchronized Optional<String> address() {
         return Optional.ofNullable(membership).map(running -> running.links().self().address());
     }
@@ -373,23 +398,23 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     @Override
-    public Set<Node> present() {
-        return watchers.view().present();
+    public Set<Node> reachableNodes() {
+        return listeners.view().reachableNodes();
     }
 
     @Override
-    public boolean isSearching() {
-        return watchers.view().searching();
+    public boolean isDiscovering() {
+        return listeners.view().discovering();
     }
 
     @Override
     public boolean isIsolated() {
-        return watchers.view().isolated();
+        return listeners.view().isolated();
     }
 
     @Override
-    public Watch watch(Listener listener) {
-        return watchers.watch(listener);
+    public ListenerRegistration watch(Listener listener) {
+        return listeners.watch(listener);
     }
 
     @Override
@@ -401,14 +426,14 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     @Override
     public Optional<String> waitingFor() {
-        if (!problem.isEmpty()) {
-            return Optional.of("the cluster: " + problem);
+        if (!currentError.isEmpty()) {
+            return Optional.of("the cluster: " + currentError);
         }
         if (isIsolated()) {
-            return Optional.of("the cluster: too few nodes can be reached to serve clients");
+            return Optional.of("the cluster: too few nodes are reachable to serve clients");
         }
-        return isSearching()
-                ? Optional.of("the cluster: no other node has answered yet")
+        return isDiscovering()
+                ? Optional.of("the cluster: no other node has been discovered yet")
                 : Optional.empty();
     }
 }

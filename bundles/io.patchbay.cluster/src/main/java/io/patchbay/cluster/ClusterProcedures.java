@@ -30,7 +30,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code bondy.cluster.*}, and the events that tell of links. */
+/**
+ * Implements the {@code bondy.cluster.*} procedures and publishes the connection up and down
+ * events.
+ */
 @Component(
         name = "io.patchbay.cluster.management",
         immediate = true,
@@ -40,8 +43,8 @@ public final class ClusterProcedures implements ManagementProcedures {
     private static final String NAME = "name";
 
     private final ClusterComponent cluster;
-    private final ClusterComponent.Watch watch;
-    private Set<Node> known = Set.of();
+    private final ClusterComponent.ListenerRegistration registration;
+    private Set<Node> lastReachable = Set.of();
 
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
@@ -52,12 +55,12 @@ public final class ClusterProcedures implements ManagementProcedures {
     @Activate
     public ClusterProcedures(@Reference ClusterComponent cluster) {
         this.cluster = cluster;
-        this.watch = cluster.watch(this::changed);
+        this.registration = cluster.watch(this::onMembershipChanged);
     }
 
     @Deactivate
     void deactivate() {
-        watch.close();
+        registration.close();
     }
 
     @Override
@@ -72,7 +75,7 @@ public final class ClusterProcedures implements ManagementProcedures {
     }
 
     private CompletionStage<Payload> members(ManagementCall call) {
-        return answer(cluster.present().stream().map(Node::name).sorted().toList());
+        return completed(cluster.reachableNodes().stream().map(Node::name).sorted().toList());
     }
 
     private CompletionStage<Payload> info(ManagementCall call) {
@@ -80,21 +83,21 @@ public final class ClusterProcedures implements ManagementProcedures {
         info.put("nodename", cluster.self().name());
         info.put(
                 "cluster_id", cluster.identity().map(identity -> identity.claim().id()).orElse(""));
-        info.put("run", Long.toString(cluster.self().run()));
+        info.put("run", Long.toString(cluster.self().bootId()));
         info.put(ADDRESS, cluster.address().orElse(""));
-        info.put("nodes", cluster.present().size());
+        info.put("nodes", cluster.reachableNodes().size());
         info.put(
                 "missing",
                 cluster.links().stream()
                         .filter(link -> link.node() == null)
                         .map(Link::name)
                         .toList());
-        info.put("searching", cluster.isSearching());
-        return answer(info);
+        info.put("searching", cluster.isDiscovering());
+        return completed(info);
     }
 
     private CompletionStage<Payload> connections(ManagementCall call) {
-        return answer(cluster.links().stream().map(ClusterProcedures::describe).toList());
+        return completed(cluster.links().stream().map(ClusterProcedures::describe).toList());
     }
 
     private static Map<String, Object> describe(Link link) {
@@ -102,65 +105,67 @@ public final class ClusterProcedures implements ManagementProcedures {
         connection.put("node", link.name());
         connection.put(ADDRESS, link.address());
         connection.put("connected", link.node() != null);
-        connection.put("channels", link.channels());
+        connection.put("channels", link.channelCounts());
         connection.put("clock_skew_ms", link.skewMillis());
         return connection;
     }
 
     private CompletionStage<Payload> join(ManagementCall call) {
-        String address = call.string(ADDRESS);
+        String address = call.stringArg(ADDRESS);
         if (!Addresses.isValid(address)) {
-            throw ManagementError.because(
+            throw ManagementError.exception(
                     ManagementError.INVALID_VALUE,
-                    "argument '" + ADDRESS + "' is no HOST:PORT",
+                    "argument '" + ADDRESS + "' must have the form HOST:PORT",
                     ADDRESS);
         }
         cluster.join(address);
-        return answer(null);
+        return completed(null);
     }
 
     private CompletionStage<Payload> leave(ManagementCall call) {
-        return CompletableFuture.runAsync(cluster::leave).thenApply(left -> Payload.EMPTY);
+        return CompletableFuture.runAsync(cluster::leave).thenApply(ignored -> Payload.EMPTY);
     }
 
     private CompletionStage<Payload> forget(ManagementCall call) {
-        String name = call.string(NAME);
-        if (cluster.present().stream().anyMatch(node -> node.name().equals(name))) {
-            throw ManagementError.because(
-                    ManagementError.INVALID_VALUE, "the node '" + name + "' is there", NAME);
+        String name = call.stringArg(NAME);
+        if (cluster.reachableNodes().stream().anyMatch(node -> node.name().equals(name))) {
+            throw ManagementError.exception(
+                    ManagementError.INVALID_VALUE,
+                    "node '" + name + "' is reachable and cannot be removed",
+                    NAME);
         }
-        if (!cluster.forget(name)) {
-            throw ManagementError.because(
-                    ManagementError.NOT_FOUND, "no node '" + name + "' is missing", NAME);
+        if (!cluster.removeNode(name)) {
+            throw ManagementError.exception(
+                    ManagementError.NOT_FOUND, "no unreachable node is named '" + name + "'", NAME);
         }
-        return answer(null);
+        return completed(null);
     }
 
-    private static CompletionStage<Payload> answer(@Nullable Object result) {
+    private static CompletionStage<Payload> completed(@Nullable Object result) {
         return CompletableFuture.completedStage(
                 result == null ? Payload.EMPTY : Payload.of(result));
     }
 
-    private void changed(Set<Node> present) {
-        Set<Node> former = known;
-        known = present;
-        tell("up", without(present, former));
-        tell("down", without(former, present));
+    private void onMembershipChanged(Set<Node> reachable) {
+        Set<Node> previous = lastReachable;
+        lastReachable = reachable;
+        publishEvents("up", difference(reachable, previous));
+        publishEvents("down", difference(previous, reachable));
     }
 
-    private static Set<Node> without(Set<Node> all, Set<Node> those) {
-        var rest = new HashSet<>(all);
-        rest.removeAll(those);
-        return rest;
+    private static Set<Node> difference(Set<Node> all, Set<Node> excluded) {
+        var remaining = new HashSet<>(all);
+        remaining.removeAll(excluded);
+        return remaining;
     }
 
-    private void tell(String what, Set<Node> nodes) {
-        ManagementEvents told = events;
+    private void publishEvents(String event, Set<Node> nodes) {
+        ManagementEvents publisher = events;
         for (Node node : nodes) {
-            if (told != null && !node.equals(cluster.self())) {
-                told.publish(
+            if (publisher != null && !node.equals(cluster.self())) {
+                publisher.publish(
                         RealmDirectory.MASTER,
-                        Uri.of("bondy.cluster.connection." + what),
+                        Uri.of("bondy.cluster.connection." + event),
                         Payload.of(node.name()));
             }
         }

@@ -1,7 +1,7 @@
 package io.patchbay.cluster;
 
 import io.netty.handler.ssl.ClientAuth;
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.transport.netty.ListenerSettings;
 import io.patchbay.transport.netty.TlsSettings;
@@ -20,9 +20,9 @@ import java.util.Set;
  *
  * @param cluster the name that all nodes of the cluster have in common
  * @param address where others reach this node
- * @param minimum of nodes that this one must reach to serve clients
- * @param absence after so long a node that is gone is forgotten; 0 = never
- * @param searchTimeout after so long without an answer of any seed the node serves alone
+ * @param quorum of nodes that this one must reach to serve clients
+ * @param evictionTimeout after so long a node that is gone is forgotten; 0 = never
+ * @param discoveryTimeout after so long without an answer of any seed the node serves alone
  * @param forceBootstrap whether a cluster may be initialised although seeds are unreachable
  */
 record ClusterSettings(
@@ -31,59 +31,63 @@ record ClusterSettings(
         String address,
         Seeds seeds,
         LinkSettings links,
-        Reach.Minimum minimum,
-        Duration absence,
-        Duration searchTimeout,
+        PartitionMonitor.Quorum quorum,
+        Duration evictionTimeout,
+        Duration discoveryTimeout,
         boolean forceBootstrap) {
 
-    static final int PORT = 18_086;
+    static final int DEFAULT_PORT = 18_086;
 
     private static final int PORT_MAX = 65_535;
     private static final int DAY_MS = 86_400_000;
     private static final int MESSAGE_MIN = 1 << 16;
     private static final int MESSAGE_MAX = 1 << 28;
-    private static final int NODES_CHANNELS_MAX = 10_000;
+    private static final int MAX_CONNECTIONS = 10_000;
     private static final int NODES_MAX = 1_000;
 
     /**
-     * @param base what relative paths begin at
-     * @throws InvalidSetting naming the key that cannot be used
+     * Parses and validates the configuration.
+     *
+     * @param base the directory against which relative paths are resolved
+     * @throws InvalidSettingException if a value is invalid
      */
     static ClusterSettings of(Settings settings, Path base) {
-        int port = settings.integer("port", -1, PORT_MAX);
+        int port = settings.getInt("port", -1, PORT_MAX);
         return new ClusterSettings(
-                settings.text("cluster"),
+                settings.getString("cluster"),
                 port < 0 ? Optional.empty() : Optional.of(listener(settings, port, base)),
-                port < 0 ? "" : address(settings, Addresses.ofThisMachine()),
+                port < 0 ? "" : advertisedAddress(settings, Addresses.localInterfaceAddresses()),
                 seeds(settings, base),
                 new LinkSettings(
-                        settings.integer("message.limit.bytes", MESSAGE_MIN, MESSAGE_MAX),
-                        settings.number("queue.limit.bytes", MESSAGE_MIN, Long.MAX_VALUE),
+                        settings.getInt("message.limit.bytes", MESSAGE_MIN, MESSAGE_MAX),
+                        settings.getLong("queue.limit.bytes", MESSAGE_MIN, Long.MAX_VALUE),
                         millis(settings, "heartbeat.interval.ms"),
                         millis(settings, "heartbeat.timeout.ms")),
-                new Reach.Minimum(
-                        settings.integer("nodes.min", 0, NODES_MAX),
+                new PartitionMonitor.Quorum(
+                        settings.getInt("nodes.min", 0, NODES_MAX),
                         millis(settings, "nodes.min.timeout.ms")),
-                Duration.ofSeconds(settings.integer("absence.limit.s", 0, Integer.MAX_VALUE)),
-                Duration.ofMillis(settings.integer("search.timeout.ms", 0, DAY_MS)),
-                settings.flag("bootstrap.force"));
+                Duration.ofSeconds(settings.getInt("absence.limit.s", 0, Integer.MAX_VALUE)),
+                Duration.ofMillis(settings.getInt("search.timeout.ms", 0, DAY_MS)),
+                settings.getBoolean("bootstrap.force"));
     }
 
-    /** With more places where other nodes may be. */
-    ClusterSettings withSeeds(List<String> more) {
+    /** Returns a copy with additional seeds. */
+    ClusterSettings withSeeds(List<String> additional) {
         return new ClusterSettings(
                 cluster,
                 listener,
                 address,
-                seeds.and(more),
+                seeds.plus(additional),
                 links,
-                minimum,
-                absence,
-                searchTimeout,
+                quorum,
+                evictionTimeout,
+                discoveryTimeout,
                 forceBootstrap);
     }
 
-    /** Whether the links that there are can stay. */
+    /**
+     * Returns whether all settings but the seeds are equal, so that existing links can stay open.
+     */
     boolean differsInSeedsOnly(ClusterSettings other) {
         return equals(
                 new ClusterSettings(
@@ -92,71 +96,77 @@ record ClusterSettings(
                         other.address,
                         seeds,
                         other.links,
-                        other.minimum,
-                        other.absence,
-                        other.searchTimeout,
+                        other.quorum,
+                        other.evictionTimeout,
+                        other.discoveryTimeout,
                         other.forceBootstrap));
     }
 
     private static Seeds seeds(Settings settings, Path base) {
-        List<String> entries = settings.list("seeds");
+        List<String> entries = settings.getStringList("seeds");
         if (!entries.stream().allMatch(Seeds::isValid)) {
-            throw settings.invalid("seeds", "host, host:port, srv:NAME or file:PATH, by commas");
+            throw settings.invalid(
+                    "seeds", "a comma-separated list of host, host:port, srv:NAME or file:PATH");
         }
-        return new Seeds(entries, PORT, base);
+        return new Seeds(entries, DEFAULT_PORT, base);
     }
 
     /**
-     * Where others reach this node; if nobody has said it, where it listens.
+     * Returns the advertised address, which defaults to the listen address.
      *
-     * @param own the addresses of this machine
+     * @param localAddresses the addresses of this machine
      */
-    static String address(Settings settings, List<String> own) {
-        String given = settings.text("address");
-        if (!given.isEmpty()) {
-            return given;
+    static String advertisedAddress(Settings settings, List<String> localAddresses) {
+        String configured = settings.getString("address");
+        if (!configured.isEmpty()) {
+            return configured;
         }
-        String host = settings.text("host");
-        if (!resolved(settings, host).isAnyLocalAddress()) {
+        String host = settings.getString("host");
+        if (!resolve(settings, host).isAnyLocalAddress()) {
             return host;
         }
-        if (own.size() == 1) {
-            return own.getFirst();
+        if (localAddresses.size() == 1) {
+            return localAddresses.getFirst();
         }
         throw settings.invalid(
-                "address", "one of " + own + ", where others reach this node, as host is " + host);
+                "address",
+                "one of "
+                        + localAddresses
+                        + " to advertise to other nodes, because host is "
+                        + host);
     }
 
     private static Duration millis(Settings settings, String key) {
-        return Duration.ofMillis(settings.integer(key, 1, DAY_MS));
+        return Duration.ofMillis(settings.getInt(key, 1, DAY_MS));
     }
 
     private static ListenerSettings listener(Settings settings, int port, Path base) {
         Optional<TlsSettings> tls = tls(settings, base);
-        String host = settings.text("host");
+        String host = settings.getString("host");
         if (tls.isEmpty() && !isLoopback(settings, host)) {
             throw settings.invalid(
                     "host",
-                    "a loopback address, as there is no tls.certificate.file; `bin/patchbay cluster"
-                            + " ca` and `bin/patchbay cluster cert` make certificates");
+                    "a loopback address, because tls.certificate.file is not set;"
+                            + " create certificates with `bin/patchbay cluster ca` and"
+                            + " `bin/patchbay cluster cert`");
         }
         return new ListenerSettings(
                 "cluster",
                 settings.source(),
                 host,
-                OptionalInt.of(ListenerSettings.moved(port)),
+                OptionalInt.of(ListenerSettings.applyPortOffset(port)),
                 Optional.empty(),
                 Set.of(),
                 128,
-                NODES_CHANNELS_MAX,
+                MAX_CONNECTIONS,
                 tls);
     }
 
     private static boolean isLoopback(Settings settings, String host) {
-        return resolved(settings, host).isLoopbackAddress();
+        return resolve(settings, host).isLoopbackAddress();
     }
 
-    private static InetAddress resolved(Settings settings, String host) {
+    private static InetAddress resolve(Settings settings, String host) {
         try {
             return InetAddress.getByName(host);
         } catch (UnknownHostException e) {
@@ -164,9 +174,9 @@ record ClusterSettings(
         }
     }
 
-    /** Both sides show a certificate, and of the same authority. */
+    /** Returns the mutual TLS settings. Both sides must present a certificate from the same CA. */
     private static Optional<TlsSettings> tls(Settings settings, Path base) {
-        Optional<Path> certificate = settings.path("tls.certificate.file");
+        Optional<Path> certificate = settings.getPath("tls.certificate.file");
         if (certificate.isEmpty()) {
             return Optional.empty();
         }
@@ -180,7 +190,10 @@ record ClusterSettings(
     }
 
     private static Path required(Settings settings, String key) {
-        return settings.path(key)
-                .orElseThrow(() -> settings.invalid(key, "a PEM file, as there is a certificate"));
+        return settings.getPath(key)
+                .orElseThrow(
+                        () ->
+                                settings.invalid(
+                                        key, "a PEM file, because tls.certificate.file is set"));
     }
 }

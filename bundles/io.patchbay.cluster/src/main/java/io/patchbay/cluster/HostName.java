@@ -5,17 +5,17 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What this machine calls itself. */
+/** Determines the local host name. */
 final class HostName {
-    private static final Path LINUX = Path.of("/proc/sys/kernel/hostname");
+    private static final Path PROC_HOSTNAME = Path.of("/proc/sys/kernel/hostname");
 
     private HostName() {}
 
-    /** Does not ask the name service where that can be avoided: it may take long. */
+    /** Returns the host name, avoiding a potentially slow DNS lookup where possible. */
     static String get() {
         try {
-            return Files.isReadable(LINUX)
-                    ? Files.readString(LINUX).strip()
+            return Files.isReadable(PROC_HOSTNAME)
+                    ? Files.readString(PROC_HOSTNAME).strip()
                     : InetAddress.getLocalHost().getHostName();
         } catch (IOException e) {
             return "node";

@@ -15,25 +15,27 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 
 /**
- * A certificate and its private key in two PEM files.
+ * The PEM files of a certificate and its private key.
  *
- * @param key PKCS#8, for nobody but its owner to read
+ * @param key the PKCS#8 key file, readable only by its owner
  */
 record KeyPairFiles(Path certificate, Path key) {
-    private static final int LINE = 64;
+    private static final int PEM_LINE_LENGTH = 64;
 
-    static KeyPairFiles in(Path folder, String name) {
-        return new KeyPairFiles(folder.resolve(name + ".crt"), folder.resolve(name + ".key"));
+    static KeyPairFiles in(Path directory, String name) {
+        return new KeyPairFiles(directory.resolve(name + ".crt"), directory.resolve(name + ".key"));
     }
 
     /**
-     * @throws IOException if one is there: it may be in use
+     * Protects files that may be in use from being overwritten.
+     *
+     * @throws IOException if either file exists
      */
-    void refuseExisting() throws IOException {
+    void requireAbsent() throws IOException {
         for (Path file : new Path[] {certificate, key}) {
             if (Files.exists(file)) {
                 throw new FileAlreadyExistsException(
-                        file + " exists already; remove it first if it is of no use any more");
+                        file + " already exists; remove it first if it is no longer needed");
             }
         }
     }
@@ -52,7 +54,7 @@ record KeyPairFiles(Path certificate, Path key) {
         return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
     }
 
-    void write(X509Certificate made, PrivateKey secret)
+    void write(X509Certificate newCertificate, PrivateKey privateKey)
             throws IOException, GeneralSecurityException {
         if (Files.getFileStore(key.toAbsolutePath().getParent())
                 .supportsFileAttributeView("posix")) {
@@ -61,12 +63,13 @@ record KeyPairFiles(Path certificate, Path key) {
                     PosixFilePermissions.asFileAttribute(
                             PosixFilePermissions.fromString("rw-------")));
         }
-        Files.writeString(key, pem("PRIVATE KEY", secret.getEncoded()));
-        Files.writeString(certificate, pem("CERTIFICATE", made.getEncoded()));
+        Files.writeString(key, pem("PRIVATE KEY", privateKey.getEncoded()));
+        Files.writeString(certificate, pem("CERTIFICATE", newCertificate.getEncoded()));
     }
 
-    private static String pem(String what, byte[] content) {
-        var base64 = Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(content);
-        return "-----BEGIN " + what + "-----\n" + base64 + "\n-----END " + what + "-----\n";
+    private static String pem(String label, byte[] content) {
+        var base64 =
+                Base64.getMimeEncoder(PEM_LINE_LENGTH, new byte[] {'\n'}).encodeToString(content);
+        return "-----BEGIN " + label + "-----\n" + base64 + "\n-----END " + label + "-----\n";
     }
 }

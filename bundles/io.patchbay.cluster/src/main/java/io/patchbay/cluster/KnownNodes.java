@@ -14,9 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A file with the names and addresses of the nodes that this one was linked with. A node that
- * starts again finds the others by it, and two parts of a split network each other, whatever the
- * seeds say. Any thread.
+ * Persists the names and addresses of previously connected nodes, so that nodes find each other
+ * after a restart or partition regardless of the seeds. Thread-safe.
  */
 final class KnownNodes {
     private static final Logger LOG = LoggerFactory.getLogger(KnownNodes.class);
@@ -29,7 +28,7 @@ final class KnownNodes {
         this.file = file;
     }
 
-    /** Addresses by name. Reads the file. */
+    /** Reads the file and returns the addresses by node name. */
     synchronized Map<String, String> read() {
         var nodes = new TreeMap<String, String>();
         try {
@@ -41,15 +40,15 @@ final class KnownNodes {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("{} cannot be read: {}", file, e.toString());
+            LOG.warn("Failed to read known nodes from {}: {}", file, e.toString());
         }
         written = nodes;
         latest = nodes;
         return nodes;
     }
 
-    /** Writes them on another thread, if they are others than before. */
-    void keep(Map<String, String> nodes) {
+    /** Writes the nodes asynchronously if they have changed. */
+    void save(Map<String, String> nodes) {
         if (!nodes.equals(latest)) {
             latest = Map.copyOf(nodes);
             Thread.ofVirtual().name("patchbay-cluster-nodes").start(this::write);
@@ -62,18 +61,18 @@ final class KnownNodes {
             return;
         }
         try {
-            Path folder = Files.createDirectories(file.toAbsolutePath().getParent());
-            Path next = Files.createTempFile(folder, "nodes", ".tmp");
+            Path directory = Files.createDirectories(file.toAbsolutePath().getParent());
+            Path temporary = Files.createTempFile(directory, "nodes", ".tmp");
             Files.write(
-                    next,
+                    temporary,
                     new TreeMap<>(nodes)
                             .entrySet().stream()
                                     .map(node -> node.getKey() + " " + node.getValue())
                                     .toList());
-            Files.move(next, file, ATOMIC_MOVE, REPLACE_EXISTING);
+            Files.move(temporary, file, ATOMIC_MOVE, REPLACE_EXISTING);
             written = nodes;
         } catch (IOException e) {
-            LOG.warn("{} cannot be written: {}", file, e.toString());
+            LOG.warn("Failed to write known nodes to {}: {}", file, e.toString());
         }
     }
 }

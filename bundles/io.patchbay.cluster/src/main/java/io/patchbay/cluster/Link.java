@@ -1,10 +1,10 @@
 package io.patchbay.cluster;
 
-import io.patchbay.api.cluster.ChannelUser;
+import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.CloseReason;
-import io.patchbay.transport.netty.Traffic;
+import io.patchbay.transport.netty.TrafficCounters;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,56 +19,56 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What there is between this node and another one: a control connection, by which both know of each
- * other, and the channels of the users that both have. Guarded by the lock of {@link Links}.
+ * The connections to one other node: a control connection, which tracks reachability, and the
+ * channels of the protocols that both nodes support. Guarded by the {@link Links} lock.
  */
 final class Link {
-    /** One of the channels of a user. */
-    record Slot(String user, int index) {}
+    /** Identifies one channel of a protocol. */
+    record ChannelKey(String protocol, int index) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
     private static final long SKEW_MAX_MS = 5_000;
 
     private final String name;
-    private final Traffic traffic;
-    private final Map<Slot, LinkConnection> channels = new HashMap<>();
-    private final Set<Slot> dialing = new HashSet<>();
+    private final TrafficCounters traffic;
+    private final Map<ChannelKey, LinkConnection> channels = new HashMap<>();
+    private final Set<ChannelKey> dialing = new HashSet<>();
     private String address;
     private @Nullable LinkConnection control;
     private @Nullable Node node;
-    private Set<String> users = Set.of();
+    private Set<String> protocols = Set.of();
     private BootstrapVote vote = BootstrapVote.WAIT;
     private int failures;
     private long skewMillis;
 
-    /** When somebody heard of the other node last, by {@link System#nanoTime}. */
-    private long heardOf = System.nanoTime();
+    /** The {@link System#nanoTime} at which any node last reported a link to the remote node. */
+    private long lastSeenNanos = System.nanoTime();
 
-    Link(String name, String address, Traffic traffic) {
+    Link(String name, String address, TrafficCounters traffic) {
         this.name = name;
         this.address = address;
         this.traffic = traffic;
     }
 
-    /** The name of the other node. */
+    /** Returns the name of the remote node. */
     String name() {
         return name;
     }
 
-    /** Where the other node can be reached. */
+    /** Returns the advertised address of the remote node. */
     String address() {
         return address;
     }
 
-    void moveTo(String newAddress) {
+    void setAddress(String newAddress) {
         address = newAddress;
     }
 
-    Traffic traffic() {
+    TrafficCounters traffic() {
         return traffic;
     }
 
-    /** The run that can be reached now; null if none can. */
+    /** Returns the connected node, or {@code null} if the link is down. */
     @Nullable Node node() {
         return node;
     }
@@ -77,29 +77,29 @@ final class Link {
         return control;
     }
 
-    void up(Hello other, LinkConnection connection) {
-        node = other.node();
-        address = other.address();
+    void markUp(HandshakeRequest remote, LinkConnection connection) {
+        node = remote.node();
+        address = remote.address();
         control = connection;
         failures = 0;
     }
 
-    /** Some node is linked with it, or was until now. */
-    void heardOf() {
-        heardOf = System.nanoTime();
+    /** Records that some node is, or just was, connected to the remote node. */
+    void markSeen() {
+        lastSeenNanos = System.nanoTime();
     }
 
-    /** Whether nobody has been linked with it for so long, as far as is known here. */
-    boolean isAwayFor(Duration time) {
-        return node == null && System.nanoTime() - heardOf > time.toNanos();
+    /** Returns whether no node has reported a link to the remote node for the given duration. */
+    boolean isUnreachableFor(Duration duration) {
+        return node == null && System.nanoTime() - lastSeenNanos > duration.toNanos();
     }
 
-    /** Every channel ends with the control connection. */
-    void down() {
-        heardOf();
+    /** Marks the control connection as lost and aborts all channels. */
+    void markDown() {
+        markSeen();
         control = null;
         node = null;
-        users = Set.of();
+        protocols = Set.of();
         vote = BootstrapVote.WAIT;
         List.copyOf(channels.values()).forEach(Link::abort);
     }
@@ -112,30 +112,30 @@ final class Link {
         vote = received;
     }
 
-    /** Which users the other node has. */
+    /** Sets the protocols that the remote node supports. */
     void offers(Set<String> names) {
-        users = names;
+        protocols = names;
     }
 
-    boolean offers(ChannelUser user) {
-        return users.contains(user.name());
+    boolean offers(ClusterProtocol protocol) {
+        return protocols.contains(protocol.name());
     }
 
-    /** How far the clock of the other node is ahead of ours. */
-    void clock(long aheadMillis) {
-        // What was long on its way seems to come from the past; nothing seems to come from the
-        // future.
-        boolean was = skewMillis > SKEW_MAX_MS;
-        boolean is = aheadMillis > SKEW_MAX_MS;
+    /** Records how far the remote clock is ahead of the local one. */
+    void updateClockSkew(long aheadMillis) {
+        // Network delay makes a remote clock appear behind, never ahead, so only positive skew is
+        // reliable.
+        boolean wasSkewed = skewMillis > SKEW_MAX_MS;
+        boolean isSkewed = aheadMillis > SKEW_MAX_MS;
         skewMillis = aheadMillis;
-        if (is && !was) {
+        if (isSkewed && !wasSkewed) {
             LOG.warn(
-                    "Cluster: the clock of {} is {} ms ahead of that of this node: of changes made"
-                            + " on both the wrong one may win",
+                    "Cluster: the clock of node {} is {} ms ahead of the local clock;"
+                            + " conflicting writes may be resolved in the wrong order",
                     name,
                     aheadMillis);
-        } else if (was && !is) {
-            LOG.info("Cluster: the clocks of {} and this node agree again", name);
+        } else if (wasSkewed && !isSkewed) {
+            LOG.info("Cluster: the clock skew of node {} is within the limit again", name);
         }
     }
 
@@ -143,47 +143,49 @@ final class Link {
         return skewMillis;
     }
 
-    /** Whether that slot is free, which it is not from now on. */
-    boolean reserve(Slot slot) {
-        return !channels.containsKey(slot) && dialing.add(slot);
+    /**
+     * Reserves a channel for dialing. Returns {@code false} if it is already open or being dialed.
+     */
+    boolean reserve(ChannelKey key) {
+        return !channels.containsKey(key) && dialing.add(key);
     }
 
-    void release(Slot slot) {
-        dialing.remove(slot);
+    void release(ChannelKey key) {
+        dialing.remove(key);
     }
 
-    boolean has(Slot slot) {
-        return channels.containsKey(slot);
+    boolean hasChannel(ChannelKey key) {
+        return channels.containsKey(key);
     }
 
-    void open(Slot slot, LinkConnection connection) {
-        dialing.remove(slot);
-        channels.put(slot, connection);
+    void addChannel(ChannelKey key, LinkConnection connection) {
+        dialing.remove(key);
+        channels.put(key, connection);
     }
 
-    void closed(Slot slot, LinkConnection connection) {
-        channels.remove(slot, connection);
+    void removeChannel(ChannelKey key, LinkConnection connection) {
+        channels.remove(key, connection);
     }
 
-    /** The channels of a user that is gone end. */
-    void close(ChannelUser user) {
+    /** Closes the channels of a protocol that was unregistered. */
+    void closeChannels(ClusterProtocol protocol) {
         channels.forEach(
-                (slot, connection) -> {
-                    if (slot.user().equals(user.name())) {
+                (key, connection) -> {
+                    if (key.protocol().equals(protocol.name())) {
                         connection.loop().execute(() -> connection.close(CloseReason.GOING_AWAY));
                     }
                 });
     }
 
-    /** The open channels of each user. */
-    Map<String, Integer> channels() {
+    /** Returns the number of open channels per protocol. */
+    Map<String, Integer> channelCounts() {
         var counts = new TreeMap<String, Integer>();
-        channels.keySet().forEach(slot -> counts.merge(slot.user(), 1, Integer::sum));
+        channels.keySet().forEach(key -> counts.merge(key.protocol(), 1, Integer::sum));
         return counts;
     }
 
-    /** How often in a row the other node could not be reached. */
-    int failedAgain() {
+    /** Counts a failed connection attempt and returns the number of consecutive failures. */
+    int incrementFailures() {
         return ++failures;
     }
 
@@ -191,32 +193,32 @@ final class Link {
         String[] labels = {"node", name};
         sink.gauge(
                 "patchbay_cluster_link_up",
-                "Whether the other node can be reached",
+                "Whether the remote node is reachable",
                 node == null ? 0 : 1,
                 labels);
         sink.gauge(
                 "patchbay_cluster_clock_skew_seconds",
-                "How far the clock of the other node is ahead",
+                "Offset of the remote node's clock from the local clock",
                 skewMillis / 1_000.0,
                 labels);
         sink.counter(
                 "patchbay_cluster_link_received_bytes_total",
-                "Bytes received from the other node",
+                "Bytes received from the remote node",
                 traffic.bytesReceived(),
                 labels);
         sink.counter(
                 "patchbay_cluster_link_sent_bytes_total",
-                "Bytes sent to the other node",
+                "Bytes sent to the remote node",
                 traffic.bytesSent(),
                 labels);
         sink.counter(
                 "patchbay_cluster_link_received_messages_total",
-                "Messages received from the other node",
+                "Messages received from the remote node",
                 traffic.framesReceived(),
                 labels);
         sink.counter(
                 "patchbay_cluster_link_sent_messages_total",
-                "Messages sent to the other node",
+                "Messages sent to the remote node",
                 traffic.framesSent(),
                 labels);
     }

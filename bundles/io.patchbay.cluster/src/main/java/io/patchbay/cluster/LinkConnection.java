@@ -3,11 +3,11 @@ package io.patchbay.cluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Loop.Timer;
+import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.transport.netty.Heartbeat;
 import io.patchbay.transport.netty.NettyConnection;
 import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.Traffic;
+import io.patchbay.transport.netty.TrafficCounters;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,26 +16,25 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 
 /**
- * A connection between two nodes. Four octets before each message say how long it is; two lengths
- * that no message has stand for a question whether the other is there, and for its answer. On its
- * loop, unless said otherwise.
+ * A connection between two nodes. Each message has a four-byte length prefix; two negative lengths
+ * encode ping and pong. Confined to its event loop unless noted otherwise.
  */
 final class LinkConnection extends NettyConnection {
     static final int HEADER_BYTES = 4;
     static final int PING = -1;
     static final int PONG = -2;
 
-    /** The longest message until both know each other. */
-    private static final int GREETING_BYTES_MAX = 4096;
+    /** Maximum message size until the handshake has completed. */
+    private static final int MAX_HANDSHAKE_BYTES = 4096;
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkConnection.class);
-    private static final byte[] NOTHING = {};
-    private static final byte[] SWIM = {Words.NONE};
+    private static final byte[] EMPTY = {};
+    private static final byte[] SWIM_PREFIX = {HandshakeAttributes.SWIM_MARKER};
 
     private final LinkSettings settings;
     private final LinkReader reader;
-    private int receiveLimit = GREETING_BYTES_MAX;
-    private Traffic.@Nullable OfLoop traffic;
+    private int receiveLimit = MAX_HANDSHAKE_BYTES;
+    private TrafficCounters.@Nullable PerLoop traffic;
     private @Nullable Heartbeat heartbeat;
     private @Nullable Timer keepAlive;
 
@@ -50,15 +49,21 @@ final class LinkConnection extends NettyConnection {
     }
 
     /**
-     * Both know each other: from now on messages may be long, and are counted.
+     * Lifts the handshake size limit and starts traffic counting and heartbeats.
      *
-     * @param interval how long the other may be silent before it is asked whether it is there
+     * @param interval the idle time before a ping is sent
      */
-    void admit(Traffic counts, Duration interval, Duration timeout) {
-        trust();
+    void establish(TrafficCounters counters, Duration interval, Duration timeout) {
+        markAuthenticated();
         receiveLimit = settings.messageLimitBytes();
-        traffic = counts.of(loop());
-        heartbeat = new Heartbeat(this, interval, timeout, () -> signal(PING), this::silent);
+        traffic = counters.forLoop(loop());
+        heartbeat =
+                new Heartbeat(
+                        this,
+                        interval,
+                        timeout,
+                        () -> sendHeartbeat(PING),
+                        this::onHeartbeatTimeout);
         scheduleKeepAlive(interval);
     }
 
@@ -71,34 +76,35 @@ final class LinkConnection extends NettyConnection {
                 loop().schedule(
                                 () -> {
                                     if (!isClosing()) {
-                                        signal(PONG);
+                                        sendHeartbeat(PONG);
                                         scheduleKeepAlive(interval);
                                     }
                                 },
                                 interval);
     }
 
-    private void silent() {
-        LOG.warn("Cluster: {} does not answer; its connection is closed", info().remote());
+    private void onHeartbeatTimeout() {
+        LOG.warn("Cluster: heartbeat timeout for {}; closing the connection", info().remote());
         abort();
     }
 
-    void send(Words words) {
-        byte[] bytes = words.encode();
-        send(bytes, bytes.length, NOTHING, 0, 0);
+    void send(HandshakeAttributes attributes) {
+        byte[] bytes = attributes.encode();
+        send(bytes, bytes.length, EMPTY, 0, 0);
     }
 
-    /** Sends a message of the membership protocol, which begins as no words do. Any thread. */
-    void tell(byte[] message) {
-        loop().execute(() -> send(SWIM, SWIM.length, message, 0, message.length));
+    /** Sends a SWIM message, prefixed to distinguish it from an attribute map. Thread-safe. */
+    void sendSwim(byte[] message) {
+        loop().execute(() -> send(SWIM_PREFIX, SWIM_PREFIX.length, message, 0, message.length));
     }
 
-    /** What the other node does not take in time would fill the memory: it is cut off instead. */
+    /** Sends a message, or aborts the connection if the outbound queue exceeds its limit. */
     @Override
     public void send(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
         if (!isClosing() && pendingBytes() > settings.queueLimitBytes()) {
             LOG.warn(
-                    "Cluster: {} takes no messages: {} bytes wait; its connection is closed",
+                    "Cluster: outbound queue limit exceeded for {} with {} bytes"
+                            + " pending; closing the connection",
                     info().remote(),
                     pendingBytes());
             abort();
@@ -114,47 +120,47 @@ final class LinkConnection extends NettyConnection {
         }
     }
 
-    /** A {@link #PING} or {@link #PONG}. */
-    void signal(int kind) {
+    /** Sends a {@link #PING} or {@link #PONG}. */
+    void sendHeartbeat(int kind) {
         // An unauthenticated peer that does not read must not accumulate PONG buffers.
         boolean isAdmitted = traffic != null;
         if (!isClosing() && (isAdmitted || pendingBytes() == 0)) {
-            room(HEADER_BYTES).writeInt(kind);
+            outputBuffer(HEADER_BYTES).writeInt(kind);
         }
     }
 
-    /** The longest message that is accepted now. */
+    /** Returns the current maximum size of an inbound message, in bytes. */
     int receiveLimit() {
         return receiveLimit;
     }
 
-    void received(int bytes) {
+    void onBytesReceived(int bytes) {
         if (traffic != null) {
             traffic.received(bytes);
         }
         if (heartbeat != null) {
-            heartbeat.heard();
+            heartbeat.onDataReceived();
         }
     }
 
-    void delivered(int messages) {
+    void onMessagesDelivered(int messages) {
         if (traffic != null) {
             traffic.delivered(messages);
         }
     }
 
-    void ended() {
+    void onChannelInactive() {
         if (keepAlive != null) {
             keepAlive.cancel();
         }
         if (heartbeat != null) {
             heartbeat.stop();
         }
-        disconnected();
+        onDisconnected();
     }
 
     @Override
-    protected boolean catchUp() {
-        return reader.catchUp();
+    protected boolean drainBacklog() {
+        return reader.drainBuffer();
     }
 }

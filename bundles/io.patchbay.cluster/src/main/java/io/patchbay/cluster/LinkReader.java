@@ -4,9 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
-import io.patchbay.api.transport.Peer;
+import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.ShutDown;
+import io.patchbay.transport.netty.ShutdownEvent;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,22 +17,25 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Cuts what is read into messages and delivers them. What cannot be delivered yet, of a message
- * that is not whole or while reading is off, is kept in an array that grows with what has arrived,
- * not with what a header claims.
+ * Decodes length-prefixed frames and delivers them. Incomplete frames, and data that arrives while
+ * reading is paused, are buffered. The buffer grows with the bytes received, not with the declared
+ * frame length.
  */
 final class LinkReader extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(LinkReader.class);
     private static final VarHandle INT =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
-    /** What is kept beyond one message while reading is off; more ends the connection. */
+    /**
+     * Bytes that may be buffered beyond one message while reading is paused, before the connection
+     * is aborted.
+     */
     private static final int BACKLOG_BYTES_MAX = 4 << 20;
 
     private final LinkConnection connection;
-    private byte[] kept = NOTHING;
-    private int keptLength;
+    private byte[] buffer = EMPTY;
+    private int bufferedBytes;
 
     LinkReader(LinkConnection connection) {
         this.connection = connection;
@@ -42,7 +45,7 @@ final class LinkReader extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         var in = (ByteBuf) message;
         try {
-            connection.received(in.readableBytes());
+            connection.onBytesReceived(in.readableBytes());
             while (in.isReadable() && !connection.isClosing()) {
                 read(in);
             }
@@ -53,13 +56,13 @@ final class LinkReader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        forget();
-        connection.ended();
+        releaseBuffer();
+        connection.onChannelInactive();
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof ShutDown) {
+        if (event instanceof ShutdownEvent) {
             connection.abort();
         }
     }
@@ -69,20 +72,23 @@ final class LinkReader extends ChannelInboundHandlerAdapter {
         if (cause instanceof IOException || cause instanceof DecoderException) {
             LOG.debug("{}: {}", connection.info().remote(), cause.toString());
         } else {
-            LOG.error("{}: closed after an error", connection.info().remote(), cause);
+            LOG.error(
+                    "Cluster: unexpected error on the connection with {}; closing it",
+                    connection.info().remote(),
+                    cause);
         }
         connection.abort();
     }
 
-    /** Delivers what is kept. Returns whether reading may go on. */
-    boolean catchUp() {
-        deliverKept();
+    /** Delivers the buffered messages and returns whether reading may continue. */
+    boolean drainBuffer() {
+        deliverBuffered();
         return connection.isReading();
     }
 
     private void read(ByteBuf in) {
-        if (keptLength > 0 || !connection.isReading()) {
-            keep(in);
+        if (bufferedBytes > 0 || !connection.isReading()) {
+            accumulate(in);
             return;
         }
         byte[] scratch = connection.loop().scratch();
@@ -90,99 +96,107 @@ final class LinkReader extends ChannelInboundHandlerAdapter {
         in.readBytes(scratch, 0, length);
         int end = deliver(scratch, length);
         if (end < length && !connection.isClosing()) {
-            reserve(length - end);
-            System.arraycopy(scratch, end, kept, 0, length - end);
-            keptLength = length - end;
+            ensureCapacity(length - end);
+            System.arraycopy(scratch, end, buffer, 0, length - end);
+            bufferedBytes = length - end;
         }
     }
 
-    /** Takes as much as the first message that is kept lacks, or all if it does not say. */
-    private void keep(ByteBuf in) {
+    /** Buffers the rest of the current header or frame, or all input if reading is paused. */
+    private void accumulate(ByteBuf in) {
         int length = in.readableBytes();
-        if (keptLength >= LinkConnection.HEADER_BYTES && connection.isReading()) {
-            length = Math.min(length, Math.max(1, end(kept, 0) - keptLength));
+        if (bufferedBytes >= LinkConnection.HEADER_BYTES && connection.isReading()) {
+            length = Math.min(length, Math.max(1, frameEnd(buffer, 0) - bufferedBytes));
         } else if (connection.isReading()) {
-            length = Math.min(length, LinkConnection.HEADER_BYTES - keptLength);
+            length = Math.min(length, LinkConnection.HEADER_BYTES - bufferedBytes);
         }
-        if ((long) keptLength + length - connection.receiveLimit() > BACKLOG_BYTES_MAX) {
+        if ((long) bufferedBytes + length - connection.receiveLimit() > BACKLOG_BYTES_MAX) {
             connection.abort();
             return;
         }
-        reserve(keptLength + length);
-        in.readBytes(kept, keptLength, length);
-        keptLength += length;
+        ensureCapacity(bufferedBytes + length);
+        in.readBytes(buffer, bufferedBytes, length);
+        bufferedBytes += length;
         if (connection.isReading()) {
-            deliverKept();
+            deliverBuffered();
         }
     }
 
-    private void deliverKept() {
-        int end = deliver(kept, keptLength);
-        if (end == keptLength || connection.isClosing()) {
-            forget();
+    private void deliverBuffered() {
+        int end = deliver(buffer, bufferedBytes);
+        if (end == bufferedBytes || connection.isClosing()) {
+            releaseBuffer();
         } else if (end > 0) {
-            System.arraycopy(kept, end, kept, 0, keptLength - end);
-            keptLength -= end;
+            System.arraycopy(buffer, end, buffer, 0, bufferedBytes - end);
+            bufferedBytes -= end;
         }
     }
 
-    /** Delivers whole messages while reading is on. Returns where the first one is that is not. */
+    /**
+     * Delivers complete messages while reading is enabled. Returns the offset of the first
+     * undelivered one.
+     */
     private int deliver(byte[] data, int length) {
-        int at = 0;
+        int position = 0;
         int delivered = 0;
-        while (length - at >= LinkConnection.HEADER_BYTES && connection.isReading()) {
-            int header = (int) INT.get(data, at);
+        while (length - position >= LinkConnection.HEADER_BYTES && connection.isReading()) {
+            int header = (int) INT.get(data, position);
             if (header > connection.receiveLimit() || header < LinkConnection.PONG) {
-                tooLong(header);
+                rejectOversized(header);
                 break;
             }
-            int end = end(data, at);
+            int end = frameEnd(data, position);
             if (end > length) {
                 break;
             }
-            deliver(header, data, at + LinkConnection.HEADER_BYTES);
+            deliver(header, data, position + LinkConnection.HEADER_BYTES);
             delivered++;
-            at = end;
+            position = end;
         }
-        connection.delivered(delivered);
-        return at;
+        connection.onMessagesDelivered(delivered);
+        return position;
     }
 
     private void deliver(int header, byte[] data, int offset) {
-        Peer peer = connection.peer();
-        if (header >= 0 && peer != null) {
-            peer.receive(data, offset, header);
+        ConnectionHandler handler = connection.handler();
+        if (header >= 0 && handler != null) {
+            handler.receive(data, offset, header);
         } else if (header == LinkConnection.PING) {
-            connection.signal(LinkConnection.PONG);
+            connection.sendHeartbeat(LinkConnection.PONG);
         }
     }
 
-    private void tooLong(int header) {
-        String what = "a message of %d bytes".formatted(header & 0xffff_ffffL);
-        if (connection.peer() instanceof Greeting greeting) {
-            greeting.violated(what);
+    private void rejectOversized(int header) {
+        String description = "a message of %d bytes".formatted(header & 0xffff_ffffL);
+        if (connection.handler() instanceof LinkHandshake handshake) {
+            handshake.onProtocolViolation(description);
         } else {
-            LOG.warn("Cluster: {} sent {}; closed", connection.info().remote(), what);
+            LOG.warn(
+                    "Cluster: {} sent {}, which exceeds the size limit; closing the connection",
+                    connection.info().remote(),
+                    description);
         }
         connection.abort();
     }
 
-    private void reserve(int needed) {
-        if (needed > kept.length) {
-            int whole =
-                    keptLength >= LinkConnection.HEADER_BYTES ? Math.max(needed, end(kept, 0)) : 0;
-            kept = connection.growFrameBuffer(kept, keptLength, needed, whole);
+    private void ensureCapacity(int needed) {
+        if (needed > buffer.length) {
+            int frameSize =
+                    bufferedBytes >= LinkConnection.HEADER_BYTES
+                            ? Math.max(needed, frameEnd(buffer, 0))
+                            : 0;
+            buffer = connection.growFrameBuffer(buffer, bufferedBytes, needed, frameSize);
         }
     }
 
-    private void forget() {
-        connection.loop().frameBuffers().giveBack(kept);
-        kept = NOTHING;
-        keptLength = 0;
+    private void releaseBuffer() {
+        connection.loop().frameBuffers().release(buffer);
+        buffer = EMPTY;
+        bufferedBytes = 0;
     }
 
-    /** Where the message ends that begins there. */
-    private static int end(byte[] data, int at) {
-        return at + LinkConnection.HEADER_BYTES + Math.max(0, (int) INT.get(data, at));
+    /** Returns the end offset of the frame that starts at the given position. */
+    private static int frameEnd(byte[] data, int position) {
+        return position + LinkConnection.HEADER_BYTES + Math.max(0, (int) INT.get(data, position));
     }
 }

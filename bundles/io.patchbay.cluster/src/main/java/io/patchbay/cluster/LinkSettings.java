@@ -3,19 +3,24 @@ package io.patchbay.cluster;
 import java.time.Duration;
 
 /**
- * Limits of connections between nodes.
+ * Limits and timeouts of inter-node connections.
  *
- * @param messageLimitBytes the longest message
- * @param queueLimitBytes what may wait for another node on one connection; more ends it
- * @param heartbeat how long another node may be silent before it is asked whether it is there
- * @param silence how long it may take to answer
+ * @param messageLimitBytes the maximum message size
+ * @param queueLimitBytes the outbound queue size above which a connection is closed
+ * @param heartbeatInterval the idle time before a ping is sent
+ * @param heartbeatTimeout the time to wait for the response to a ping
  */
 record LinkSettings(
-        int messageLimitBytes, long queueLimitBytes, Duration heartbeat, Duration silence) {
+        int messageLimitBytes,
+        long queueLimitBytes,
+        Duration heartbeatInterval,
+        Duration heartbeatTimeout) {
 
-    /** What two nodes may take to know each other. */
-    static final Duration GREETING = Duration.ofSeconds(5);
+    static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Channels live and die with the node, which its control connection watches closely. */
-    static final int CHANNEL_FACTOR = 10;
+    /**
+     * Multiplier for the heartbeat times of protocol channels. The control connection detects node
+     * failures sooner and closes them.
+     */
+    static final int CHANNEL_HEARTBEAT_FACTOR = 10;
 }

@@ -1,15 +1,15 @@
 package io.patchbay.cluster;
 
-import io.patchbay.api.cluster.ChannelUser;
 import io.patchbay.api.cluster.ClusterIdentity.Claim;
+import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.transport.CloseReason;
-import io.patchbay.api.transport.Peer;
-import io.patchbay.cluster.Link.Slot;
-import io.patchbay.cluster.Refused.Reason;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.cluster.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.Link.ChannelKey;
 import io.patchbay.transport.netty.EventLoops;
 import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.Traffic;
+import io.patchbay.transport.netty.TrafficCounters;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,90 +31,92 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The links to all other nodes. Of two nodes the one with the smaller name dials; if the other one
- * learns of it first, it greets and is called back. Any thread.
+ * Maintains the links to all other nodes. Of each pair, the node whose name sorts first dials. If
+ * the other node connects first, its handshake is rejected and it is dialed back. Thread-safe.
  */
-final class Links implements Reception.Host {
+final class Links implements InboundHandshake.Acceptor {
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
-    private static final Slot CONTROL = new Slot(Hello.CONTROL, 0);
-    private static final Duration RETRY = Duration.ofMillis(100);
+    private static final ChannelKey CONTROL = new ChannelKey(HandshakeRequest.CONTROL, 0);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
     private static final int RETRY_FACTOR_MAX = 50;
-    private static final int REACH_S = 3;
+    private static final int CONNECT_TIMEOUT_S = 3;
 
     private final EventLoops loops;
-    private final NettyLoop clock;
-    private final Caller caller;
+    private final NettyLoop timerLoop;
+    private final NodeDialer dialer;
     private final LinkSettings settings;
-    private final Reach reach;
-    private final KnownNodes memory;
+    private final PartitionMonitor partitionMonitor;
+    private final KnownNodes knownNodes;
     private final Bootstrap bootstrap;
-    private final UserChannels channels;
+    private final ProtocolChannels channels;
     private final Map<String, Link> links = new TreeMap<>();
-    private final Map<String, CompletableFuture<LinkConnection>> awaited = new HashMap<>();
-    private final Set<Long> departed = new HashSet<>();
+    private final Map<String, CompletableFuture<LinkConnection>> pendingConnections =
+            new HashMap<>();
+    private final Set<Long> departedBootIds = new HashSet<>();
 
-    /** Where those were that have left in order: they may come back, and are not missed. */
-    private final Map<String, String> resting = new TreeMap<>();
+    /**
+     * Addresses of nodes that left gracefully. They may return, but do not count as unreachable.
+     */
+    private final Map<String, String> departedAddresses = new TreeMap<>();
 
     private @Nullable Swim swim;
-    private volatile Hello self;
+    private volatile HandshakeRequest self;
     private Claim announcedClaim = Claim.EMPTY;
     private BootstrapVote announcedVote = BootstrapVote.WAIT;
-    private boolean warned;
-    private boolean forgetful;
+    private boolean plaintextWarningLogged;
+    private boolean persistenceDisabled;
     private boolean closed;
 
     Links(
-            Hello self,
+            HandshakeRequest self,
             EventLoops loops,
-            NettyLoop clock,
-            Caller caller,
+            NettyLoop timerLoop,
+            NodeDialer dialer,
             LinkSettings settings,
-            Reach reach,
-            KnownNodes memory,
+            PartitionMonitor partitionMonitor,
+            KnownNodes knownNodes,
             Bootstrap bootstrap) {
         this.self = self;
         this.loops = loops;
-        this.clock = clock;
-        this.caller = caller;
+        this.timerLoop = timerLoop;
+        this.dialer = dialer;
         this.settings = settings;
-        this.reach = reach;
-        this.memory = memory;
+        this.partitionMonitor = partitionMonitor;
+        this.knownNodes = knownNodes;
         this.bootstrap = bootstrap;
-        this.channels = new UserChannels(this, caller, settings);
+        this.channels = new ProtocolChannels(this, dialer, settings);
     }
 
     @Override
-    public Hello self() {
-        return hello("", 0);
+    public HandshakeRequest self() {
+        return handshakeRequest("", 0);
     }
 
-    /** Where others are to dial this node. */
-    void listensAt(String address) {
-        self = new Hello(self.cluster(), self.node(), address, "", 0, self.claim());
+    void setAdvertisedAddress(String address) {
+        self = new HandshakeRequest(self.cluster(), self.node(), address, "", 0, self.claim());
     }
 
-    /** What this node says when it opens a connection. */
-    Hello hello(String user, int index) {
-        return new Hello(
-                self.cluster(), self.node(), self.address(), user, index, bootstrap.claim());
+    /** Creates the handshake request for an outbound connection. */
+    HandshakeRequest handshakeRequest(String protocol, int index) {
+        return new HandshakeRequest(
+                self.cluster(), self.node(), self.address(), protocol, index, bootstrap.claim());
     }
 
-    /** There may be a node at that address. */
-    void introduce(String address, Consumer<Refused> refused) {
+    /** Tries to open a control connection to an address where a node may be listening. */
+    void probe(String address, Consumer<HandshakeRejectedException> onFailure) {
         if (!bootstrap.isIdentityLoaded()) {
             return; // the finder retries
         }
-        caller.call(
+        dialer.connect(
                 address,
-                hello(Hello.CONTROL, 0),
-                (host, connection) -> {
-                    seedAnswered(address, host.node().name());
-                    return welcomed(host, connection);
+                handshakeRequest(HandshakeRequest.CONTROL, 0),
+                (remote, connection) -> {
+                    seedAnswered(address, remote.node().name());
+                    return onAccepted(remote, connection);
                 },
                 refusal -> {
                     seedAnswered(address, refusal.responder());
-                    refused.accept(refusal);
+                    onFailure.accept(refusal);
                 });
     }
 
@@ -141,24 +143,27 @@ final class Links implements Reception.Host {
         if (!closed && (!claim.equals(announcedClaim) || vote != announcedVote)) {
             announcedClaim = claim;
             announcedVote = vote;
-            tellStatus();
+            broadcastStatus();
         }
     }
 
     /** Refuses a peer whose records belong to another cluster. Called with the lock held. */
-    void checkIdentity(String name, String address, Claim claim) throws Refused {
+    void checkIdentity(String name, String address, Claim claim) throws HandshakeRejectedException {
         switch (bootstrap.negotiate(claim)) {
             case ACCEPT -> announceBootstrapState();
-            case RETRY -> throw new Refused(Reason.NOT_NOW, "the store is not available yet");
+            case RETRY ->
+                    throw new HandshakeRejectedException(
+                            Reason.NOT_NOW, "the store is not available yet");
             case PEER_MUST_RESET -> {
                 // A refusal is not authenticated, so present the claim in a new handshake.
                 if (Addresses.isValid(address)) {
-                    later(() -> introduce(address, refused -> {}), 1);
+                    scheduleRetry(() -> probe(address, rejection -> {}), 1);
                 }
-                throw new Refused(Reason.NOT_NOW, name + " must discard its defaults first");
+                throw new HandshakeRejectedException(
+                        Reason.NOT_NOW, name + " must discard its defaults first");
             }
             case MISMATCH ->
-                    throw new Refused(
+                    throw new HandshakeRejectedException(
                             Reason.CLUSTER,
                             "cluster ID mismatch: %s has %s, %s has %s; see docs/replication.md"
                                     .formatted(
@@ -166,110 +171,112 @@ final class Links implements Reception.Host {
         }
     }
 
-    /** Others have found that run of a node. */
-    synchronized void meet(String name, long run, String address) {
-        if (!departed.contains(run)) {
-            meet(name, address);
+    /** Adds a node discovered through SWIM, unless that boot ID has already left. */
+    synchronized void addNode(String name, long bootId, String address) {
+        if (!departedBootIds.contains(bootId)) {
+            addNode(name, address);
         }
     }
 
-    /** There is, or was, a node of that name. */
-    synchronized void meet(String name, String address) {
+    /** Adds a node and, unless it is connected, updates its address and starts dialing. */
+    synchronized void addNode(String name, String address) {
         if (!closed && !name.equals(self.node().name())) {
-            Link link = link(name, address);
+            Link link = getOrCreateLink(name, address);
             if (link.node() == null) {
-                link.moveTo(address);
+                link.setAddress(address);
                 dial(link);
             }
         }
     }
 
-    /** No node is remembered when this one starts again. */
-    synchronized void forgetAll() {
-        forgetful = true;
-        memory.keep(Map.of());
+    /** Clears the persisted nodes and stops persisting, so that none are known after a restart. */
+    synchronized void clearKnownNodes() {
+        persistenceDisabled = true;
+        knownNodes.save(Map.of());
     }
 
-    /** That node is not to be looked for any more. Returns whether it was known. */
-    synchronized boolean forget(String name) {
+    /** Removes a node and stops dialing it. Returns whether it was known. */
+    synchronized boolean removeNode(String name) {
         Link link = links.remove(name);
         if (link != null && link.control() != null) {
             Link.abort(link.control());
         }
-        boolean isKnown = resting.remove(name) != null || link != null;
-        remember();
+        boolean isKnown = departedAddresses.remove(name) != null || link != null;
+        saveKnownNodes();
         return isKnown;
     }
 
     /**
-     * The nodes that nobody has been linked with for so long; none if this one is not linked with
-     * most of the others, and may be wrong.
+     * Returns the nodes that no node has been connected to within the timeout. Returns none unless
+     * this node reaches a majority, because it may itself be partitioned.
      */
-    synchronized List<String> away(Duration time) {
-        long present = links.values().stream().filter(link -> link.node() != null).count() + 1;
-        return 2 * present <= links.size() + 1
+    synchronized List<String> evictionCandidates(Duration timeout) {
+        long reachable = links.values().stream().filter(link -> link.node() != null).count() + 1;
+        return 2 * reachable <= links.size() + 1
                 ? List.of()
                 : links.values().stream()
-                        .filter(link -> link.isAwayFor(time))
+                        .filter(link -> link.isUnreachableFor(timeout))
                         .map(Link::name)
                         .toList();
     }
 
-    /** That run of a node has left in order. */
-    synchronized void left(String name, long run) {
+    /** Handles the graceful departure of a node. */
+    synchronized void onNodeLeft(String name, long bootId) {
         Link link = links.get(name);
-        departed.add(run);
-        if (link != null && (link.node() == null || link.node().run() == run)) {
+        departedBootIds.add(bootId);
+        if (link != null && (link.node() == null || link.node().bootId() == bootId)) {
             links.remove(name);
-            resting.put(name, link.address());
-            remember();
+            departedAddresses.put(name, link.address());
+            saveKnownNodes();
         }
     }
 
     /**
-     * The control connection with the node at that address, once there is one; fails if there is
-     * none soon.
+     * Returns the control connection to the given address, connecting if necessary. The future
+     * fails after {@link #CONNECT_TIMEOUT_S} seconds.
      */
-    CompletableFuture<LinkConnection> reach(String address) {
-        CompletableFuture<LinkConnection> reached;
+    CompletableFuture<LinkConnection> controlConnection(String address) {
+        CompletableFuture<LinkConnection> future;
         synchronized (this) {
-            LinkConnection control = linked(address);
+            LinkConnection control = findControlConnection(address);
             if (control != null) {
                 return CompletableFuture.completedFuture(control);
             }
-            reached = awaited.get(address);
-            if (reached != null) {
-                return reached;
+            future = pendingConnections.get(address);
+            if (future != null) {
+                return future;
             }
-            reached = new CompletableFuture<LinkConnection>().orTimeout(REACH_S, TimeUnit.SECONDS);
-            awaited.put(address, reached);
+            future =
+                    new CompletableFuture<LinkConnection>()
+                            .orTimeout(CONNECT_TIMEOUT_S, TimeUnit.SECONDS);
+            pendingConnections.put(address, future);
         }
-        reached.whenComplete((control, failure) -> forgetAwaited(address));
+        future.whenComplete((control, failure) -> removePendingConnection(address));
         if (Addresses.isValid(address)) {
-            introduce(address, refused -> {});
+            probe(address, rejection -> {});
         }
-        return reached;
+        return future;
     }
 
-    /** Of several the one that chance takes. */
-    private @Nullable LinkConnection linked(String address) {
-        boolean any = address.equals(SwimTransport.ANYBODY);
-        var suitable = new ArrayList<LinkConnection>();
+    /** Returns a random matching control connection, or {@code null} if there is none. */
+    private @Nullable LinkConnection findControlConnection(String address) {
+        boolean any = address.equals(SwimTransport.ANY_NODE);
+        var candidates = new ArrayList<LinkConnection>();
         for (Link link : links.values()) {
             if (link.control() != null && (any || address.equals(link.address()))) {
-                suitable.add(link.control());
+                candidates.add(link.control());
             }
         }
-        return suitable.isEmpty()
+        return candidates.isEmpty()
                 ? null
-                : suitable.get(ThreadLocalRandom.current().nextInt(suitable.size()));
+                : candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
     }
 
-    private synchronized void forgetAwaited(String address) {
-        awaited.remove(address);
+    private synchronized void removePendingConnection(String address) {
+        pendingConnections.remove(address);
     }
 
-    /** The membership protocol, which runs once there is a first link. */
+    /** Returns the membership protocol, which is started with the first link. */
     synchronized Swim swim() {
         if (swim == null) {
             swim = new Swim(this);
@@ -277,174 +284,182 @@ final class Links implements Reception.Host {
         return swim;
     }
 
-    synchronized void add(ChannelUser user) {
-        channels.add(user);
-        tellStatus();
-        links.values().forEach(channels::open);
+    synchronized void add(ClusterProtocol protocol) {
+        channels.add(protocol);
+        broadcastStatus();
+        links.values().forEach(channels::openMissing);
     }
 
-    synchronized void remove(ChannelUser user) {
-        if (channels.remove(user)) {
-            tellStatus();
-            links.values().forEach(link -> link.close(user));
+    synchronized void remove(ClusterProtocol protocol) {
+        if (channels.remove(protocol)) {
+            broadcastStatus();
+            links.values().forEach(link -> link.closeChannels(protocol));
         }
     }
 
-    /** Those to nodes that cannot be reached now, too. */
+    /** Returns all links, including those to unreachable nodes. */
     synchronized List<Link> all() {
         return List.copyOf(links.values());
     }
 
-    /** Says goodbye to all. */
+    /** Announces the departure to all nodes and closes the links. */
     synchronized void close() {
         closed = true;
         if (swim != null) {
             swim.close();
         }
-        caller.close();
+        dialer.close();
         for (Link link : links.values()) {
             LinkConnection control = link.control();
             if (control != null) {
                 control.loop().execute(() -> leave(control));
             }
         }
-        reach.end(self.node());
+        partitionMonitor.stop(self.node());
     }
 
     private static void leave(LinkConnection control) {
-        control.send(Words.of("leaving", "true"));
+        control.send(HandshakeAttributes.of("leaving", "true"));
         control.close(CloseReason.GOING_AWAY);
     }
 
     @Override
-    public synchronized Supplier<Peer> admit(Hello hello, LinkConnection connection)
-            throws Refused {
+    public synchronized Supplier<ConnectionHandler> accept(
+            HandshakeRequest request, LinkConnection connection) throws HandshakeRejectedException {
         if (closed) {
-            throw new Refused(Reason.NOT_NOW, self.node() + " is ending");
+            throw new HandshakeRejectedException(Reason.NOT_NOW, self.node() + " is shutting down");
         }
-        if (hello.node().equals(self.node())) {
-            throw new Refused(Reason.SELF, "that is the node itself");
+        if (request.node().equals(self.node())) {
+            throw new HandshakeRejectedException(Reason.SELF, "the node connected to itself");
         }
-        if (hello.node().name().equals(self.node().name())) {
-            throw namesake(hello);
+        if (request.node().name().equals(self.node().name())) {
+            throw rejectLocalNameConflict(request);
         }
-        checkIdentity(hello.node().name(), hello.address(), hello.claim());
-        return hello.user().equals(Hello.CONTROL)
-                ? admitControl(hello, connection)
-                : channels.admit(links.get(hello.node().name()), hello, connection);
+        checkIdentity(request.node().name(), request.address(), request.claim());
+        return request.protocol().equals(HandshakeRequest.CONTROL)
+                ? acceptControl(request, connection)
+                : channels.accept(links.get(request.node().name()), request, connection);
     }
 
     /**
-     * Of two that start at the same time and both search, the one with the lower number gives way.
+     * Rejects a peer that has this node's name. If both are still discovering, the one with the
+     * lower boot ID yields.
      */
-    private Refused namesake(Hello hello) {
-        return reach.isSearching() && hello.node().run() > self.node().run()
-                ? new Refused(Reason.NOT_NOW, "this node may have to change its name")
-                : taken(self.node(), self.address());
+    private HandshakeRejectedException rejectLocalNameConflict(HandshakeRequest request) {
+        return partitionMonitor.isDiscovering() && request.node().bootId() > self.node().bootId()
+                ? new HandshakeRejectedException(
+                        Reason.NOT_NOW, "a node name conflict is not resolved yet")
+                : nameTaken(self.node(), self.address());
     }
 
-    private static Refused taken(Node first, String address) {
-        return new Refused(
+    private static HandshakeRejectedException nameTaken(Node existing, String address) {
+        return new HandshakeRejectedException(
                 Reason.NAME_TAKEN,
-                "there is a node '%s' already, at %s".formatted(first.name(), address));
+                "node name '%s' is already in use at %s".formatted(existing.name(), address));
     }
 
-    private Supplier<Peer> admitControl(Hello hello, LinkConnection connection) throws Refused {
-        Link link = link(hello.node().name(), hello.address());
-        refuseSecond(link, hello.node());
-        if (dials(link)) {
-            link.moveTo(hello.address());
+    private Supplier<ConnectionHandler> acceptControl(
+            HandshakeRequest request, LinkConnection connection) throws HandshakeRejectedException {
+        Link link = getOrCreateLink(request.node().name(), request.address());
+        rejectIfConnected(link, request.node());
+        if (isDialingSide(link)) {
+            link.setAddress(request.address());
             dial(link);
-            throw new Refused(Reason.NOT_NOW, "it is called back");
+            throw new HandshakeRejectedException(
+                    Reason.NOT_NOW, "the accepting node will dial back");
         }
-        up(link, hello, connection);
+        onLinkUp(link, request, connection);
         return () -> {
             connection.send(status());
-            return new Control(this, link, connection);
+            return new ControlConnectionHandler(this, link, connection);
         };
     }
 
-    /** Who greets under the name of a node that can be reached does not take its place. */
-    private static void refuseSecond(Link link, Node other) throws Refused {
-        Node present = link.node();
-        if (other.equals(present)) {
-            throw new Refused(Reason.NOT_NOW, "it is linked already");
+    /** Rejects a second connection under the name of a connected node. */
+    private static void rejectIfConnected(Link link, Node remote)
+            throws HandshakeRejectedException {
+        Node existing = link.node();
+        if (remote.equals(existing)) {
+            throw new HandshakeRejectedException(Reason.NOT_NOW, "the node is already connected");
         }
-        if (present != null) {
-            throw taken(present, link.address());
+        if (existing != null) {
+            throw nameTaken(existing, link.address());
         }
     }
 
-    /** The other node welcomes the control connection. */
-    private synchronized Peer welcomed(Hello host, LinkConnection connection) throws Refused {
-        checkIdentity(host.node().name(), host.address(), host.claim());
-        Link link = link(host.node().name(), host.address());
-        refuseSecond(link, host.node());
+    /** Establishes the link after the remote node has accepted the control connection. */
+    private synchronized ConnectionHandler onAccepted(
+            HandshakeRequest remote, LinkConnection connection) throws HandshakeRejectedException {
+        checkIdentity(remote.node().name(), remote.address(), remote.claim());
+        Link link = getOrCreateLink(remote.node().name(), remote.address());
+        rejectIfConnected(link, remote.node());
         if (closed) {
-            throw new Refused(Reason.NOT_NOW, "this node is ending");
+            throw new HandshakeRejectedException(Reason.NOT_NOW, "this node is shutting down");
         }
-        up(link, host, connection);
+        onLinkUp(link, remote, connection);
         connection.send(status());
-        return new Control(this, link, connection);
+        return new ControlConnectionHandler(this, link, connection);
     }
 
-    private void up(Link link, Hello other, LinkConnection connection) {
-        if (!connection.info().secure() && !warned) {
-            warned = true;
+    private void onLinkUp(Link link, HandshakeRequest remote, LinkConnection connection) {
+        if (!connection.info().secure() && !plaintextWarningLogged) {
+            plaintextWarningLogged = true;
             LOG.warn(
-                    "Cluster: no certificates: whoever has an account on this machine can link with"
-                            + " this node; docs/clustering.md says how to change that");
+                    "Cluster: TLS is not configured, so local processes can connect to"
+                            + " this node without a certificate; see docs/clustering.md");
         }
-        connection.admit(link.traffic(), settings.heartbeat(), settings.silence());
-        link.up(other, connection);
-        LOG.info("Cluster: linked with {} at {}", other.node(), other.address());
-        tellChange();
-        CompletableFuture<LinkConnection> waiting = awaited.get(other.address());
-        if (waiting != null) {
-            waiting.complete(connection);
+        connection.establish(
+                link.traffic(), settings.heartbeatInterval(), settings.heartbeatTimeout());
+        link.markUp(remote, connection);
+        LOG.info("Cluster: linked with {} at {}", remote.node(), remote.address());
+        publishMembership();
+        CompletableFuture<LinkConnection> pending = pendingConnections.get(remote.address());
+        if (pending != null) {
+            pending.complete(connection);
         }
         swim().start();
     }
 
-    /** The control connection is gone. */
-    synchronized void down(Link link, LinkConnection connection) {
+    /** Handles the loss of a control connection and starts reconnecting. */
+    synchronized void onLinkDown(Link link, LinkConnection connection) {
         if (link.control() == connection) {
-            LOG.info("Cluster: no link with {} any more", link.name());
-            link.down();
-            tellChange();
+            LOG.info("Cluster: the link with node {} is down", link.name());
+            link.markDown();
+            publishMembership();
             dial(link);
         }
     }
 
-    /** The other node has said something on the control connection. */
-    synchronized void heard(Link link, Words words) throws Refused {
-        if (words.has("identity") && bootstrap.isIdentityLoaded()) {
-            checkIdentity(link.name(), link.address(), Hello.claimOf(words));
+    /** Handles a status or departure message. */
+    synchronized void onControlMessage(Link link, HandshakeAttributes attributes)
+            throws HandshakeRejectedException {
+        if (attributes.has("identity") && bootstrap.isIdentityLoaded()) {
+            checkIdentity(link.name(), link.address(), HandshakeRequest.claimOf(attributes));
         }
-        if (words.has("leaving") && link.node() != null) {
-            left(link.name(), link.node().run());
+        if (attributes.has("leaving") && link.node() != null) {
+            onNodeLeft(link.name(), link.node().bootId());
         }
-        if (words.has("users")) {
-            link.vote(BootstrapVote.parse(words.get("bootstrap")));
-            link.offers(Set.copyOf(List.of(words.get("users").split(","))));
-            channels.open(link);
+        if (attributes.has("users")) {
+            link.vote(BootstrapVote.parse(attributes.get("bootstrap")));
+            link.offers(Set.copyOf(List.of(attributes.get("users").split(","))));
+            channels.openMissing(link);
         }
-        for (String node : words.get("nodes").split(",")) {
-            int at = node.indexOf('=');
-            Link known = at > 0 ? links.get(node.substring(0, at)) : null;
+        for (String node : attributes.get("nodes").split(",")) {
+            int separator = node.indexOf('=');
+            Link known = separator > 0 ? links.get(node.substring(0, separator)) : null;
             if (known != null) {
-                known.heardOf();
-            } else if (at > 0) {
-                meet(node.substring(0, at), node.substring(at + 1));
+                known.markSeen();
+            } else if (separator > 0) {
+                addNode(node.substring(0, separator), node.substring(separator + 1));
             }
         }
-        if (words.number("time") > 0) {
-            link.clock(words.number("time") - System.currentTimeMillis());
+        if (attributes.getLong("time") > 0) {
+            link.updateClockSkew(attributes.getLong("time") - System.currentTimeMillis());
         }
     }
 
-    /** Whether it is this node that opens the connections of that link. */
-    boolean dials(Link link) {
+    /** Returns whether this node opens the connections of the link. */
+    boolean isDialingSide(Link link) {
         return self.node().name().compareTo(link.name()) < 0;
     }
 
@@ -452,39 +467,44 @@ final class Links implements Reception.Host {
         if (!closed
                 && links.get(link.name()) == link
                 && link.node() == null
-                && dials(link)
+                && isDialingSide(link)
                 && bootstrap.isIdentityLoaded()
                 && link.reserve(CONTROL)) {
-            caller.call(
+            dialer.connect(
                     link.address(),
-                    hello(Hello.CONTROL, 0),
-                    (host, connection) -> {
-                        answered(link);
-                        return welcomed(host, connection);
+                    handshakeRequest(HandshakeRequest.CONTROL, 0),
+                    (remote, connection) -> {
+                        onDialSucceeded(link);
+                        return onAccepted(remote, connection);
                     },
-                    refused -> notReached(link, refused));
+                    rejection -> onDialFailed(link, rejection));
         }
     }
 
-    private synchronized void answered(Link link) {
+    private synchronized void onDialSucceeded(Link link) {
         link.release(CONTROL);
     }
 
-    private synchronized void notReached(Link link, Refused refused) {
+    private synchronized void onDialFailed(Link link, HandshakeRejectedException rejection) {
         link.release(CONTROL);
-        LOG.debug("Cluster: {} is not reached: {}", link.name(), refused.getMessage());
-        int factor = 1 << Math.min(link.failedAgain(), 10);
-        later(() -> dial(link), Math.min(RETRY_FACTOR_MAX, factor));
+        LOG.debug(
+                "Cluster: failed to connect to node {}: {}; will retry",
+                link.name(),
+                rejection.getMessage());
+        int factor = 1 << Math.min(link.incrementFailures(), 10);
+        scheduleRetry(() -> dial(link), Math.min(RETRY_FACTOR_MAX, factor));
     }
 
-    /** Runs tasks one after another, in the order in which each thread gives them. */
-    void inTurn(Runnable task) {
-        clock.execute(task);
+    /** Runs a task on the timer loop, preserving the submission order of each thread. */
+    void executeSerially(Runnable task) {
+        timerLoop.execute(task);
     }
 
-    /** Runs a task under the lock after a multiple of a short time. */
-    void later(Runnable task, int factor) {
-        clock.schedule(
+    /**
+     * Runs a task under the lock after {@code factor} times {@link #RETRY_DELAY}, unless closed.
+     */
+    void scheduleRetry(Runnable task, int factor) {
+        timerLoop.schedule(
                 () -> {
                     synchronized (this) {
                         if (!closed) {
@@ -492,17 +512,18 @@ final class Links implements Reception.Host {
                         }
                     }
                 },
-                RETRY.multipliedBy(factor));
+                RETRY_DELAY.multipliedBy(factor));
     }
 
-    private Link link(String name, String address) {
-        resting.remove(name);
-        return links.computeIfAbsent(name, absent -> new Link(name, address, new Traffic(loops)));
+    private Link getOrCreateLink(String name, String address) {
+        departedAddresses.remove(name);
+        return links.computeIfAbsent(
+                name, absent -> new Link(name, address, new TrafficCounters(loops)));
     }
 
-    /** Tells all nodes what is new here, and what time it is. */
-    synchronized void tellStatus() {
-        Words status = status();
+    /** Sends the local protocols, connected nodes and current time to all connected nodes. */
+    synchronized void broadcastStatus() {
+        HandshakeAttributes status = status();
         for (Link link : links.values()) {
             LinkConnection control = link.control();
             if (control != null) {
@@ -511,13 +532,16 @@ final class Links implements Reception.Host {
         }
     }
 
-    /** A node that comes learns at once of those that are there, and need not wait for SWIM. */
-    private synchronized Words status() {
+    /**
+     * Builds the status message. It lists the connected nodes, so that a new node need not wait for
+     * SWIM.
+     */
+    private synchronized HandshakeAttributes status() {
         var nodes =
                 links.values().stream()
                         .filter(link -> link.node() != null)
                         .map(link -> link.name() + "=" + link.address());
-        return Words.of(
+        return HandshakeAttributes.of(
                 "users",
                 channels.names(),
                 "identity",
@@ -530,25 +554,25 @@ final class Links implements Reception.Host {
                 Long.toString(System.currentTimeMillis()));
     }
 
-    private void tellChange() {
-        var present = new HashSet<Node>();
-        present.add(self.node());
+    private void publishMembership() {
+        var reachable = new HashSet<Node>();
+        reachable.add(self.node());
         for (Link link : links.values()) {
             if (link.node() != null) {
-                present.add(link.node());
+                reachable.add(link.node());
             }
         }
-        reach.changed(Set.copyOf(present), links.size() + 1);
-        remember();
+        partitionMonitor.onMembershipChanged(Set.copyOf(reachable), links.size() + 1);
+        saveKnownNodes();
         announceBootstrapState();
     }
 
-    private void remember() {
-        if (forgetful) {
+    private void saveKnownNodes() {
+        if (persistenceDisabled) {
             return;
         }
-        var addresses = new TreeMap<>(resting);
+        var addresses = new TreeMap<>(departedAddresses);
         links.values().forEach(link -> addresses.put(link.name(), link.address()));
-        memory.keep(addresses);
+        knownNodes.save(addresses);
     }
 }

@@ -1,13 +1,13 @@
 package io.patchbay.cluster;
 
 import io.netty.channel.Channel;
-import io.patchbay.api.cluster.ChannelUser;
 import io.patchbay.api.cluster.ClusterIdentity;
 import io.patchbay.api.cluster.ClusterIdentity.Claim;
+import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.cluster.Refused.Reason;
+import io.patchbay.cluster.HandshakeRejectedException.Reason;
 import io.patchbay.transport.netty.Dialer;
 import io.patchbay.transport.netty.EventLoops;
 import io.patchbay.transport.netty.Listener;
@@ -28,82 +28,97 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** This node among others, while one configuration is in force. Any thread. */
+/** Runs the cluster listener, links and discovery for one configuration. Thread-safe. */
 final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final Duration GRACE = Duration.ofSeconds(1);
 
-    /** A node that has died is noticed sooner: then its name is free. */
-    private static final Duration DEATH = Duration.ofSeconds(10);
+    /**
+     * Longer than failure detection takes, so that the name of a crashed node is released in time.
+     */
+    private static final Duration NAME_CONFLICT_TIMEOUT = Duration.ofSeconds(10);
 
     private final EventLoops loops;
-    private final NettyLoop clock;
+    private final NettyLoop timerLoop;
     private final ClusterSettings settings;
-    private final Reach reach;
-    private final Refusals refusals = new Refusals();
+    private final PartitionMonitor partitionMonitor;
+    private final RejectionReporter rejections = new RejectionReporter();
     private final Listener listener;
     private final Links links;
-    private final Finder finder;
-    private final Consumer<String> conflict;
+    private final NodeDiscovery discovery;
+    private final Consumer<String> onConflict;
     private final Supplier<Optional<ClusterIdentity>> identity;
     private final boolean secure;
-    private long takenSince;
-    private boolean isConflictTold;
+    private long conflictStartNanos;
+    private boolean isConflictLogged;
     private volatile boolean closed;
 
     /**
-     * Listens when this returns.
+     * Binds the listener and starts discovery.
      *
-     * @param data where to keep the addresses of other nodes
-     * @param conflict told, once or more, that another node has the name of this one
-     * @param away told, once or more, of a node that is away for longer than it may be
-     * @throws InvalidSetting naming the key that cannot be used, say a port that is taken
+     * @param dataDirectory the directory in which node addresses are persisted
+     * @param onConflict called, possibly repeatedly, if another node has this node's name
+     * @param onEviction called, possibly repeatedly, for a node that exceeds the eviction timeout
+     * @throws InvalidSettingException if a setting cannot be applied, for example a port that is in
+     *     use
      */
     Membership(
             EventLoops loops,
-            NettyLoop clock,
+            NettyLoop timerLoop,
             Node self,
             ClusterSettings settings,
-            ListenerSettings listening,
-            Path data,
-            Collection<ChannelUser> users,
-            Watchers watchers,
+            ListenerSettings listenerSettings,
+            Path dataDirectory,
+            Collection<ClusterProtocol> protocols,
+            MembershipListeners listeners,
             Supplier<Optional<ClusterIdentity>> identity,
-            Consumer<String> conflict,
-            Consumer<String> away) {
+            Consumer<String> onConflict,
+            Consumer<String> onEviction) {
         this.loops = loops;
-        this.clock = clock;
+        this.timerLoop = timerLoop;
         this.settings = settings;
-        this.reach = new Reach(watchers, clock, settings.minimum());
-        this.conflict = conflict;
-        Optional<Tls> tls = listening.tls().map(keys -> Tls.ofClient(listening.source(), keys));
-        var dialer = new Dialer(loops, listening.name(), tls);
-        var caller = new Caller(loops, dialer, tls.isPresent(), settings.links());
-        var memory = new KnownNodes(data.resolve("nodes"));
-        var hello = new Hello(settings.cluster(), self, settings.address(), "", 0, Claim.EMPTY);
+        this.partitionMonitor = new PartitionMonitor(listeners, timerLoop, settings.quorum());
+        this.onConflict = onConflict;
+        Optional<Tls> tls =
+                listenerSettings.tls().map(keys -> Tls.forClient(listenerSettings.source(), keys));
+        var dialer = new Dialer(loops, listenerSettings.name(), tls);
+        var nodeDialer = new NodeDialer(loops, dialer, tls.isPresent(), settings.links());
+        var knownNodes = new KnownNodes(dataDirectory.resolve("nodes"));
+        var hello =
+                new HandshakeRequest(
+                        settings.cluster(), self, settings.address(), "", 0, Claim.EMPTY);
         var bootstrap = new Bootstrap(settings, identity);
         this.links =
-                new Links(hello, loops, clock, caller, settings.links(), reach, memory, bootstrap);
-        this.listener = Listener.open(loops, listening, this::accept);
+                new Links(
+                        hello,
+                        loops,
+                        timerLoop,
+                        nodeDialer,
+                        settings.links(),
+                        partitionMonitor,
+                        knownNodes,
+                        bootstrap);
+        this.listener = Listener.open(loops, listenerSettings, this::accept);
         this.secure = tls.isPresent();
-        links.listensAt(address());
-        users.forEach(links::add);
-        this.finder = new Finder(links, settings.seeds(), clock, this::nameTaken);
-        Map<String, String> before = memory.read();
-        reach.begin(self, !before.isEmpty() || !settings.seeds().entries().isEmpty());
+        links.setAdvertisedAddress(advertisedAddress());
+        protocols.forEach(links::add);
+        this.discovery = new NodeDiscovery(links, settings.seeds(), timerLoop, this::onNameTaken);
+        Map<String, String> previousNodes = knownNodes.read();
+        partitionMonitor.start(
+                self, !previousNodes.isEmpty() || !settings.seeds().entries().isEmpty());
         this.identity = identity;
         startSearchTimeout();
-        before.forEach(links::meet);
-        finder.start();
-        if (settings.absence().isPositive()) {
-            watchAbsence(clock, away);
+        previousNodes.forEach(links::addNode);
+        discovery.start();
+        if (settings.evictionTimeout().isPositive()) {
+            checkEvictions(timerLoop, onEviction);
         }
     }
 
-    private void watchAbsence(NettyLoop clock, Consumer<String> away) {
+    private void checkEvictions(NettyLoop timerLoop, Consumer<String> onEviction) {
         if (!closed) {
-            links.away(settings.absence()).forEach(away);
-            clock.schedule(() -> watchAbsence(clock, away), GRACE);
+            links.evictionCandidates(settings.evictionTimeout()).forEach(onEviction);
+            timerLoop.schedule(() -> checkEvictions(timerLoop, onEviction), GRACE);
         }
     }
 
@@ -111,101 +126,110 @@ final class Membership {
         return links;
     }
 
-    /** Looks for others there, too; the links that there are stay. */
-    void lookAt(Seeds seeds) {
-        finder.lookAt(seeds);
+    /** Replaces the seeds without closing existing links. */
+    void updateSeeds(Seeds seeds) {
+        discovery.updateSeeds(seeds);
     }
 
-    /** Tells the other nodes, and ends all connections with them. */
+    /** Notifies the other nodes and closes all connections. */
     void close() {
         closed = true;
-        finder.close();
+        discovery.close();
         links.close();
         listener.close(WampError.SYSTEM_SHUTDOWN, GRACE);
     }
 
     void collect(Sink sink) {
-        refusals.collect(sink);
-        reach.collect(sink);
+        rejections.collect(sink);
+        partitionMonitor.collect(sink);
         for (Link link : links.all()) {
             link.collect(sink);
         }
     }
 
-    /** What others are to dial. */
-    private String address() {
+    /** Returns the configured address, with the bound port if it has none. */
+    private String advertisedAddress() {
         int port = ((InetSocketAddress) listener.addresses().getFirst()).getPort();
-        String given = links.self().address();
-        return Addresses.isValid(given) ? given : Addresses.of(given, port);
+        String configured = links.self().address();
+        return Addresses.isValid(configured) ? configured : Addresses.format(configured, port);
     }
 
     /** No link is possible before the store is loaded, so that time does not count. */
     private void startSearchTimeout() {
         if (identity.get().isPresent()) {
-            clock.schedule(this::giveUpSearching, settings.searchTimeout());
+            timerLoop.schedule(this::onDiscoveryTimeout, settings.discoveryTimeout());
         } else if (!closed) {
-            clock.schedule(this::startSearchTimeout, GRACE);
+            timerLoop.schedule(this::startSearchTimeout, GRACE);
         }
     }
 
-    private void giveUpSearching() {
+    private void onDiscoveryTimeout() {
         if (closed) {
-            return; // another configuration is in force, and searches anew
+            return; // a new configuration runs its own discovery
         }
         boolean hasClusterId = !links.self().claim().id().isEmpty();
-        if (isNameInQuestion()) {
-            clock.schedule(this::giveUpSearching, GRACE);
-        } else if (reach.giveUpSearching() && hasClusterId) {
+        if (isNameConflictPending()) {
+            timerLoop.schedule(this::onDiscoveryTimeout, GRACE);
+        } else if (partitionMonitor.endDiscovery() && hasClusterId) {
             LOG.warn(
-                    "Cluster: nobody answered for {} s at the seeds ({}) nor where others were"
-                            + " before; this node serves alone, and keeps asking",
-                    settings.searchTimeout().toSeconds(),
+                    "Cluster: no node discovered within {} s at the seeds ({}) or"
+                            + " previously known addresses; serving standalone while discovery"
+                            + " continues",
+                    settings.discoveryTimeout().toSeconds(),
                     String.join(", ", settings.seeds().entries()));
         }
     }
 
-    /** It may be the former run of this node, of which the others do not know yet that it ended. */
-    private synchronized void nameTaken(String where) {
+    /**
+     * Reports a name conflict only if it persists: peers may not have noticed yet that this node's
+     * previous process ended.
+     */
+    private synchronized void onNameTaken(String message) {
         long now = System.nanoTime();
-        if (takenSince == 0) {
-            takenSince = now;
-        } else if (now - takenSince > DEATH.toNanos()) {
-            if (reach.isSearching()) {
-                conflict.accept(where);
-            } else if (!isConflictTold) {
-                isConflictTold = true;
-                LOG.error("Cluster: {}: no link is made; one of the two needs another name", where);
+        if (conflictStartNanos == 0) {
+            conflictStartNanos = now;
+        } else if (now - conflictStartNanos > NAME_CONFLICT_TIMEOUT.toNanos()) {
+            if (partitionMonitor.isDiscovering()) {
+                onConflict.accept(message);
+            } else if (!isConflictLogged) {
+                isConflictLogged = true;
+                LOG.error(
+                        "Cluster: {}; cannot connect until one of the two nodes is renamed",
+                        message);
             }
         }
     }
 
-    /** Whether it is not known yet if somebody else has the name of this node. */
-    private synchronized boolean isNameInQuestion() {
-        return takenSince != 0 && System.nanoTime() - takenSince < 2 * DEATH.toNanos();
+    /** Returns whether a recently reported name conflict is still undecided. */
+    private synchronized boolean isNameConflictPending() {
+        return conflictStartNanos != 0
+                && System.nanoTime() - conflictStartNanos < 2 * NAME_CONFLICT_TIMEOUT.toNanos();
     }
 
-    private void accept(Listener by, Channel channel, boolean tooMany) {
+    private void accept(Listener source, Channel channel, boolean overLimit) {
         channel.pipeline()
                 .addLast(
-                        new Entrance(
+                        new LinkInitializer(
                                 secure,
-                                open -> receive(by, open, tooMany),
+                                open -> startHandshake(source, open, overLimit),
                                 cause ->
-                                        refusals.add(
-                                                channel.remoteAddress(), Refused.insecure(cause))));
+                                        rejections.report(
+                                                channel.remoteAddress(),
+                                                HandshakeRejectedException.tlsFailure(cause))));
     }
 
-    private LinkConnection receive(Listener by, Channel channel, boolean tooMany) {
+    private LinkConnection startHandshake(Listener source, Channel channel, boolean overLimit) {
         var connection =
                 new LinkConnection(
                         channel,
                         loops.loop(channel.eventLoop()),
-                        by.describe(channel, "cluster"),
+                        source.connectionInfo(channel, "cluster"),
                         settings.links());
-        var reception = new Reception(connection, links, refusals);
-        connection.attach(reception);
-        if (tooMany) {
-            reception.end(new Refused(Reason.TOO_MANY, "there are too many connections"));
+        var handshake = new InboundHandshake(connection, links, rejections);
+        connection.attach(handshake);
+        if (overLimit) {
+            handshake.reject(
+                    new HandshakeRejectedException(Reason.TOO_MANY, "too many connections"));
         }
         return connection;
     }

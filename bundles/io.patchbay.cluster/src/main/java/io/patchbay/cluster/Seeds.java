@@ -16,26 +16,26 @@ import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
 
 /**
- * Where other nodes may be, as an operator has said: {@code host}, {@code host:port}, {@code
- * srv:NAME} for a service of the DNS, or {@code srv:NAME@SERVER}, {@code file:PATH} for a file with
- * one of these on each line. All is looked up anew each time, as it may have changed. Immutable.
+ * The configured seed nodes. An entry is {@code host}, {@code host:port}, {@code srv:NAME} or
+ * {@code srv:NAME@SERVER} for DNS SRV records, or {@code file:PATH} for a file with one such entry
+ * per line. Entries are resolved again on every lookup. Immutable.
  */
 record Seeds(List<String> entries, int defaultPort, Path base) {
-    private static final String SERVICE = "srv:";
-    private static final String FILE = "file:";
+    private static final String SRV_PREFIX = "srv:";
+    private static final String FILE_PREFIX = "file:";
     private static final int PORT_FIELD = 2;
     private static final int HOST_FIELD = 3;
 
-    /** These, and more. */
-    Seeds and(List<String> more) {
+    /** Returns a copy with additional entries. */
+    Seeds plus(List<String> additional) {
         var all = new ArrayList<>(entries);
-        all.addAll(more);
+        all.addAll(additional);
         return new Seeds(List.copyOf(all), defaultPort, base);
     }
 
-    /** Whether that can be looked up at all. */
+    /** Returns whether the entry is syntactically valid. */
     static boolean isValid(String entry) {
-        if (entry.startsWith(SERVICE) || entry.startsWith(FILE)) {
+        if (entry.startsWith(SRV_PREFIX) || entry.startsWith(FILE_PREFIX)) {
             return true;
         }
         int colon = entry.indexOf(':');
@@ -47,92 +47,93 @@ record Seeds(List<String> entries, int defaultPort, Path base) {
      * The addresses, as {@code ip:port}, grouped by {@code host:port}. A host, service or file that
      * yields none has an empty list. Asks the name service and reads files, which may block.
      *
-     * @param trouble is told in words what cannot be looked up
+     * @param onError is told in words what cannot be looked up
      */
-    Map<String, List<String>> addresses(Consumer<String> trouble) {
-        var found = new LinkedHashMap<String, List<String>>();
+    Map<String, List<String>> addresses(Consumer<String> onError) {
+        var addresses = new LinkedHashMap<String, List<String>>();
         for (String entry : entries) {
-            if (entry.startsWith(FILE)) {
-                List<String> lines = lines(base.resolve(entry.substring(FILE.length())), trouble);
+            if (entry.startsWith(FILE_PREFIX)) {
+                List<String> lines =
+                        readEntries(base.resolve(entry.substring(FILE_PREFIX.length())), onError);
                 if (lines.isEmpty()) {
-                    found.put(entry, List.of());
+                    addresses.put(entry, List.of());
                 }
-                lines.forEach(line -> lookUp(line, found, trouble));
+                lines.forEach(line -> lookUp(line, addresses, onError));
             } else {
-                lookUp(entry, found, trouble);
+                lookUp(entry, addresses, onError);
             }
         }
-        return found;
+        return addresses;
     }
 
-    private void lookUp(String entry, Map<String, List<String>> found, Consumer<String> trouble) {
-        if (entry.startsWith(SERVICE)) {
-            List<String> hosts = services(entry.substring(SERVICE.length()), trouble);
+    private void lookUp(
+            String entry, Map<String, List<String>> addresses, Consumer<String> onError) {
+        if (entry.startsWith(SRV_PREFIX)) {
+            List<String> hosts = lookUpSrv(entry.substring(SRV_PREFIX.length()), onError);
             if (hosts.isEmpty()) {
-                found.put(entry, List.of());
+                addresses.put(entry, List.of());
             }
-            hosts.forEach(host -> resolve(host, found, trouble));
+            hosts.forEach(host -> resolve(host, addresses, onError));
         } else {
-            resolve(entry, found, trouble);
+            resolve(entry, addresses, onError);
         }
     }
 
-    private void resolve(String entry, Map<String, List<String>> found, Consumer<String> trouble) {
-        boolean ported = Addresses.isValid(entry);
-        String host = ported ? Addresses.host(entry) : entry;
-        int port = ported ? Addresses.port(entry) : defaultPort;
+    private void resolve(String entry, Map<String, List<String>> found, Consumer<String> onError) {
+        boolean hasPort = Addresses.isValid(entry);
+        String host = hasPort ? Addresses.host(entry) : entry;
+        int port = hasPort ? Addresses.port(entry) : defaultPort;
         var addresses = new ArrayList<String>();
-        found.put(Addresses.of(host, port), addresses);
+        found.put(Addresses.format(host, port), addresses);
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {
-                addresses.add(Addresses.of(address.getHostAddress(), port));
+                addresses.add(Addresses.format(address.getHostAddress(), port));
             }
         } catch (UnknownHostException e) {
-            trouble.accept(host + " is not known");
+            onError.accept("unknown host " + host);
         }
     }
 
-    private static List<String> lines(Path file, Consumer<String> trouble) {
+    private static List<String> readEntries(Path file, Consumer<String> onError) {
         try {
             return Files.readAllLines(file).stream()
                     .map(line -> line.replaceFirst("#.*", "").strip())
                     .filter(line -> !line.isEmpty())
                     .toList();
         } catch (IOException e) {
-            trouble.accept(file + " cannot be read");
+            onError.accept(file + " cannot be read");
             return List.of();
         }
     }
 
-    /** Where the DNS is asked: the server that is named, or that of the machine. */
-    private static String url(String service) {
+    /** Returns the JNDI URL for the named DNS server, or for the system's default server. */
+    private static String dnsUrl(String service) {
         int at = service.indexOf('@');
         return at < 0
                 ? "dns:/" + service
                 : "dns://" + service.substring(at + 1) + "/" + service.substring(0, at);
     }
 
-    /** The hosts and ports of a service, by the DNS (RFC 2782). */
-    @SuppressWarnings(
-            "BanJNDI") // the DNS is asked and answers with text; the name is the operator's
-    private static List<String> services(String service, Consumer<String> trouble) {
-        var found = new ArrayList<String>();
+    /** Returns the {@code host:port} targets of a service's SRV records (RFC 2782). */
+    @SuppressWarnings("BanJNDI") // a text-only DNS query for a configured name
+    private static List<String> lookUpSrv(String service, Consumer<String> onError) {
+        var addresses = new ArrayList<String>();
         try {
             var dns = new InitialDirContext();
             try {
                 Attribute records =
-                        dns.getAttributes(url(service), new String[] {"SRV"}).get("SRV");
+                        dns.getAttributes(dnsUrl(service), new String[] {"SRV"}).get("SRV");
                 for (int i = 0; records != null && i < records.size(); i++) {
                     String[] fields = records.get(i).toString().split(" ");
                     String host = fields[HOST_FIELD].replaceFirst("\\.$", "");
-                    found.add(host + ":" + fields[PORT_FIELD]);
+                    addresses.add(host + ":" + fields[PORT_FIELD]);
                 }
             } finally {
                 dns.close();
             }
         } catch (NamingException e) {
-            trouble.accept(service + " is not known: " + e.getMessage());
+            onError.accept("SRV lookup of " + service + " failed: " + e.getMessage());
         }
-        return found;
+        return addresses;
     }
 }

@@ -15,25 +15,22 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The membership protocol, SWIM by ScaleCube: whoever is linked with one node learns of all others,
- * and of those that leave. Started when there is somebody to talk to: until then it takes neither
- * time nor memory. Any thread.
+ * Runs ScaleCube's SWIM membership protocol, through which a node connected to one member discovers
+ * all others and their departures. Started lazily with the first link. Thread-safe.
  */
 final class Swim {
     private static final Logger LOG = LoggerFactory.getLogger(Swim.class);
     private static final int SYNC_MS = 30_000;
 
     /**
-     * Who can be reached is for the links to say. On a busy machine a quick suspicion of the
-     * protocol would only be wrong, and each is told to all nodes and taken back.
+     * Deliberately long, because link heartbeats determine reachability. On a busy machine a short
+     * interval only causes false suspicions, which are gossiped and then refuted.
      */
     private static final int PING_MS = 5_000;
 
     private static final int PING_TIMEOUT_MS = 3_000;
 
-    /**
-     * Every node tells of each that joins: of many at once less is heard, and the rest by asking.
-     */
+    /** Limits gossip traffic when many nodes join at once. Periodic syncs supply missed updates. */
     private static final int GOSSIP_MS = 500;
 
     private static final int HEXADECIMAL = 16;
@@ -47,20 +44,23 @@ final class Swim {
         this.links = links;
     }
 
-    /** Returns at once. */
+    /** Starts the protocol asynchronously. Idempotent. */
     synchronized void start() {
         if (transport == null && !closed) {
-            var carrier = new SwimTransport(links, new SwimCodec());
-            transport = carrier;
-            Thread.ofPlatform().name("patchbay-cluster-swim").daemon().start(() -> run(carrier));
+            var swimTransport = new SwimTransport(links, new SwimCodec());
+            transport = swimTransport;
+            Thread.ofPlatform()
+                    .name("patchbay-cluster-swim")
+                    .daemon()
+                    .start(() -> run(swimTransport));
         }
     }
 
-    /** A message of another node. */
+    /** Handles a SWIM message from another node. */
     void receive(byte[] data, int offset, int length) throws IOException {
-        SwimTransport carrier = transport;
-        if (carrier != null) {
-            carrier.receive(data, offset, length);
+        SwimTransport swimTransport = transport;
+        if (swimTransport != null) {
+            swimTransport.receive(data, offset, length);
         }
     }
 
@@ -71,41 +71,45 @@ final class Swim {
         }
     }
 
-    private void run(SwimTransport carrier) {
-        // The library looks for services by the class loader of the thread.
+    private void run(SwimTransport swimTransport) {
+        // ScaleCube loads services through the context class loader.
         Thread.currentThread().setContextClassLoader(Swim.class.getClassLoader());
         try {
-            ClusterImpl made = protocol(carrier);
+            ClusterImpl created = createProtocol(swimTransport);
             synchronized (this) {
                 if (closed) {
                     return;
                 }
-                protocol = made;
+                protocol = created;
             }
-            made.start().subscribe(started -> {}, Swim::failed);
+            created.start().subscribe(started -> {}, Swim::logStartFailure);
         } catch (RuntimeException e) {
-            failed(e);
+            logStartFailure(e);
         }
     }
 
-    private static void failed(Throwable cause) {
-        LOG.error("Cluster: nodes that are no seeds are not found: {}", cause.toString(), cause);
+    private static void logStartFailure(Throwable cause) {
+        LOG.error(
+                "Cluster: failed to start SWIM; nodes other than the seeds may not be"
+                        + " discovered: {}",
+                cause.toString(),
+                cause);
     }
 
-    private ClusterImpl protocol(SwimTransport carrier) {
+    private ClusterImpl createProtocol(SwimTransport swimTransport) {
         ClusterConfig config =
                 ClusterConfig.defaultLanConfig()
                         .memberAlias(links.self().node().name())
-                        .memberId(Long.toHexString(links.self().node().run()))
+                        .memberId(Long.toHexString(links.self().node().bootId()))
                         .metadataCodec(new NoMetadata());
         return new ClusterImpl(config)
                 .transport(
                         options ->
-                                options.transportFactory(any -> carrier)
+                                options.transportFactory(any -> swimTransport)
                                         .messageCodec(new SwimCodec()))
                 .membership(
                         options ->
-                                options.seedMembers(SwimTransport.ANYBODY)
+                                options.seedMembers(SwimTransport.ANY_NODE)
                                         .syncInterval(SYNC_MS)
                                         .namespace("patchbay"))
                 .failureDetector(
@@ -123,17 +127,17 @@ final class Swim {
             @Override
             public void onMembershipEvent(MembershipEvent event) {
                 String name = event.member().alias();
-                long run = Long.parseLong(event.member().id(), HEXADECIMAL);
+                long bootId = Long.parseLong(event.member().id(), HEXADECIMAL);
                 if (event.isAdded()) {
-                    links.meet(name, run, event.member().address());
+                    links.addNode(name, bootId, event.member().address());
                 } else if (event.isLeaving()) {
-                    links.left(name, run);
+                    links.onNodeLeft(name, bootId);
                 }
             }
         };
     }
 
-    /** All that there is to know of a node is in its name. */
+    /** A no-op metadata codec; the member alias and ID identify a node. */
     private static final class NoMetadata implements MetadataCodec {
         @Override
         public @Nullable Object deserialize(ByteBuffer buffer) {

@@ -14,8 +14,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
 /**
- * Messages of the membership protocol as bytes, by Java's serialization. Nothing is read but the
- * protocol's own classes and what these are made of, and no more than {@link #BYTES_MAX}.
+ * Encodes SWIM messages with Java serialization. Deserialization is limited to ScaleCube's classes,
+ * enums and strings, and to {@link #BYTES_MAX} bytes.
  */
 final class SwimCodec implements MessageCodec {
     private static final int BYTES_MAX = 1 << 20;
@@ -37,13 +37,13 @@ final class SwimCodec implements MessageCodec {
     }
 
     /**
-     * @throws IOException if that is no message of the protocol
+     * @throws IOException if the data is not a valid SWIM message
      */
     Message decode(byte[] data, int offset, int length) throws IOException {
         try {
             return deserialize(new ByteArrayInputStream(data, offset, length));
         } catch (ClassNotFoundException | RuntimeException e) {
-            throw new IOException("no message of the membership protocol", e);
+            throw new IOException("malformed SWIM message", e);
         }
     }
 

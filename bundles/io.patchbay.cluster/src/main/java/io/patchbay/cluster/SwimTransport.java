@@ -17,19 +17,20 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Carries the messages of the membership protocol on the control connections of the links, so that
- * they have their trust and need no port. Any thread.
+ * Carries SWIM messages over the control connections, so that they are authenticated and need no
+ * separate port. Thread-safe.
  */
 final class SwimTransport implements Transport {
-    /** Stands for any node that is linked: where to ask for the others. */
-    static final String ANYBODY = "anybody:1";
+    /** Placeholder seed address that matches any connected node. */
+    static final String ANY_NODE = "anybody:1";
 
     private static final Logger LOG = LoggerFactory.getLogger(SwimTransport.class);
-    private static final int WAITING_MAX = 10_000;
+    private static final int MAX_BUFFERED_MESSAGES = 10_000;
 
     static {
-        // A node that has left while somebody waited for its answer: nothing is wrong.
-        Hooks.onErrorDropped(late -> LOG.debug("An answer comes too late", late));
+        // Expected when a node leaves while a request to it is pending.
+        Hooks.onErrorDropped(
+                error -> LOG.debug("Ignoring a late error from a SWIM request", error));
     }
 
     private final Links links;
@@ -42,10 +43,10 @@ final class SwimTransport implements Transport {
         this.codec = codec;
     }
 
-    /** A message of another node. Those of all links are handed on one after another. */
+    /** Decodes and emits a message. Emissions from all links are serialized. */
     void receive(byte[] data, int offset, int length) throws IOException {
         Message message = codec.decode(data, offset, length);
-        links.inTurn(() -> received.tryEmitNext(message));
+        links.executeSerially(() -> received.tryEmitNext(message));
     }
 
     @Override
@@ -75,20 +76,20 @@ final class SwimTransport implements Transport {
     @Override
     public Mono<Void> send(String address, Message message) {
         return Mono.create(
-                sent -> {
-                    var over = new AtomicBoolean();
-                    sent.onDispose(() -> over.set(true));
-                    links.reach(address)
+                sink -> {
+                    var disposed = new AtomicBoolean();
+                    sink.onDispose(() -> disposed.set(true));
+                    links.controlConnection(address)
                             .whenComplete(
                                     (control, failure) -> {
-                                        if (over.get()) {
-                                            return; // nobody waits for it any more
+                                        if (disposed.get()) {
+                                            return; // the subscriber has cancelled
                                         }
                                         if (failure != null) {
-                                            sent.error(failure);
+                                            sink.error(failure);
                                         } else {
-                                            control.tell(codec.encode(message));
-                                            sent.success();
+                                            control.sendSwim(codec.encode(message));
+                                            sink.success();
                                         }
                                     });
                 });
@@ -97,17 +98,17 @@ final class SwimTransport implements Transport {
     @Override
     public Mono<Message> requestResponse(String address, Message request) {
         String id = Objects.requireNonNull(request.correlationId());
-        Mono<Message> answer =
+        Mono<Message> response =
                 listen().filter(message -> id.equals(message.correlationId())).next();
-        return Mono.firstWithSignal(answer, send(address, request).then(Mono.never()));
+        return Mono.firstWithSignal(response, send(address, request).then(Mono.never()));
     }
 
     @Override
     public Flux<Message> listen() {
         return received.asFlux()
                 .onBackpressureBuffer(
-                        WAITING_MAX,
-                        dropped -> LOG.debug("Not heard by the membership protocol: {}", dropped),
+                        MAX_BUFFERED_MESSAGES,
+                        dropped -> LOG.debug("SWIM receive buffer is full; dropping {}", dropped),
                         BufferOverflowStrategy.DROP_OLDEST);
     }
 }

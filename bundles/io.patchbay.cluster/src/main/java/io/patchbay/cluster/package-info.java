@@ -1,7 +1,7 @@
 /**
- * Which nodes there are, and the links between them.
+ * Cluster membership, node discovery and inter-node links.
  *
- * <p>For nobody: others use the services of {@code io.patchbay.api.cluster}.
+ * <p>Private to its bundle; other bundles use the services in {@code io.patchbay.api.cluster}.
  */
 @NullMarked
 package io.patchbay.cluster;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.ClusterIdentity.State;
-import io.patchbay.cluster.Refused.Reason;
+import io.patchbay.cluster.HandshakeRejectedException.Reason;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,25 +22,25 @@ class BootstrapTest {
     private static final String DEAD_SEED = "127.0.0.1:1";
 
     @TempDir Path folder;
-    private final List<StartedNode> nodes = new ArrayList<>();
+    private final List<ClusterNodeFixture> nodes = new ArrayList<>();
 
     @AfterEach
     void close() {
-        nodes.forEach(StartedNode::close);
+        nodes.forEach(ClusterNodeFixture::close);
     }
 
-    private StartedNode start(String name, String... settings) {
-        var node = new StartedNode(folder, name, settings);
+    private ClusterNodeFixture start(String name, String... settings) {
+        var node = new ClusterNodeFixture(folder, name, settings);
         nodes.add(node);
         return node;
     }
 
-    private static String blocker(StartedNode node) {
-        return node.cluster().bootstrapBlocker(node.present()).orElse("");
+    private static String blocker(ClusterNodeFixture node) {
+        return node.cluster().bootstrapBlocker(node.reachableNames()).orElse("");
     }
 
-    private static void awaitUnblocked(StartedNode node) {
-        await().atMost(StartedNode.PATIENCE)
+    private static void awaitUnblocked(ClusterNodeFixture node) {
+        await().atMost(ClusterNodeFixture.TIMEOUT)
                 .untilAsserted(() -> assertThat(blocker(node)).isEmpty());
     }
 
@@ -51,17 +51,17 @@ class BootstrapTest {
 
     @Test
     void searchTimeoutDoesNotPermitBootstrap() {
-        StartedNode a = start("a", "seeds", DEAD_SEED, "search.timeout.ms", "0");
-        await().atMost(StartedNode.PATIENCE).until(() -> !a.cluster().isSearching());
+        ClusterNodeFixture a = start("a", "seeds", DEAD_SEED, "search.timeout.ms", "0");
+        await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> !a.cluster().isDiscovering());
 
         assertThat(blocker(a)).contains(DEAD_SEED, "bootstrap.force");
     }
 
     @Test
     void unreachableSeedBlocksAllPeersUntilOneIsForced() {
-        StartedNode a = start("a", "seeds", DEAD_SEED);
-        StartedNode b = start("b", "seeds", a.address());
-        b.awaitPresent(a);
+        ClusterNodeFixture a = start("a", "seeds", DEAD_SEED);
+        ClusterNodeFixture b = start("b", "seeds", a.address());
+        b.awaitReachable(a);
         assertThat(blocker(a)).contains(DEAD_SEED);
         assertThat(blocker(b)).endsWith("waiting for other nodes: a");
 
@@ -108,14 +108,14 @@ class BootstrapTest {
 
     @Test
     void nodesThatJoinDifferentClustersDisconnectAndAreRefused() {
-        StartedNode a = start("a");
-        StartedNode b = start("b", "seeds", a.address());
-        a.awaitPresent(b);
+        ClusterNodeFixture a = start("a");
+        ClusterNodeFixture b = start("b", "seeds", a.address());
+        a.awaitReachable(b);
 
         a.claim(Claim.LEGACY);
         b.claim(new Claim(State.ESTABLISHED, "000000000001-0000000000000001"));
 
-        await().atMost(StartedNode.PATIENCE).until(() -> b.refused(Reason.CLUSTER) > 0);
-        assertThat(a.present()).containsExactly("a");
+        await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> b.rejectedCount(Reason.CLUSTER) > 0);
+        assertThat(a.reachableNames()).containsExactly("a");
     }
 }

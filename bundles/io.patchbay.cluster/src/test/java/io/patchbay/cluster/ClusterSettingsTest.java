@@ -3,7 +3,7 @@ package io.patchbay.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 
 import org.junit.jupiter.api.Test;
@@ -12,22 +12,22 @@ import java.util.List;
 import java.util.Map;
 
 class ClusterSettingsTest {
-    private static String address(Map<String, Object> properties, String... own) {
+    private static String address(Map<String, Object> properties, String... localAddresses) {
         Settings settings =
                 Settings.of(ClusterComponent.PID, ClusterComponent.Config.class, properties);
-        return ClusterSettings.address(settings, List.of(own));
+        return ClusterSettings.advertisedAddress(settings, List.of(localAddresses));
     }
 
     @Test
-    void othersAreToldAnAddressThatTheyCanReach() {
-        Map<String, Object> anywhere = Map.of("host", "0.0.0.0");
+    void advertisesReachableAddress() {
+        Map<String, Object> wildcardHost = Map.of("host", "0.0.0.0");
 
         assertThat(address(Map.of("host", "127.0.0.1"), "10.0.0.1")).isEqualTo("127.0.0.1");
-        assertThat(address(anywhere, "10.0.0.1")).isEqualTo("10.0.0.1");
+        assertThat(address(wildcardHost, "10.0.0.1")).isEqualTo("10.0.0.1");
         assertThat(address(Map.of("host", "0.0.0.0", "address", "n1"), "10.0.0.1", "10.0.0.2"))
                 .isEqualTo("n1");
-        assertThatThrownBy(() -> address(anywhere, "10.0.0.1", "10.0.0.2"))
-                .isInstanceOf(InvalidSetting.class)
+        assertThatThrownBy(() -> address(wildcardHost, "10.0.0.1", "10.0.0.2"))
+                .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContainingAll("address", "10.0.0.1", "10.0.0.2");
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.cluster.Node;
-import io.patchbay.cluster.RecordingUser.Line;
+import io.patchbay.cluster.RecordingProtocol.RecordedChannel;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,126 +20,128 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 @Timeout(300)
 class ClusterTest {
-    @TempDir Path folder;
-    private final List<StartedNode> nodes = new ArrayList<>();
+    @TempDir Path directory;
+    private final List<ClusterNodeFixture> nodes = new ArrayList<>();
 
     @AfterEach
     void close() {
-        nodes.forEach(StartedNode::close);
+        nodes.forEach(ClusterNodeFixture::close);
     }
 
-    private StartedNode start(String name, String... settings) {
-        var node = new StartedNode(folder, name, settings);
+    private ClusterNodeFixture start(String name, String... settings) {
+        var node = new ClusterNodeFixture(directory, name, settings);
         nodes.add(node);
         return node;
     }
 
-    private void stop(StartedNode node) {
+    private void stop(ClusterNodeFixture node) {
         nodes.remove(node);
         node.close();
     }
 
     @Test
-    void aNodeWithoutSeedsIsAloneAndDoesNotSearch() {
-        StartedNode alone = start("n1");
+    void runsStandaloneWithoutSeeds() {
+        ClusterNodeFixture standalone = start("n1");
 
-        assertThat(alone.present()).containsExactly("n1");
-        assertThat(alone.cluster().isSearching()).isFalse();
-        assertThat(alone.cluster().waitingFor()).isEmpty();
+        assertThat(standalone.reachableNames()).containsExactly("n1");
+        assertThat(standalone.cluster().isDiscovering()).isFalse();
+        assertThat(standalone.cluster().waitingFor()).isEmpty();
     }
 
     @Test
-    void nodesThatKnowOneSeedAllFindEachOther() {
-        StartedNode b = start("b");
-        StartedNode c = start("c", "seeds", b.address());
-        StartedNode a = start("a", "seeds", b.address());
+    void discoversAllNodesThroughOneSeed() {
+        ClusterNodeFixture b = start("b");
+        ClusterNodeFixture c = start("c", "seeds", b.address());
+        ClusterNodeFixture a = start("a", "seeds", b.address());
 
-        a.awaitPresent(b, c);
-        b.awaitPresent(a, c);
-        c.awaitPresent(a, b);
-        assertThat(a.cluster().isSearching()).isFalse();
+        a.awaitReachable(b, c);
+        b.awaitReachable(a, c);
+        c.awaitReachable(a, b);
+        assertThat(a.cluster().isDiscovering()).isFalse();
     }
 
     @Test
-    void manyNodesThatStartAtOnceAreAllLinkedAndStaySo() {
-        StartedNode seed = start("n0");
+    void connectsAllNodesStartedConcurrently() {
+        ClusterNodeFixture seed = start("n0");
         for (int i = 1; i < 8; i++) {
             start("n" + i, "seeds", seed.address());
         }
-        var user = new RecordingUser("x", 1);
-        StartedNode[] all = nodes.toArray(StartedNode[]::new);
-        for (StartedNode node : all) {
-            node.awaitPresent(all);
+        var protocol = new RecordingProtocol("x", 1);
+        ClusterNodeFixture[] all = nodes.toArray(ClusterNodeFixture[]::new);
+        for (ClusterNodeFixture node : all) {
+            node.awaitReachable(all);
         }
 
-        seed.with(user);
+        seed.withProtocol(protocol);
         for (int i = 1; i < all.length; i++) {
-            var peer = new RecordingUser("x", 1);
-            all[i].with(peer);
-            Line toSeed = peer.nextLine();
+            var peer = new RecordingProtocol("x", 1);
+            all[i].withProtocol(peer);
+            RecordedChannel toSeed = peer.nextChannel();
             while (!toSeed.node().equals(seed.self())) {
-                toSeed = peer.nextLine();
+                toSeed = peer.nextChannel();
             }
             toSeed.send(new byte[] {(byte) i});
         }
 
         var senders = new ArrayList<>(List.of(seed.self()));
         for (int i = 1; i < all.length; i++) {
-            Line line = user.nextLine();
-            assertThat(all[line.next()[0]].self()).isEqualTo(line.node());
-            senders.add(line.node());
+            RecordedChannel channel = protocol.nextChannel();
+            assertThat(all[channel.next()[0]].self()).isEqualTo(channel.node());
+            senders.add(channel.node());
         }
-        for (StartedNode node : all) {
-            assertThat(node.cluster().present()).containsExactlyInAnyOrderElementsOf(senders);
+        for (ClusterNodeFixture node : all) {
+            assertThat(node.cluster().reachableNodes())
+                    .containsExactlyInAnyOrderElementsOf(senders);
         }
     }
 
     @Test
-    void aNodeThatIsStartedBeforeItsSeedFindsIt() {
-        StartedNode first = start("first");
+    void discoversSeedThatStartsLater() {
+        ClusterNodeFixture first = start("first");
         String address = first.address();
         stop(first);
-        StartedNode early = start("early", "seeds", address);
-        assertThat(early.cluster().isSearching()).isTrue();
+        ClusterNodeFixture early = start("early", "seeds", address);
+        assertThat(early.cluster().isDiscovering()).isTrue();
         assertThat(early.cluster().waitingFor()).isPresent();
 
-        StartedNode late = start("late", "port", address.replaceFirst(".*:", ""));
+        ClusterNodeFixture late = start("late", "port", address.replaceFirst(".*:", ""));
 
-        early.awaitPresent(late);
-        late.awaitPresent(early);
+        early.awaitReachable(late);
+        late.awaitReachable(early);
     }
 
     @Test
-    void usersOfOneNameHaveTheirChannelsAndTheirMessagesInOrder() {
-        var here = new RecordingUser("routes", 3);
-        var there = new RecordingUser("routes", 3);
-        StartedNode a = start("a").with(here).with(new RecordingUser("alone", 1));
-        StartedNode b = start("b", "seeds", a.address()).with(there);
+    void opensChannelsForSharedProtocolsOnly() {
+        var local = new RecordingProtocol("routes", 3);
+        var remote = new RecordingProtocol("routes", 3);
+        ClusterNodeFixture a =
+                start("a").withProtocol(local).withProtocol(new RecordingProtocol("alone", 1));
+        ClusterNodeFixture b = start("b", "seeds", a.address()).withProtocol(remote);
         for (int i = 0; i < 3; i++) {
-            Line line = here.nextLine();
-            assertThat(line.node()).isEqualTo(b.self());
-            line.send(new byte[] {(byte) line.index()});
+            RecordedChannel channel = local.nextChannel();
+            assertThat(channel.node()).isEqualTo(b.self());
+            channel.send(new byte[] {(byte) channel.index()});
         }
 
         for (int i = 0; i < 3; i++) {
-            Line line = there.nextLine();
-            assertThat(line.node()).isEqualTo(a.self());
-            assertThat(line.next()).containsExactly(line.index());
+            RecordedChannel channel = remote.nextChannel();
+            assertThat(channel.node()).isEqualTo(a.self());
+            assertThat(channel.next()).containsExactly(channel.index());
             for (int n = 0; n < 1_000; n++) {
-                line.send(new byte[] {(byte) n, (byte) (n >> 8)});
+                channel.send(new byte[] {(byte) n, (byte) (n >> 8)});
             }
         }
-        assertThat(here.hasLines()).isFalse();
+        assertThat(local.hasPendingChannels()).isFalse();
     }
 
     @Test
-    void messagesOfAllLengthsArriveWhole() {
-        var here = new RecordingUser("bulk", 1);
-        var there = new RecordingUser("bulk", 1);
-        StartedNode a = start("a").with(here);
-        start("b", "seeds", a.address()).with(there);
-        Line from = here.nextLine();
-        Line to = there.nextLine();
+    void deliversMessagesOfAnySizeIntact() {
+        var local = new RecordingProtocol("bulk", 1);
+        var remote = new RecordingProtocol("bulk", 1);
+        ClusterNodeFixture a = start("a").withProtocol(local);
+        start("b", "seeds", a.address()).withProtocol(remote);
+        RecordedChannel from = local.nextChannel();
+        RecordedChannel to = remote.nextChannel();
         var random = new Random(42);
         var sent = new ArrayList<byte[]>();
         for (int i = 0; i < 200; i++) {
@@ -155,140 +157,146 @@ class ClusterTest {
     }
 
     @Test
-    void aUserThatComesLaterGetsItsChannelsAndOneThatGoesLosesThem() {
-        StartedNode a = start("a");
-        StartedNode b = start("b", "seeds", a.address());
-        a.awaitPresent(b);
-        var here = new RecordingUser("late", 1);
-        var there = new RecordingUser("late", 1);
-        a.with(here);
-        b.with(there);
-        Line line = here.nextLine();
-        there.nextLine();
+    void opensAndClosesChannelsWithProtocolRegistration() {
+        ClusterNodeFixture a = start("a");
+        ClusterNodeFixture b = start("b", "seeds", a.address());
+        a.awaitReachable(b);
+        var local = new RecordingProtocol("late", 1);
+        var remote = new RecordingProtocol("late", 1);
+        a.withProtocol(local);
+        b.withProtocol(remote);
+        RecordedChannel channel = local.nextChannel();
+        remote.nextChannel();
 
-        b.cluster().removeUser(there);
+        b.cluster().removeProtocol(remote);
 
-        line.awaitClosed();
-        assertThat(a.present()).contains("b");
-        b.with(there);
-        here.nextLine().send(new byte[1]);
-        assertThat(there.nextLine().next()).hasSize(1);
+        channel.awaitClosed();
+        assertThat(a.reachableNames()).contains("b");
+        b.withProtocol(remote);
+        local.nextChannel().send(new byte[1]);
+        assertThat(remote.nextChannel().next()).hasSize(1);
     }
 
     @Test
-    void aNodeThatEndsIsGoneAndItsNextRunIsAnother() {
-        var user = new RecordingUser("x", 1);
-        StartedNode a = start("a").with(user);
-        StartedNode b = start("b", "seeds", a.address()).with(new RecordingUser("x", 1));
-        Node former = b.self();
-        Line line = user.nextLine();
+    void treatsRestartedNodeAsNewInstance() {
+        var protocol = new RecordingProtocol("x", 1);
+        ClusterNodeFixture a = start("a").withProtocol(protocol);
+        ClusterNodeFixture b =
+                start("b", "seeds", a.address()).withProtocol(new RecordingProtocol("x", 1));
+        Node previous = b.self();
+        RecordedChannel channel = protocol.nextChannel();
 
         stop(b);
 
-        line.awaitClosed();
-        a.awaitPresent();
-        StartedNode again = start("b", "seeds", a.address()).with(new RecordingUser("x", 1));
-        a.awaitPresent(again);
-        assertThat(a.cluster().present()).contains(again.self()).doesNotContain(former);
-        assertThat(user.nextLine().node()).isEqualTo(again.self());
+        channel.awaitClosed();
+        a.awaitReachable();
+        ClusterNodeFixture restarted =
+                start("b", "seeds", a.address()).withProtocol(new RecordingProtocol("x", 1));
+        a.awaitReachable(restarted);
+        assertThat(a.cluster().reachableNodes())
+                .contains(restarted.self())
+                .doesNotContain(previous);
+        assertThat(protocol.nextChannel().node()).isEqualTo(restarted.self());
     }
 
     @Test
-    void aNodeWhoseSeedsAreGoneFindsTheOthersWhereTheyWere() {
-        StartedNode a = start("a");
-        StartedNode b = start("b", "seeds", a.address());
-        StartedNode c = start("c", "seeds", a.address());
-        b.awaitPresent(a, c);
+    void usesKnownAddressesWhenSeedsAreDown() {
+        ClusterNodeFixture a = start("a");
+        ClusterNodeFixture b = start("b", "seeds", a.address());
+        ClusterNodeFixture c = start("c", "seeds", a.address());
+        b.awaitReachable(a, c);
         stop(a);
         stop(c);
 
-        StartedNode again = start("c", "seeds", a.address());
+        ClusterNodeFixture restarted = start("c", "seeds", a.address());
 
-        again.awaitPresent(b);
+        restarted.awaitReachable(b);
     }
 
     @Test
-    void theSecondNodeOfANameGivesUpAndSaysWhereTheFirstIs() {
-        StartedNode first = start("twin");
-        StartedNode second =
-                new StartedNode(folder.resolve("second"), "twin", "seeds", first.address());
+    void shutsDownSecondNodeWithSameName() {
+        ClusterNodeFixture first = start("twin");
+        ClusterNodeFixture second =
+                new ClusterNodeFixture(
+                        directory.resolve("second"), "twin", "seeds", first.address());
         nodes.add(second);
 
-        await().atMost(StartedNode.PATIENCE).until(second::gaveUp);
+        await().atMost(ClusterNodeFixture.TIMEOUT).until(second::isShutdownRequested);
 
         assertThat(second.cluster().waitingFor().orElseThrow()).contains(first.address());
-        assertThat(first.gaveUp()).isFalse();
+        assertThat(first.isShutdownRequested()).isFalse();
     }
 
     @Test
-    void aNodeThatNeedsOthersServesNobodyWithoutThem() {
-        StartedNode a = start("a", "nodes.min", "2", "nodes.min.timeout.ms", "10");
-        await().atMost(StartedNode.PATIENCE).until(a.cluster()::isIsolated);
+    void isolatesNodeBelowMinimumCount() {
+        ClusterNodeFixture a = start("a", "nodes.min", "2", "nodes.min.timeout.ms", "10");
+        await().atMost(ClusterNodeFixture.TIMEOUT).until(a.cluster()::isIsolated);
         assertThat(a.cluster().waitingFor().orElseThrow()).contains("too few nodes");
 
-        StartedNode b = start("b", "seeds", a.address());
-        a.awaitPresent(b);
+        ClusterNodeFixture b = start("b", "seeds", a.address());
+        a.awaitReachable(b);
         assertThat(a.cluster().isIsolated()).isFalse();
 
         stop(b);
-        await().atMost(StartedNode.PATIENCE).until(a.cluster()::isIsolated);
+        await().atMost(ClusterNodeFixture.TIMEOUT).until(a.cluster()::isIsolated);
     }
 
     @Test
-    void aNodeThatIsAwayForTooLongIsForgotten() {
-        StartedNode a = start("a", "absence.limit.s", "1");
-        var expelled = new CopyOnWriteArrayList<String>();
-        a.cluster().addExpulsion(expelled::add);
-        StartedNode b = start("b", "seeds", a.address());
-        StartedNode c = start("c", "seeds", a.address());
-        a.awaitPresent(b, c);
-        b.awaitPresent(a, c);
+    void evictsNodeAfterEvictionTimeout() {
+        ClusterNodeFixture a = start("a", "absence.limit.s", "1");
+        var removed = new CopyOnWriteArrayList<String>();
+        a.cluster().addRemovalListener(removed::add);
+        ClusterNodeFixture b = start("b", "seeds", a.address());
+        ClusterNodeFixture c = start("c", "seeds", a.address());
+        a.awaitReachable(b, c);
+        b.awaitReachable(a, c);
 
         nodes.remove(c);
         c.crash();
 
-        await().atMost(StartedNode.PATIENCE).until(() -> expelled.contains("c"));
+        await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> removed.contains("c"));
         assertThat(a.cluster().links()).extracting(Link::name).containsExactly("b");
     }
 
     @Test
-    void aNodeThatHadOthersIsNotReadyBeforeItHasLookedForThem() {
-        StartedNode a = start("a");
-        StartedNode b = start("b", "seeds", a.address());
-        a.awaitPresent(b);
+    void delaysReadinessUntilKnownNodesAreDiscovered() {
+        ClusterNodeFixture a = start("a");
+        ClusterNodeFixture b = start("b", "seeds", a.address());
+        a.awaitReachable(b);
         stop(a);
 
-        StartedNode again = start("a");
+        ClusterNodeFixture restarted = start("a");
 
-        assertThat(again.cluster().waitingFor().orElse("it was quick")).isNotEmpty();
-        again.awaitPresent(b);
-        assertThat(again.cluster().waitingFor()).isEmpty();
+        assertThat(restarted.cluster().waitingFor().orElse("already ready")).isNotEmpty();
+        restarted.awaitReachable(b);
+        assertThat(restarted.cluster().waitingFor()).isEmpty();
     }
 
     @Test
-    void aNodeJoinsAndLeavesWhenItIsTold() {
-        StartedNode a = start("a");
-        StartedNode b = start("b");
+    void joinsAndLeavesOnRequest() {
+        ClusterNodeFixture a = start("a");
+        ClusterNodeFixture b = start("b");
 
         b.cluster().join(a.address());
-        a.awaitPresent(b);
+        a.awaitReachable(b);
         b.cluster().leave();
 
-        a.awaitPresent();
-        b.awaitPresent();
+        a.awaitReachable();
+        b.awaitReachable();
         assertThat(a.cluster().links()).isEmpty();
     }
 
     @Test
-    void listenersAreToldAtOnceAndOfEachChange() {
-        StartedNode a = start("a");
-        var told = new CopyOnWriteArrayList<Set<Node>>();
-        var watch = a.cluster().watch(told::add);
-        assertThat(told).containsExactly(Set.of(a.self()));
+    void notifiesListenersInitiallyAndOnChange() {
+        ClusterNodeFixture a = start("a");
+        var views = new CopyOnWriteArrayList<Set<Node>>();
+        var registration = a.cluster().watch(views::add);
+        assertThat(views).containsExactly(Set.of(a.self()));
 
-        StartedNode b = start("b", "seeds", a.address());
+        ClusterNodeFixture b = start("b", "seeds", a.address());
 
-        await().atMost(StartedNode.PATIENCE).until(() -> told.contains(Set.of(a.self(), b.self())));
-        watch.close();
+        await().atMost(ClusterNodeFixture.TIMEOUT)
+                .until(() -> views.contains(Set.of(a.self(), b.self())));
+        registration.close();
     }
 }

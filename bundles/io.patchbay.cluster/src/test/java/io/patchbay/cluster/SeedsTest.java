@@ -13,24 +13,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 class SeedsTest {
-    @TempDir Path folder;
-    private final List<String> troubles = new ArrayList<>();
+    @TempDir Path directory;
+    private final List<String> errors = new ArrayList<>();
 
     private Seeds seeds(String... entries) {
-        return new Seeds(List.of(entries), 18_086, folder);
+        return new Seeds(List.of(entries), 18_086, directory);
     }
 
     private List<String> resolve(Seeds seeds) {
-        return seeds.addresses(troubles::add).values().stream().flatMap(List::stream).toList();
+        return seeds.addresses(errors::add).values().stream().flatMap(List::stream).toList();
     }
 
     @Test
-    void allAddressesOfAHostAreSeeds() {
+    void resolvesAllAddressesOfHost() {
         assertThat(resolve(seeds(TestNames.HOST, TestNames.HOST + ":7")))
                 .containsExactly(
                         "127.0.0.1:18086", "127.0.0.2:18086", "127.0.0.1:7", "127.0.0.2:7");
         assertThat(resolve(seeds("unknown.invalid"))).isEmpty();
-        assertThat(troubles).containsExactly("unknown.invalid is not known");
+        assertThat(errors).containsExactly("unknown host unknown.invalid");
     }
 
     @ParameterizedTest
@@ -45,21 +45,21 @@ class SeedsTest {
         "foo:bar, false",
         "http://n1:18086, false"
     })
-    void whatCanBeNoSeedIsKnownAtOnce(String entry, boolean isValid) {
+    void validatesEntrySyntax(String entry, boolean isValid) {
         assertThat(Seeds.isValid(entry)).isEqualTo(isValid);
     }
 
     @Test
-    void aServiceOfTheDnsSaysHostAndPort() throws Exception {
-        try (var dns = new ServiceRecords(TestNames.HOST, 4711)) {
+    void resolvesHostAndPortFromSrvRecord() throws Exception {
+        try (var dns = new FakeDnsServer(TestNames.HOST, 4711)) {
             assertThat(resolve(seeds("srv:_patchbay._tcp.example.com@" + dns.address())))
                     .containsExactly("127.0.0.1:4711", "127.0.0.2:4711");
         }
     }
 
     @Test
-    void aFileIsReadEachTime() throws Exception {
-        Path file = folder.resolve("seeds");
+    void rereadsSeedFileOnEveryLookup() throws Exception {
+        Path file = directory.resolve("seeds");
         Seeds seeds = seeds("file:seeds");
         assertThat(resolve(seeds)).isEmpty();
 
@@ -70,22 +70,22 @@ class SeedsTest {
     }
 
     @Test
-    void aNodeFindsAnotherByAServiceAndOneThatAFileNamesLater() throws Exception {
-        Path file = Files.createFile(folder.resolve("seeds"));
-        try (var a = new StartedNode(folder, "a");
-                var b = new StartedNode(folder, "b");
-                var dns = new ServiceRecords(TestNames.HOST, Addresses.port(a.address()));
+    void discoversNodesThroughSrvRecordAndUpdatedFile() throws Exception {
+        Path file = Files.createFile(directory.resolve("seeds"));
+        try (var a = new ClusterNodeFixture(directory, "a");
+                var b = new ClusterNodeFixture(directory, "b");
+                var dns = new FakeDnsServer(TestNames.HOST, Addresses.port(a.address()));
                 var c =
-                        new StartedNode(
-                                folder,
+                        new ClusterNodeFixture(
+                                directory,
                                 "c",
                                 "seeds",
                                 "srv:nodes@" + dns.address() + ",file:" + file)) {
-            c.awaitPresent(a);
+            c.awaitReachable(a);
 
             Files.writeString(file, b.address());
 
-            c.awaitPresent(a, b);
+            c.awaitReachable(a, b);
         }
     }
 }

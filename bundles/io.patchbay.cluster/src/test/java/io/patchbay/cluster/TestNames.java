@@ -7,13 +7,13 @@ import java.net.spi.InetAddressResolver.LookupPolicy;
 import java.net.spi.InetAddressResolverProvider;
 import java.util.stream.Stream;
 
-/** A name service that knows one host more than that of the machine. */
+/** A resolver that adds one fixed host name to the system resolver. */
 public final class TestNames extends InetAddressResolverProvider {
     static final String HOST = "nodes.example.com";
 
     @Override
     public InetAddressResolver get(Configuration configuration) {
-        InetAddressResolver usual = configuration.builtinResolver();
+        InetAddressResolver builtin = configuration.builtinResolver();
         return new InetAddressResolver() {
             @Override
             public Stream<InetAddress> lookupByName(String host, LookupPolicy policy)
@@ -22,12 +22,12 @@ public final class TestNames extends InetAddressResolverProvider {
                         ? Stream.of(
                                 InetAddress.getByAddress(host, new byte[] {127, 0, 0, 1}),
                                 InetAddress.getByAddress(host, new byte[] {127, 0, 0, 2}))
-                        : usual.lookupByName(host, policy);
+                        : builtin.lookupByName(host, policy);
             }
 
             @Override
             public String lookupByAddress(byte[] address) throws UnknownHostException {
-                return usual.lookupByAddress(address);
+                return builtin.lookupByAddress(address);
             }
         };
     }

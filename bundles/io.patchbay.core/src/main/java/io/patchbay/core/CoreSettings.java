@@ -7,19 +7,21 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * What an operator configured.
+ * The validated configuration of the router core.
  *
- * @param shutdownGrace for calls in flight when the router stops
- * @param channelLimits of what represents other nodes here
- * @param prefersOwnCallees whether calls that any callee may take stay in this node if they can
+ * @param shutdownGrace how long in-flight calls may take to complete during shutdown
+ * @param channelLimits the limits of proxy sessions for other nodes
+ * @param prefersLocalCallees whether to prefer local callees when the invocation policy allows it
  */
 record CoreSettings(
-        Limits limits, Duration shutdownGrace, Limits channelLimits, boolean prefersOwnCallees) {
-    /** What is in force when nothing is configured. */
-    static final CoreSettings USUAL = of(Map.of());
+        Limits limits, Duration shutdownGrace, Limits channelLimits, boolean prefersLocalCallees) {
+    static final CoreSettings DEFAULT = of(Map.of());
 
     /**
-     * @throws io.patchbay.api.config.InvalidSetting naming file, key, value and what is expected
+     * Parses and validates component properties.
+     *
+     * @throws io.patchbay.api.config.InvalidSettingException if a value is invalid; the message
+     *     names the file, key, value and constraint
      */
     static CoreSettings of(Map<String, ?> properties) {
         Settings settings = Settings.of(Router.PID, Router.Config.class, properties);
@@ -27,8 +29,8 @@ record CoreSettings(
         return new CoreSettings(
                 limits,
                 millis(settings, "shutdown.grace.ms", 0),
-                limits.withOutbound(number(settings, "channel.limit.bytes", 4096)),
-                settings.choice("calls.spread", "cluster", "node").equals("node"));
+                limits.withOutboundBytes(number(settings, "channel.limit.bytes", 4096)),
+                settings.getChoice("calls.spread", "cluster", "node").equals("node"));
     }
 
     private static Limits limits(Settings settings) {
@@ -43,14 +45,14 @@ record CoreSettings(
                 number(settings, "subscriptions.max", 1),
                 number(settings, "registrations.max", 1),
                 number(settings, "connections.max", 1),
-                settings.choice("request.ids", "strict", "loose").equals("strict"));
+                settings.getChoice("request.ids", "strict", "loose").equals("strict"));
     }
 
-    private static Duration millis(Settings settings, String key, int least) {
-        return Duration.ofMillis(number(settings, key, least));
+    private static Duration millis(Settings settings, String key, int min) {
+        return Duration.ofMillis(number(settings, key, min));
     }
 
-    private static int number(Settings settings, String key, int least) {
-        return settings.integer(key, least, Integer.MAX_VALUE);
+    private static int number(Settings settings, String key, int min) {
+        return settings.getInt(key, min, Integer.MAX_VALUE);
     }
 }

@@ -2,10 +2,10 @@ package io.patchbay.core;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.auth.AuthMethod;
-import io.patchbay.api.cluster.ChannelUser;
 import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
@@ -16,32 +16,32 @@ import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.MessageClient;
-import io.patchbay.api.session.MessageSession;
+import io.patchbay.api.session.RawSession;
+import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.session.Session;
-import io.patchbay.api.session.Sessions;
+import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionAcceptor;
+import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Loop;
-import io.patchbay.api.transport.Peer;
-import io.patchbay.api.transport.RouterDoor;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.api.transport.Transport;
-import io.patchbay.core.broker.Archive;
-import io.patchbay.core.cluster.Acquaintance;
-import io.patchbay.core.cluster.Routes;
+import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.core.cluster.InitialSyncCheck;
+import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.local.LocalRealmSessions;
 import io.patchbay.core.local.SerialLoop;
-import io.patchbay.core.meta.ManagedRealms;
+import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.Realms;
-import io.patchbay.core.session.ClientPeer;
-import io.patchbay.core.session.Counters;
-import io.patchbay.core.session.Doorman;
 import io.patchbay.core.session.Handshake;
+import io.patchbay.core.session.HandshakeService;
 import io.patchbay.core.session.Limits;
+import io.patchbay.core.session.LoopRegistry;
 import io.patchbay.core.session.LoopState;
-import io.patchbay.core.session.Loops;
+import io.patchbay.core.session.RouterCounters;
+import io.patchbay.core.session.WampConnectionHandler;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -78,19 +78,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * The router as OSGi sees it: takes connections from transports, and serializers, authentication
- * methods and authorizers as they come and go.
+ * The OSGi component of the router. Accepts connections from transports and dynamically binds
+ * serializers, authentication methods and authorizers.
  */
 @Component(
         name = Router.PID,
         immediate = true,
         service = {
-            RouterDoor.class,
+            ConnectionAcceptor.class,
             LocalSessions.class,
             EventTaps.class,
             ManagementProcedures.class,
-            Sessions.class,
-            ChannelUser.class,
+            SessionTerminator.class,
+            ClusterProtocol.class,
             MetricSource.class,
             ReadyCheck.class,
             Runnable.class
@@ -98,29 +98,32 @@ import java.util.function.Predicate;
         property = {"patchbay.shutdown=drain", ReadyCheck.ROUTING})
 @Designate(ocd = Router.Config.class)
 public final class Router
-        implements RouterDoor,
+        implements ConnectionAcceptor,
                 LocalSessions,
                 EventTaps,
                 ManagementProcedures,
-                Sessions,
+                SessionTerminator,
                 MetricSource,
                 ReadyCheck,
                 Runnable,
-                ChannelUser,
-                Routes.Host {
+                ClusterProtocol,
+                RoutingProtocol.Host {
 
     static final String PID = "io.patchbay.core";
 
-    /** {@code etc/io.patchbay.core.cfg}. */
+    /** The settings in {@code etc/io.patchbay.core.cfg}. */
     @ObjectClassDefinition(name = "Patchbay core")
     @interface Config {
-        @AttributeDefinition(description = "From the first byte to WELCOME, in milliseconds")
+        @AttributeDefinition(
+                description = "Handshake timeout, from the first byte to WELCOME, in milliseconds")
         int hello_timeout_ms() default 10_000;
 
-        @AttributeDefinition(description = "From the router's GOODBYE to the client's")
+        @AttributeDefinition(
+                description = "Time to wait for the client's reply to GOODBYE, in milliseconds")
         int goodbye_timeout_ms() default 2_000;
 
-        @AttributeDefinition(description = "For calls in flight when the router stops")
+        @AttributeDefinition(
+                description = "Time to wait for in-flight calls during shutdown, in milliseconds")
         int shutdown_grace_ms() default 5_000;
 
         @AttributeDefinition(description = "Bytes that may always be queued for one client")
@@ -129,96 +132,111 @@ public final class Router
         @AttributeDefinition(description = "How long a client over that limit may read nothing")
         int slow_limit_ms() default 10_000;
 
-        @AttributeDefinition(description = "Calls that one session may have open, on either side")
+        @AttributeDefinition(
+                description =
+                        "Maximum number of pending calls, and of pending invocations, per session")
         int calls_pending_max() default 100_000;
 
-        @AttributeDefinition(description = "For calls that say nothing about it; 0 = no timeout")
+        @AttributeDefinition(
+                description =
+                        "Timeout for calls that do not specify one, in milliseconds; 0 disables it")
         int call_timeout_ms() default 0;
 
-        @AttributeDefinition(description = "The longest that any call may take; 0 = no limit")
+        @AttributeDefinition(
+                description = "Upper limit for all call timeouts, in milliseconds; 0 disables it")
         int call_timeout_max_ms() default 0;
 
-        @AttributeDefinition(description = "Subscriptions that one session may hold")
+        @AttributeDefinition(description = "Maximum number of subscriptions per session")
         int subscriptions_max() default 200_000;
 
-        @AttributeDefinition(description = "Registrations that one session may hold")
+        @AttributeDefinition(description = "Maximum number of registrations per session")
         int registrations_max() default 200_000;
 
-        @AttributeDefinition(description = "Connections that the router takes")
+        @AttributeDefinition(description = "Maximum number of client connections")
         int connections_max() default 1_000_000;
 
-        @AttributeDefinition(description = "What may wait for another node on one channel to it")
+        @AttributeDefinition(
+                description = "Maximum number of outbound bytes queued per channel to another node")
         int channel_limit_bytes() default 16 << 20;
 
         @AttributeDefinition(
                 description =
-                        "Over whom shared registrations spread calls: those of the cluster, or, as"
-                                + " long as it has any, of this node: cluster, node")
+                        "Load balancing scope of shared registrations: cluster (all"
+                                + " callees) or node (prefer local callees)")
         String calls_spread() default "cluster";
 
-        @AttributeDefinition(description = "Whether request ids must be sequential: strict, loose")
+        @AttributeDefinition(
+                description = "Request ID validation: strict (must be sequential) or loose")
         String request_ids() default "loose";
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
-    /** What may be in any serializer is in the first: one that a router is seldom without. */
-    private static final List<String> USUAL_SERIALIZERS = List.of("json", "cbor", "msgpack");
+    /**
+     * Commonly deployed serializers. The first serializer in the resulting order encodes payloads
+     * that have no format of their own.
+     */
+    private static final List<String> PREFERRED_SERIALIZERS = List.of("json", "cbor", "msgpack");
 
-    private static final Comparator<Serializer> USUAL_FIRST =
-            Comparator.comparing(serializer -> -USUAL_SERIALIZERS.indexOf(serializer.name()));
+    private static final Comparator<Serializer> SERIALIZER_ORDER =
+            Comparator.comparing(serializer -> -PREFERRED_SERIALIZERS.indexOf(serializer.name()));
 
     private final Map<String, Serializer> serializers = new ConcurrentHashMap<>();
     private final List<Authorizer> authorizers = new CopyOnWriteArrayList<>();
     private final List<Transport> transports = new CopyOnWriteArrayList<>();
-    private final Set<ClientPeer> peers = ConcurrentHashMap.newKeySet();
-    private final Loops loops = new Loops();
-    private final Counters counters = new Counters();
-    private final Archive archive = new Archive(this::serializers);
-    private final Realms realms = new Realms(archive);
-    private final ManagedRealms managed = new ManagedRealms(realms);
-    private final Routes routes = new Routes(this, realms);
-    private final Acquaintance acquaintance = new Acquaintance(realms.neighbours());
-    private final Doorman doorman;
+    private final Set<WampConnectionHandler> handlers = ConcurrentHashMap.newKeySet();
+    private final LoopRegistry loops = new LoopRegistry();
+    private final RouterCounters counters = new RouterCounters();
+    private final EventHistoryStore historyStore = new EventHistoryStore(this::serializers);
+    private final Realms realms = new Realms(historyStore);
+    private final RoutingProcedures routingProcedures = new RoutingProcedures(realms);
+    private final RoutingProtocol routingProtocol = new RoutingProtocol(this, realms);
+    private final InitialSyncCheck initialSyncCheck = new InitialSyncCheck(realms.peerNodes());
+    private final HandshakeService handshakeService;
     private final SerialLoop localLoop = new SerialLoop("patchbay-local");
     private final LocalSessions localSessions;
-    private volatile CoreSettings settings = CoreSettings.USUAL;
-    private final Map<RealmDirectory, RealmDirectory.Watch> watches = new ConcurrentHashMap<>();
-    private final Map<Cluster, Cluster.Watch> clusters = new ConcurrentHashMap<>();
+    private volatile CoreSettings settings = CoreSettings.DEFAULT;
+    private final Map<RealmDirectory, RealmDirectory.ListenerRegistration> directoryListeners =
+            new ConcurrentHashMap<>();
+    private final Map<Cluster, Cluster.ListenerRegistration> clusters = new ConcurrentHashMap<>();
     private volatile boolean draining;
 
     /**
-     * Starts with the defaults if the configuration is not in order: nobody is served by an
-     * exception, which would be thrown and logged again for everybody who asks for a service.
+     * Creates the router, falling back to the defaults if the configuration is invalid. An
+     * exception would be thrown and logged again on every service lookup.
      */
     @Activate
     public Router(BundleContext bundle, Map<String, Object> properties) {
-        this.doorman = new Doorman(realms, "Patchbay-" + bundle.getBundle().getVersion());
-        this.localSessions = new LocalRealmSessions(realms, doorman, this, localLoop);
-        configure(properties, "the default configuration is in force");
+        this.handshakeService =
+                new HandshakeService(realms, "Patchbay-" + bundle.getBundle().getVersion());
+        this.localSessions = new LocalRealmSessions(realms, handshakeService, this, localLoop);
+        configure(properties, "using the default configuration");
     }
 
-    /** Takes over what has changed; sessions live on. What is not in order changes nothing. */
+    /**
+     * Applies a configuration update without closing sessions. An invalid update is logged and
+     * ignored.
+     */
     @Modified
     void modified(Map<String, Object> properties) {
-        if (configure(properties, "the previous configuration stays in force")) {
+        if (configure(properties, "keeping the previous configuration")) {
             LOG.info("Configuration changed");
         }
     }
 
-    private boolean configure(Map<String, Object> properties, String otherwise) {
+    private boolean configure(Map<String, Object> properties, String fallback) {
         try {
             settings = CoreSettings.of(properties);
             return true;
-        } catch (InvalidSetting e) {
-            LOG.error("{}; {}", e.getMessage(), otherwise);
+        } catch (InvalidSettingException e) {
+            LOG.error("{}; {}", e.getMessage(), fallback);
             return false;
         }
     }
 
     @Deactivate
     void deactivate() {
-        endSessions(List.copyOf(peers), WampError.SYSTEM_SHUTDOWN);
+        endSessions(List.copyOf(handlers), WampError.SYSTEM_SHUTDOWN);
         realms.close();
         localLoop.stop();
     }
@@ -229,64 +247,67 @@ public final class Router
         realms.restoreEvents();
     }
 
-    /** Sessions that speak the format end; nobody else notices. */
+    /** Unbinds a serializer and closes only the sessions that use it. */
     void removeSerializer(Serializer serializer) {
-        synchronized (peers) {
+        synchronized (handlers) {
             serializers.remove(serializer.name(), serializer);
         }
         endSessions(
-                peers.stream().filter(peer -> peer.format() == serializer).toList(),
+                handlers.stream().filter(handler -> handler.format() == serializer).toList(),
                 WampError.SYSTEM_SHUTDOWN);
         for (LoopState state : loops.all()) {
-            state.loop().execute(() -> state.codecs().forget(serializer));
+            state.loop().execute(() -> state.codecs().evict(serializer));
         }
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addAuthMethod(AuthMethod method, Map<String, Object> properties) {
-        doorman.add(String.valueOf(properties.get(AuthMethod.NAME)), method);
+        handshakeService.add(String.valueOf(properties.get(AuthMethod.NAME)), method);
     }
 
     void removeAuthMethod(AuthMethod method) {
-        doorman.remove(method);
+        handshakeService.remove(method);
     }
 
-    /** The realms live on while there is no directory: the next one tells which of them stay. */
+    /**
+     * Binds the realm directory. Realms stay open while no directory is bound and are reconciled
+     * with the next one.
+     */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void addDirectory(RealmDirectory directory) {
-        watches.put(directory, directory.watch(realms.followingDirectory()));
-        doorman.requestRealmsBy(directory::request);
+        directoryListeners.put(directory, directory.watch(realms.directoryListener()));
+        handshakeService.setRealmCreator(directory::autoCreate);
     }
 
     void removeDirectory(RealmDirectory directory) {
-        RealmDirectory.Watch watch = watches.remove(directory);
-        if (watch != null) {
-            watch.close();
+        RealmDirectory.ListenerRegistration registration = directoryListeners.remove(directory);
+        if (registration != null) {
+            registration.close();
         }
-        if (watches.isEmpty()) {
-            doorman.requestRealmsBy(null);
+        if (directoryListeners.isEmpty()) {
+            handshakeService.setRealmCreator(null);
         }
     }
 
-    /** What realms remember for longer than the router runs is in it. */
+    /** Binds the store that holds the durable event history. */
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void addStore(Store store) {
-        archive.keepIn(store);
+        historyStore.setStore(store);
         realms.restoreEvents();
     }
 
     void removeStore(Store store) {
-        archive.forget(store);
+        historyStore.unsetStore(store);
         if (store.isDiscarded()) {
             // Sessions admitted by the discarded credentials must not continue in the new cluster.
-            List.copyOf(watches.keySet()).forEach(this::removeDirectory);
-            realms.followingDirectory().all(List.of());
+            List.copyOf(directoryListeners.keySet()).forEach(this::removeDirectory);
+            realms.directoryListener().onSnapshot(List.of());
         }
     }
 
@@ -310,28 +331,36 @@ public final class Router
 
     @Override
     public Collection<Serializer> serializers() {
-        return serializers.values().stream().sorted(USUAL_FIRST).toList();
+        return serializers.values().stream().sorted(SERIALIZER_ORDER).toList();
     }
 
     @Override
-    public Optional<Peer> open(Connection connection, Serializer serializer) {
-        // Whoever ends all peers of a kind must find those as well that are coming in.
-        synchronized (peers) {
+    public Optional<ConnectionHandler> open(Connection connection, Serializer serializer) {
+        // Prevents shutdown or serializer removal from missing a connection that is being
+        // accepted.
+        synchronized (handlers) {
             if (draining
-                    || peers.size() >= settings.limits().sessions()
+                    || handlers.size() >= settings.limits().maxConnections()
                     || serializers.get(serializer.name()) != serializer) {
                 return Optional.empty();
             }
-            LoopState state = loops.enter(connection.loop());
-            var peer = new ClientPeer(connection, serializer, state, this, doorman, this::gone);
-            peers.add(peer);
-            return Optional.of(peer);
+            LoopState state = loops.acquire(connection.loop());
+            var handler =
+                    new WampConnectionHandler(
+                            connection,
+                            serializer,
+                            state,
+                            this,
+                            handshakeService,
+                            this::onConnectionClosed);
+            handlers.add(handler);
+            return Optional.of(handler);
         }
     }
 
-    private void gone(ClientPeer peer) {
-        peers.remove(peer);
-        loops.leave(peer.loop());
+    private void onConnectionClosed(WampConnectionHandler handler) {
+        handlers.remove(handler);
+        loops.release(handler.loop());
     }
 
     @Override
@@ -340,25 +369,29 @@ public final class Router
     }
 
     @Override
-    public Optional<MessageSession> open(
-            Uri realm, Identity identity, Dict roles, Loop loop, MessageClient client) {
+    public Optional<RawSession> open(
+            Uri realm,
+            Identity identity,
+            Dict roles,
+            EventLoopExecutor loop,
+            RawSessionHandler client) {
         return localSessions.open(realm, identity, roles, loop, client);
     }
 
     @Override
     public String name() {
-        return routes.name();
+        return routingProtocol.name();
     }
 
     @Override
     public int channels() {
-        return routes.channels();
+        return routingProtocol.channels();
     }
 
-    /** A channel to the core of another node. */
+    /** Opens a routing channel to another node. */
     @Override
-    public Peer open(Connection channel, Node node, int index) {
-        return routes.open(channel, node, index);
+    public ConnectionHandler open(Connection channel, Node node, int index) {
+        return routingProtocol.open(channel, node, index);
     }
 
     @Override
@@ -367,37 +400,40 @@ public final class Router
     }
 
     @Override
-    public LoopState enter(Loop loop) {
-        return loops.enter(loop);
+    public LoopState acquireLoop(EventLoopExecutor loop) {
+        return loops.acquire(loop);
     }
 
     @Override
-    public void leave(Loop loop) {
-        loops.leave(loop);
+    public void releaseLoop(EventLoopExecutor loop) {
+        loops.release(loop);
     }
 
-    /** Absent in a router that is alone. */
+    /** Binds the cluster service, which is absent on a standalone router. */
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     void addCluster(Cluster cluster) {
-        realms.neighbours().callHome(cluster.self().name());
-        clusters.put(cluster, cluster.watch(present -> isolate(cluster.isIsolated())));
+        realms.peerNodes().setLocalNodeName(cluster.self().name());
+        clusters.put(cluster, cluster.watch(reachableNodes -> setIsolated(cluster.isIsolated())));
     }
 
-    /** Until there is another one, this node keeps its name. */
+    /** Unbinds the cluster service. The local node name is unchanged until another one is bound. */
     void removeCluster(Cluster cluster) {
-        Cluster.Watch watch = clusters.remove(cluster);
-        if (watch != null) {
-            watch.close();
+        Cluster.ListenerRegistration registration = clusters.remove(cluster);
+        if (registration != null) {
+            registration.close();
         }
     }
 
-    /** Who is let in by what this node knows may have lost that right elsewhere. */
-    private void isolate(boolean on) {
-        doorman.close(on);
-        if (on) {
+    /**
+     * Closes and rejects sessions outside the master realm while this node is isolated, because
+     * their access may have been revoked on other nodes.
+     */
+    private void setIsolated(boolean isolated) {
+        handshakeService.setIsolated(isolated);
+        if (isolated) {
             for (Realm realm : realms.all()) {
                 if (!realm.uri().equals(RealmDirectory.MASTER)) {
-                    realm.end(
+                    realm.killSessions(
                             session -> true,
                             WampError.UNAVAILABLE,
                             Dict.of("message", Handshake.ISOLATED));
@@ -408,8 +444,12 @@ public final class Router
 
     @Override
     public CompletionStage<LocalSession> join(
-            Uri realm, Dict hello, String answer, ConnectionInfo connection, Optional<Loop> loop) {
-        return localSessions.join(realm, hello, answer, connection, loop);
+            Uri realm,
+            Dict hello,
+            String signature,
+            ConnectionInfo connection,
+            Optional<EventLoopExecutor> loop) {
+        return localSessions.join(realm, hello, signature, connection, loop);
     }
 
     @Override
@@ -418,17 +458,13 @@ public final class Router
     }
 
     @Override
-    public LocalSessions.Watch watch(RealmListener listener) {
+    public LocalSessions.ListenerRegistration watch(RealmListener listener) {
         return localSessions.watch(listener);
     }
 
     @Override
     public Tap openTap(
-            Identity owner,
-            Uri realm,
-            MatchPolicy match,
-            Uri topic,
-            LocalSession.EventKeeper sink) {
+            Identity owner, Uri realm, MatchPolicy match, Uri topic, LocalSession.TapHandler sink) {
         return realms.taps().openTap(owner, realm, match, topic, sink);
     }
 
@@ -439,20 +475,23 @@ public final class Router
 
     @Override
     public Collection<ManagementProcedure> procedures() {
-        return managed.procedures();
+        return routingProcedures.procedures();
     }
 
     @Override
-    public int end(Uri realm, Predicate<Session> which, Uri reason, String message) {
+    public int terminate(Uri realm, Predicate<Session> filter, Uri reason, String message) {
         return realms.find(realm)
-                .map(found -> found.end(which, reason, Dict.of("message", message)))
+                .map(found -> found.killSessions(filter, reason, Dict.of("message", message)))
                 .orElse(0);
     }
 
-    /** Stops taking connections and calls, lets calls in flight end, and says GOODBYE to all. */
+    /**
+     * Drains the router: rejects new connections and calls, waits for in-flight calls, then sends
+     * GOODBYE to all clients.
+     */
     @Override
     public void run() {
-        synchronized (peers) {
+        synchronized (handlers) {
             draining = true;
         }
         transports.forEach(Transport::stopAccepting);
@@ -461,20 +500,23 @@ public final class Router
                 counters.openSessions(),
                 counters.openCalls());
         await(() -> counters.openCalls() == 0, settings.shutdownGrace());
-        endSessions(List.copyOf(peers), WampError.SYSTEM_SHUTDOWN);
+        endSessions(List.copyOf(handlers), WampError.SYSTEM_SHUTDOWN);
     }
 
-    /** Says GOODBYE and waits until they are gone, at most a little longer than they may take. */
-    private void endSessions(Collection<ClientPeer> leaving, Uri reason) {
-        leaving.forEach(peer -> peer.loop().execute(() -> peer.shutDown(reason)));
+    /**
+     * Sends GOODBYE and blocks until the connections close, for at most the GOODBYE timeout plus
+     * one second.
+     */
+    private void endSessions(Collection<WampConnectionHandler> closing, Uri reason) {
+        closing.forEach(handler -> handler.loop().execute(() -> handler.shutDown(reason)));
         await(
-                () -> leaving.stream().noneMatch(peers::contains),
-                settings.limits().goodbye().plusSeconds(1));
+                () -> closing.stream().noneMatch(handlers::contains),
+                settings.limits().goodbyeTimeout().plusSeconds(1));
     }
 
-    private static void await(BooleanSupplier condition, Duration atMost) {
-        long end = System.nanoTime() + atMost.toNanos();
-        while (!condition.getAsBoolean() && System.nanoTime() - end < 0) {
+    private static void await(BooleanSupplier condition, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(2_000_000);
         }
     }
@@ -487,48 +529,48 @@ public final class Router
                 "patchbay_tap_rejected_total",
                 "Events rejected because their sink was stopped",
                 realms.taps().rejectedEvents());
-        sink.gauge("patchbay_connections_served", "Connections that have a peer", peers.size());
+        sink.gauge("patchbay_connections_served", "Open WAMP client connections", handlers.size());
         for (Realm realm : realms.all()) {
             String name = realm.uri().toString();
             sink.gauge(
                     "patchbay_realm_sessions",
-                    "Sessions of a realm",
+                    "Open sessions in the realm",
                     realm.sessionCount(),
                     "realm",
                     name);
             sink.gauge(
                     "patchbay_realm_subscriptions",
-                    "Topics subscribed to in a realm",
+                    "Subscriptions in the realm",
                     realm.broker().subscriptionCount(),
                     "realm",
                     name);
             sink.gauge(
                     "patchbay_realm_retained_events",
-                    "Events that a realm retains",
+                    "Retained events in the realm",
                     realm.broker().retainedCount(),
                     "realm",
                     name);
             sink.gauge(
                     "patchbay_realm_retained_bytes",
-                    "What the retained events of a realm take",
+                    "Estimated size of the realm's retained events in bytes",
                     realm.broker().retainedBytes(),
                     "realm",
                     name);
             sink.gauge(
                     "patchbay_realm_history_events",
-                    "Past events that this node remembers for a realm",
+                    "Events in the realm's event history on this node",
                     realm.broker().history().count(),
                     "realm",
                     name);
             sink.gauge(
                     "patchbay_realm_history_bytes",
-                    "What the past events take that this node remembers for a realm",
+                    "Estimated size of the realm's event history on this node in bytes",
                     realm.broker().history().bytes(),
                     "realm",
                     name);
             sink.gauge(
                     "patchbay_realm_registrations",
-                    "Procedures registered in a realm",
+                    "Registrations in the realm",
                     realm.dealer().registrationCount(),
                     "realm",
                     name);
@@ -540,20 +582,20 @@ public final class Router
         if (draining) {
             return Optional.of("the router is shutting down");
         }
-        if (!realms.areKnown()) {
-            return Optional.of("the realms are not known yet");
+        if (!realms.areLoaded()) {
+            return Optional.of("the realms are not loaded yet");
         }
         if (serializers.isEmpty()) {
             return Optional.of("no serializer is deployed");
         }
-        Optional<String> unknown =
+        Optional<String> pendingSync =
                 clusters.keySet().stream()
-                        .flatMap(cluster -> acquaintance.waitingFor(cluster).stream())
+                        .flatMap(cluster -> initialSyncCheck.waitingFor(cluster).stream())
                         .findFirst();
-        return unknown.or(
+        return pendingSync.or(
                 () ->
                         transports.stream().allMatch(transport -> transport.addresses().isEmpty())
-                                ? Optional.of("no transport listens")
+                                ? Optional.of("no transport is listening")
                                 : Optional.empty());
     }
 
@@ -568,12 +610,12 @@ public final class Router
     }
 
     @Override
-    public boolean prefersOwnCallees() {
-        return settings.prefersOwnCallees();
+    public boolean prefersLocalCallees() {
+        return settings.prefersLocalCallees();
     }
 
     @Override
-    public Counters counters() {
+    public RouterCounters counters() {
         return counters;
     }
 

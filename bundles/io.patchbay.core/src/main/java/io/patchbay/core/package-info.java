@@ -1,4 +1,4 @@
-/** The router: the component that ties realms, sessions and plug-ins together. Private. */
+/** The router component, which connects realms, sessions and plug-ins. Not exported. */
 @NullMarked
 package io.patchbay.core;
 

@@ -11,19 +11,22 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Each {@link RouterKit} of the tests is several nodes, and clients are on each in turn. */
+/**
+ * Makes each {@link RouterKit} of a test class a cluster, with clients assigned to nodes
+ * round-robin.
+ */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@ExtendWith(AcrossNodes.Spreading.class)
+@ExtendWith(AcrossNodes.ClusterExtension.class)
 public @interface AcrossNodes {
-    /** How many nodes. */
+    /** The number of nodes. */
     int value() default 3;
 
-    /** Makes it so while the tests run. */
-    final class Spreading implements BeforeAllCallback, AfterAllCallback {
+    /** Sets the cluster size for the duration of the test class. */
+    final class ClusterExtension implements BeforeAllCallback, AfterAllCallback {
         @Override
         public void beforeAll(ExtensionContext context) {
-            RouterKit.spread(
+            RouterKit.setClusterSize(
                     AnnotationSupport.findAnnotation(context.getTestClass(), AcrossNodes.class)
                             .orElseThrow()
                             .value());
@@ -31,7 +34,7 @@ public @interface AcrossNodes {
 
         @Override
         public void afterAll(ExtensionContext context) {
-            RouterKit.spread(1);
+            RouterKit.setClusterSize(1);
         }
     }
 }

@@ -11,31 +11,31 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.BurstBudget;
 import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionAcceptor;
+import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Loop;
-import io.patchbay.api.transport.Peer;
-import io.patchbay.api.transport.RouterDoor;
-import io.patchbay.core.broker.Archive;
-import io.patchbay.core.cluster.Routes;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.local.LocalRealmSessions;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.Realms;
-import io.patchbay.core.session.ClientPeer;
-import io.patchbay.core.session.Counters;
-import io.patchbay.core.session.Doorman;
+import io.patchbay.core.session.HandshakeService;
 import io.patchbay.core.session.Limits;
 import io.patchbay.core.session.LoopState;
+import io.patchbay.core.session.RouterCounters;
 import io.patchbay.core.session.TimerWheel;
-import io.patchbay.security.dynamic.Arbiter;
-import io.patchbay.security.dynamic.Authenticator;
-import io.patchbay.security.dynamic.Procedures;
-import io.patchbay.security.file.RealmWatcher;
-import io.patchbay.security.login.Gate;
-import io.patchbay.security.login.KeptPasswords;
-import io.patchbay.security.password.Decoys;
-import io.patchbay.security.password.Passwords;
-import io.patchbay.security.realm.Directory;
-import io.patchbay.security.record.Records;
+import io.patchbay.core.session.WampConnectionHandler;
+import io.patchbay.security.dynamic.AuthProcedureClient;
+import io.patchbay.security.dynamic.DynamicAuthenticator;
+import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.file.RealmFileWatcher;
+import io.patchbay.security.login.LoginService;
+import io.patchbay.security.login.RealmPasswordHasher;
+import io.patchbay.security.password.DummyPasswordRecords;
+import io.patchbay.security.password.PasswordHashExecutor;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
 import io.patchbay.testkit.InMemoryConnection;
@@ -66,16 +66,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * The whole core but its OSGi rim, on loops that the test turns. On closing it checks that nothing
- * is left of the sessions that were there. {@link AcrossNodes} makes a cluster of it, so that
- * whatever is tested on one node can be tested across three.
+ * A test fixture that runs the router core without OSGi, on manually driven event loops. Closing it
+ * asserts that no session state has leaked. {@link AcrossNodes} turns it into a cluster, so that
+ * single-node tests also run across nodes.
  */
-public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
+public final class RouterKit implements ConnectionAcceptor, RoutingProtocol.Host, AutoCloseable {
     public static final String REALM = "realm1";
     public static final Serializer JSON = new JsonSerializer();
     public static final Serializer MSGPACK = new MsgPackSerializer();
 
-    /** Everybody may do everything. */
+    /** A realm that grants all permissions to every client. */
     public static final String OPEN_REALM =
             """
             [{"uri": "realm1", "authmethods": ["anonymous", "ticket", "broken"],
@@ -90,23 +90,24 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
                   "wamp.disclose_session_info"]}]}]
             """;
 
-    private final Archive archive = new Archive(this::serializers);
-    private final Realms realms = new Realms(archive);
-    private final Doorman doorman = new Doorman(realms, "Patchbay-test");
-    private final Counters counters = new Counters();
+    private final EventHistoryStore historyStore = new EventHistoryStore(this::serializers);
+    private final Realms realms = new Realms(historyStore);
+    private final HandshakeService handshakeService = new HandshakeService(realms, "Patchbay-test");
+    private final RouterCounters counters = new RouterCounters();
     private final List<Authorizer> authorizers = new ArrayList<>();
     private final List<ManualLoop> loops;
-    private final Map<Loop, LoopState> states = new HashMap<>();
-    private final Set<ClientPeer> peers = ConcurrentHashMap.newKeySet();
+    private final Map<EventLoopExecutor, LoopState> states = new HashMap<>();
+    private final Set<WampConnectionHandler> handlers = ConcurrentHashMap.newKeySet();
     private final List<TestClient> clients = new ArrayList<>();
     private final List<LocalSession> locals = new ArrayList<>();
     private final Path file;
-    private final Records records;
-    private final Directory directory;
-    private final RealmWatcher watcher;
+    private final SecurityRepository repository;
+    private final StoredRealmDirectory directory;
+    private final RealmFileWatcher watcher;
     private final LocalRealmSessions localSessions;
     private final AtomicLong nanos = new AtomicLong();
-    private final Procedures procedures = new Procedures(Procedures.Bounds.USUAL);
+    private final AuthProcedureClient authProcedures =
+            new AuthProcedureClient(AuthProcedureClient.Limits.DEFAULT);
     private Limits limits =
             new Limits(
                     Duration.ofSeconds(10),
@@ -122,20 +123,20 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
                     true);
     private BurstBudget burstBudget = new BurstBudget(1L << 30);
     private boolean draining;
-    private boolean prefersOwnCallees;
+    private boolean prefersLocalCallees;
     private int channelBytes = 16 << 20;
 
-    private static int nodes = 1;
+    private static int clusterSize = 1;
 
-    private final Routes routes = new Routes(this, realms);
+    private final RoutingProtocol routingProtocol = new RoutingProtocol(this, realms);
     private final Node node;
-    private final List<RouterKit> others;
+    private final List<RouterKit> otherNodes;
     private List<MemoryChannel> channels = List.of();
-    private int turn;
+    private int nextNodeIndex;
 
-    /** How many nodes each of the kits is that are made from now on. */
-    static void spread(int nodes) {
-        RouterKit.nodes = nodes;
+    /** Sets the number of nodes for fixtures created afterwards. */
+    static void setClusterSize(int clusterSize) {
+        RouterKit.clusterSize = clusterSize;
     }
 
     public RouterKit() {
@@ -143,134 +144,139 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
     }
 
     /**
-     * @param loops how many loops clients may live on
+     * @param loops the number of event loops per node
      */
     public RouterKit(int loops) {
-        this(ManualLoop.group(nodes * loops), loops);
+        this(ManualLoop.group(clusterSize * loops), loops);
     }
 
-    private RouterKit(List<ManualLoop> all, int each) {
+    private RouterKit(List<ManualLoop> allLoops, int loopsPerNode) {
         this(
-                all.subList(0, each),
+                allLoops.subList(0, loopsPerNode),
                 "n1",
-                IntStream.range(1, all.size() / each)
+                IntStream.range(1, allLoops.size() / loopsPerNode)
                         .mapToObj(
                                 i ->
                                         new RouterKit(
-                                                all.subList(i * each, (i + 1) * each),
+                                                allLoops.subList(
+                                                        i * loopsPerNode, (i + 1) * loopsPerNode),
                                                 "n" + (i + 1)))
                         .toList());
     }
 
-    /** One node of several whose loops settle together. */
+    /** Creates one node of a cluster whose event loops settle together. */
     public RouterKit(List<ManualLoop> loops, String name) {
         this(loops, name, List.of());
     }
 
-    private RouterKit(List<ManualLoop> loops, String name, List<RouterKit> others) {
+    private RouterKit(List<ManualLoop> loops, String name, List<RouterKit> otherNodes) {
         this.loops = loops;
         this.node = new Node(name, 1);
-        this.others = others;
-        realms.neighbours().callHome(name);
+        this.otherNodes = otherNodes;
+        realms.peerNodes().setLocalNodeName(name);
         this.loops.forEach(loop -> states.put(loop, new LoopState(loop)));
-        this.localSessions = new LocalRealmSessions(realms, doorman, this, loop(0));
+        this.localSessions = new LocalRealmSessions(realms, handshakeService, this, loop(0));
         try {
             file = Files.createTempDirectory("patchbay").resolve("realms.json");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        procedures.connect(localSessions);
-        var passwords = new Passwords(new Passwords.Bounds(1, 64));
-        var gate =
-                new Gate(
-                        passwords,
-                        new Authenticator(procedures),
+        authProcedures.connect(localSessions);
+        var hashExecutor = new PasswordHashExecutor(new PasswordHashExecutor.Limits(1, 64));
+        var loginService =
+                new LoginService(
+                        hashExecutor,
+                        new DynamicAuthenticator(authProcedures),
                         (realm, kind, token) -> Optional.empty(),
-                        new Decoys(new byte[] {1}),
-                        Gate.Failures.USUAL,
+                        new DummyPasswordRecords(new byte[] {1}),
+                        LoginService.ThrottleSettings.DEFAULT,
                         System::nanoTime);
-        records = new Records(new MemoryStore());
+        repository = new SecurityRepository(new MemoryStore());
         directory =
-                new Directory(
-                        records, gate, new Arbiter(procedures, Arbiter.Memory.USUAL, nanos::get));
-        directory.watch(realms.followingDirectory());
-        watcher = new RealmWatcher(file, records, new KeptPasswords(passwords));
-        doorman.add("anonymous", ScriptedAuth.accepting("anonymous"));
+                new StoredRealmDirectory(
+                        repository,
+                        loginService,
+                        new DynamicAuthorizer(
+                                authProcedures,
+                                DynamicAuthorizer.CacheSettings.DEFAULT,
+                                nanos::get));
+        directory.watch(realms.directoryListener());
+        watcher = new RealmFileWatcher(file, repository, new RealmPasswordHasher(hashExecutor));
+        handshakeService.add("anonymous", ScriptedAuth.accepting("anonymous"));
         realms(OPEN_REALM);
-        for (int i = 0; i < others.size(); i++) {
-            link(others.get(i));
-            others.subList(0, i).forEach(others.get(i)::link);
+        for (int i = 0; i < otherNodes.size(); i++) {
+            link(otherNodes.get(i));
+            otherNodes.subList(0, i).forEach(otherNodes.get(i)::link);
         }
     }
 
     /** Opens channels to another node. */
     public void link(RouterKit other) {
-        beginToLink(other);
+        linkWithoutSettling(other);
         settle();
     }
 
-    /** The same, but nothing comes over them before the loops turn. */
-    public void beginToLink(RouterKit other) {
+    /** Opens channels to another node without running the event loops. */
+    public void linkWithoutSettling(RouterKit other) {
         var opened = new ArrayList<>(channels);
-        for (int i = 0; i < routes.channels(); i++) {
+        for (int i = 0; i < routingProtocol.channels(); i++) {
             opened.add(
                     MemoryChannel.open(
                             loops.get(i % loops.size()),
-                            routes,
+                            routingProtocol,
                             node,
                             other.loops.get(i % other.loops.size()),
-                            other.routes,
+                            other.routingProtocol,
                             other.node,
                             i));
         }
         channels = opened;
     }
 
-    /** The channels that were opened from here. */
+    /** Returns the channels opened by this node. */
     public List<MemoryChannel> channels() {
         return channels;
     }
 
-    /** Breaks the channels that were opened from here. */
+    /** Disconnects the channels opened by this node. */
     public void unlink() {
-        channels.forEach(MemoryChannel::cut);
+        channels.forEach(MemoryChannel::disconnect);
         channels = List.of();
         settle();
     }
 
-    /** The node where the next client goes. */
-    private RouterKit next() {
-        int node = turn++ % (others.size() + 1);
-        return node == 0 ? this : others.get(node - 1);
+    /** Returns the node for the next client. */
+    private RouterKit nextNode() {
+        int node = nextNodeIndex++ % (otherNodes.size() + 1);
+        return node == 0 ? this : otherNodes.get(node - 1);
     }
 
-    /** One more loop, with a thread of its own. Before any client is there. */
-    public void add(Loop loop) {
+    /** Adds an event loop with its own thread. Must be called before any client connects. */
+    public void add(EventLoopExecutor loop) {
         states.put(loop, new LoopState(loop));
     }
 
-    /** Where events are kept that outlive a restart. */
+    /** Sets the store for durable event history. */
     public void store(Store store) {
-        archive.keepIn(store);
+        historyStore.setStore(store);
         realms.restoreEvents();
     }
 
-    /** Writes another realm file and has it read. */
+    /** Replaces and reloads the realm file. */
     public void realms(String json) {
         try {
-            Path written = file.resolveSibling("realms.json.new");
-            Files.writeString(written, json);
-            Files.move(written, file, StandardCopyOption.REPLACE_EXISTING);
+            Path temporary = file.resolveSibling("realms.json.new");
+            Files.writeString(temporary, json);
+            Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        watcher.check();
+        watcher.reloadIfChanged();
         settle();
-        others.forEach(other -> other.realms(json));
+        otherNodes.forEach(other -> other.realms(json));
     }
 
-    /** Reads the realm file. */
-    public RealmWatcher watcher() {
+    public RealmFileWatcher watcher() {
         return watcher;
     }
 
@@ -278,12 +284,11 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
         return file;
     }
 
-    /** What is kept of the realms. */
-    public Records records() {
-        return records;
+    public SecurityRepository repository() {
+        return repository;
     }
 
-    public Directory directory() {
+    public StoredRealmDirectory directory() {
         return directory;
     }
 
@@ -295,8 +300,8 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
         return realms;
     }
 
-    public Doorman doorman() {
-        return doorman;
+    public HandshakeService handshakeService() {
+        return handshakeService;
     }
 
     public ManualLoop loop(int index) {
@@ -308,35 +313,36 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
     }
 
     public void settle() {
-        loop(0).settle();
+        loop(0).runUntilIdle();
     }
 
     public void advance(Duration time) {
         loop(0).advance(time);
     }
 
-    /** A client that has not said HELLO. */
+    /** Connects a client without sending HELLO. */
     public TestClient connect() {
         return connect(0, MSGPACK);
     }
 
     public TestClient connect(int loop, Serializer serializer) {
-        RouterKit home = next();
-        return added(TestClient.connect(home, home.loop(loop), serializer));
+        RouterKit target = nextNode();
+        return track(TestClient.connect(target, target.loop(loop), serializer));
     }
 
     public TestClient connect(
             int loop, Serializer serializer, int maxMessageBytes, ConnectionInfo info) {
-        RouterKit home = next();
-        return added(TestClient.connect(home, home.loop(loop), serializer, maxMessageBytes, info));
+        RouterKit target = nextNode();
+        return track(
+                TestClient.connect(target, target.loop(loop), serializer, maxMessageBytes, info));
     }
 
-    private TestClient added(TestClient client) {
+    private TestClient track(TestClient client) {
         clients.add(client);
         return client;
     }
 
-    /** A client that has joined the realm. */
+    /** Connects a client and joins the realm. */
     public TestClient join() {
         return join(0);
     }
@@ -351,40 +357,39 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
         return client;
     }
 
-    /** Clients that name the method are authenticated like that, on whichever node. */
-    public void authenticateBy(String name, AuthMethod method) {
-        doorman.add(name, method);
-        others.forEach(other -> other.authenticateBy(name, method));
+    /** Registers an authentication method on all nodes. */
+    public void addAuthMethod(String name, AuthMethod method) {
+        handshakeService.add(name, method);
+        otherNodes.forEach(other -> other.addAuthMethod(name, method));
     }
 
-    /** A client of that identity. */
+    /** Joins a client with the given identity. */
     public TestClient joinAs(int loop, String authid, String authrole) {
-        authenticateBy("ticket", ScriptedAuth.accepting(authid, authrole));
+        addAuthMethod("ticket", ScriptedAuth.accepting(authid, authrole));
         TestClient client = connect(loop, MSGPACK);
         client.join(REALM, TestClient.ALL_ROLES.with("authmethods", List.of("ticket")));
         return client;
     }
 
-    /** A client that cannot be interrupted. */
+    /** Joins a client that does not support call canceling. */
     public TestClient joinUninterruptible(int loop) {
         TestClient client = connect(loop, MSGPACK);
         client.join(REALM, TestClient.roles(false));
         return client;
     }
 
-    /** A client that takes no message of more than so many bytes. */
-    public TestClient joinTaking(int maxMessageBytes) {
+    public TestClient joinWithMaxMessageSize(int maxMessageBytes) {
         TestClient client = connect(0, MSGPACK, maxMessageBytes, TestClient.local());
         client.join(REALM);
         return client;
     }
 
-    /** Lets go of a client that has gone. */
-    public void forget(TestClient client) {
+    /** Drops the reference to a disconnected client. */
+    public void untrack(TestClient client) {
         clients.remove(client);
     }
 
-    /** A session inside the router. */
+    /** Opens an in-process session. */
     public LocalSession local(String role) {
         LocalSession session =
                 localSessions
@@ -394,28 +399,27 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
         return session;
     }
 
-    /** Lets time pass for answers that are remembered. */
-    public void age(Duration time) {
+    public void advanceAuthCacheClock(Duration time) {
         nanos.addAndGet(time.toNanos());
     }
 
-    public Procedures procedures() {
-        return procedures;
+    public AuthProcedureClient authProcedures() {
+        return authProcedures;
     }
 
     public LocalRealmSessions localSessions() {
         return localSessions;
     }
 
-    public void limits(Limits changed) {
-        limits = changed;
-        others.forEach(other -> other.limits(changed));
+    public void limits(Limits newLimits) {
+        limits = newLimits;
+        otherNodes.forEach(other -> other.limits(newLimits));
     }
 
     /** Gives each node a burst budget of this size. */
     public void burstBytes(long bytes) {
         burstBudget = new BurstBudget(bytes);
-        others.forEach(other -> other.burstBytes(bytes));
+        otherNodes.forEach(other -> other.burstBytes(bytes));
     }
 
     @Override
@@ -429,7 +433,7 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
 
     public void drain() {
         draining = true;
-        others.forEach(RouterKit::drain);
+        otherNodes.forEach(RouterKit::drain);
     }
 
     @Override
@@ -446,19 +450,21 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
     }
 
     @Override
-    public LoopState enter(Loop loop) {
+    public LoopState acquireLoop(EventLoopExecutor loop) {
         return states.get(loop);
     }
 
     @Override
-    public void leave(Loop loop) {}
+    public void releaseLoop(EventLoopExecutor loop) {}
 
     @Override
-    public Optional<Peer> open(Connection connection, Serializer serializer) {
+    public Optional<ConnectionHandler> open(Connection connection, Serializer serializer) {
         LoopState state = states.get(connection.loop());
-        var peer = new ClientPeer(connection, serializer, state, this, doorman, peers::remove);
-        peers.add(peer);
-        return Optional.of(peer);
+        var handler =
+                new WampConnectionHandler(
+                        connection, serializer, state, this, handshakeService, handlers::remove);
+        handlers.add(handler);
+        return Optional.of(handler);
     }
 
     @Override
@@ -468,25 +474,25 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
 
     @Override
     public Limits channelLimits() {
-        return limits.withOutbound(channelBytes);
+        return limits.withOutboundBytes(channelBytes);
     }
 
     @Override
-    public boolean prefersOwnCallees() {
-        return prefersOwnCallees;
+    public boolean prefersLocalCallees() {
+        return prefersLocalCallees;
     }
 
-    public void preferOwnCallees() {
-        prefersOwnCallees = true;
+    public void preferLocalCallees() {
+        prefersLocalCallees = true;
     }
 
-    /** How much may wait for another node. */
+    /** Sets the outbound limit per peer channel. */
     public void channelBytes(int bytes) {
         channelBytes = bytes;
     }
 
     @Override
-    public Counters counters() {
+    public RouterCounters counters() {
         return counters;
     }
 
@@ -503,7 +509,9 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
     private void checkTimers(ManualLoop loop) {
         TimerWheel deadlines = states.get(loop).deadlines();
         assertThat(deadlines.size()).as("deadlines").isZero();
-        assertThat(loop.timers()).as("timers").isEqualTo(deadlines.isAwake() ? 1 : 0);
+        assertThat(loop.pendingTimers())
+                .as("timers")
+                .isEqualTo(deadlines.isWakeUpScheduled() ? 1 : 0);
     }
 
     @Override
@@ -520,15 +528,15 @@ public final class RouterKit implements RouterDoor, Routes.Host, AutoCloseable {
             connection.disconnect();
         }
         locals.forEach(LocalSession::close);
-        procedures.disconnect();
+        authProcedures.disconnect();
         settle();
         unlink();
-        others.forEach(RouterKit::unlink);
-        others.forEach(RouterKit::close);
-        assertThat(counters.bugs.sum()).as("faults of the router").isZero();
+        otherNodes.forEach(RouterKit::unlink);
+        otherNodes.forEach(RouterKit::close);
+        assertThat(counters.internalErrors.sum()).as("internal errors").isZero();
         assertThat(counters.openSessions()).as("open sessions").isZero();
         assertThat(counters.openCalls()).as("open calls").isZero();
-        assertThat(peers).as("peers").isEmpty();
+        assertThat(handlers).as("peers").isEmpty();
         for (Realm realm : realms.all()) {
             assertThat(realm.sessionCount()).as("sessions of the realm").isZero();
             assertThat(realm.broker().subscriptionCount()).as("subscriptions").isZero();

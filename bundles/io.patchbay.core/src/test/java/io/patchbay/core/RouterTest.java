@@ -11,16 +11,16 @@ import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.core.session.Limits;
-import io.patchbay.security.dynamic.Arbiter;
-import io.patchbay.security.dynamic.Authenticator;
-import io.patchbay.security.dynamic.Procedures;
-import io.patchbay.security.file.RealmWatcher;
-import io.patchbay.security.login.Gate;
-import io.patchbay.security.login.KeptPasswords;
-import io.patchbay.security.password.Decoys;
-import io.patchbay.security.password.Passwords;
-import io.patchbay.security.realm.Directory;
-import io.patchbay.security.record.Records;
+import io.patchbay.security.dynamic.AuthProcedureClient;
+import io.patchbay.security.dynamic.DynamicAuthenticator;
+import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.file.RealmFileWatcher;
+import io.patchbay.security.login.LoginService;
+import io.patchbay.security.login.RealmPasswordHasher;
+import io.patchbay.security.password.DummyPasswordRecords;
+import io.patchbay.security.password.PasswordHashExecutor;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
 import io.patchbay.testkit.InMemoryConnection;
 import io.patchbay.testkit.ManualLoop;
@@ -55,94 +55,98 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 class RouterTest {
-    @TempDir Path folder;
+    @TempDir Path tempDir;
 
     private final ManualLoop loop = ManualLoop.group(1).get(0);
-    private Directory directory;
+    private StoredRealmDirectory directory;
     private Router router;
 
-    /** Does not know the realms yet. */
-    private Router early;
+    /** A router whose realms are not loaded yet. */
+    private Router unloadedRouter;
 
     @BeforeEach
     void start() throws Exception {
-        Path file = Files.writeString(folder.resolve("realms.json"), RouterKit.OPEN_REALM);
-        var passwords = new Passwords(new Passwords.Bounds(1, 64));
-        var gate =
-                new Gate(
-                        passwords,
-                        new Authenticator(new Procedures(Procedures.Bounds.USUAL)),
+        Path file = Files.writeString(tempDir.resolve("realms.json"), RouterKit.OPEN_REALM);
+        var hashExecutor = new PasswordHashExecutor(new PasswordHashExecutor.Limits(1, 64));
+        var loginService =
+                new LoginService(
+                        hashExecutor,
+                        new DynamicAuthenticator(
+                                new AuthProcedureClient(AuthProcedureClient.Limits.DEFAULT)),
                         (realm, kind, token) -> Optional.empty(),
-                        new Decoys(new byte[] {1}),
-                        Gate.Failures.USUAL,
+                        new DummyPasswordRecords(new byte[] {1}),
+                        LoginService.ThrottleSettings.DEFAULT,
                         System::nanoTime);
-        var records = new Records(new MemoryStore());
-        new RealmWatcher(file, records, new KeptPasswords(passwords)).check();
+        var repository = new SecurityRepository(new MemoryStore());
+        new RealmFileWatcher(file, repository, new RealmPasswordHasher(hashExecutor))
+                .reloadIfChanged();
         directory =
-                new Directory(
-                        records,
-                        gate,
-                        new Arbiter(
-                                new Procedures(Procedures.Bounds.USUAL),
-                                Arbiter.Memory.USUAL,
+                new StoredRealmDirectory(
+                        repository,
+                        loginService,
+                        new DynamicAuthorizer(
+                                new AuthProcedureClient(AuthProcedureClient.Limits.DEFAULT),
+                                DynamicAuthorizer.CacheSettings.DEFAULT,
                                 System::nanoTime));
         router = router();
         router.addDirectory(directory);
-        early = router();
+        unloadedRouter = router();
     }
 
     private Router router() {
-        var made = new Router(context(), Map.of());
-        made.addSerializer(RouterKit.JSON);
-        made.addAuthMethod(
+        var created = new Router(context(), Map.of());
+        created.addSerializer(RouterKit.JSON);
+        created.addAuthMethod(
                 ScriptedAuth.accepting("anonymous"), Map.of(AuthMethod.NAME, "anonymous"));
-        return made;
+        return created;
     }
 
     @AfterEach
     void stop() {
-        whileLoopTurns(router::deactivate);
-        whileLoopTurns(early::deactivate);
+        runWhileAdvancingLoop(router::deactivate);
+        runWhileAdvancingLoop(unloadedRouter::deactivate);
     }
 
     @Test
-    void whoComesBeforeTheRealmsAreKnownIsLetInOnceTheyAre() {
-        TestClient client = hello(early, loop, RouterKit.REALM);
+    void defersWelcomeUntilRealmsAreLoaded() {
+        TestClient client = hello(unloadedRouter, loop, RouterKit.REALM);
         assertThat(client.received()).isEmpty();
-        assertThat(early.waitingFor()).contains("the realms are not known yet");
+        assertThat(unloadedRouter.waitingFor()).contains("the realms are not loaded yet");
 
-        early.addDirectory(directory);
-        loop.settle();
+        unloadedRouter.addDirectory(directory);
+        loop.runUntilIdle();
 
         client.next(Message.Welcome.class);
         assertThat(client.subscribe("com.example.topic")).isPositive();
     }
 
     @Test
-    void thatARealmIsNotThereIsToldOnceTheRealmsAreKnown() {
-        TestClient client = hello(early, loop, "com.example.unheard-of");
+    void defersNoSuchRealmUntilRealmsAreLoaded() {
+        TestClient client = hello(unloadedRouter, loop, "com.example.unheard-of");
         assertThat(client.received()).isEmpty();
 
-        early.addDirectory(directory);
-        loop.settle();
+        unloadedRouter.addDirectory(directory);
+        loop.runUntilIdle();
 
         assertThat(client.next(Message.Abort.class).reason()).isEqualTo(WampError.NO_SUCH_REALM);
-        assertThat(client.connection().isGone()).isTrue();
+        assertThat(client.connection().isClosed()).isTrue();
     }
 
-    /** What a router sees of its cluster, as the test says. */
-    private static final class Others implements Cluster {
+    /** A cluster whose membership the test controls. */
+    private static final class FakeCluster implements Cluster {
         private final Node self = new Node("n1", 1);
-        private Set<Node> present = Set.of(self);
+        private Set<Node> reachable = Set.of(self);
         private boolean isIsolated;
         private Listener listener = nodes -> {};
 
-        void change(boolean isolated, String... others) {
+        void change(boolean isolated, String... peerNames) {
             isIsolated = isolated;
-            present =
-                    Stream.concat(Stream.of(self), Stream.of(others).map(name -> new Node(name, 1)))
+            reachable =
+                    Stream.concat(
+                                    Stream.of(self),
+                                    Stream.of(peerNames).map(name -> new Node(name, 1)))
                             .collect(Collectors.toSet());
-            listener.changed(present);
+            listener.changed(reachable);
         }
 
         @Override
@@ -151,18 +155,18 @@ class RouterTest {
         }
 
         @Override
-        public Set<Node> present() {
-            return present;
+        public Set<Node> reachableNodes() {
+            return reachable;
         }
 
         @Override
-        public boolean isSearching() {
+        public boolean isDiscovering() {
             return false;
         }
 
         @Override
-        public void giveUp(String why) {
-            throw new AssertionError(why);
+        public void shutdownNode(String reason) {
+            throw new AssertionError(reason);
         }
 
         @Override
@@ -171,69 +175,69 @@ class RouterTest {
         }
 
         @Override
-        public Watch watch(Listener told) {
-            listener = told;
+        public ListenerRegistration watch(Listener newListener) {
+            listener = newListener;
             return () -> {};
         }
     }
 
     @Test
-    void aRouterThatReachesTooFewOthersServesNobody() {
-        var others = new Others();
-        router.addCluster(others);
+    void closesAndRejectsSessionsWhileIsolated() {
+        var cluster = new FakeCluster();
+        router.addCluster(cluster);
         TestClient client = hello(router, loop, RouterKit.REALM);
         client.next(Message.Welcome.class);
 
-        others.change(true);
-        loop.settle();
+        cluster.change(true);
+        loop.runUntilIdle();
 
         assertThat(client.next(Message.Goodbye.class).reason()).isEqualTo(WampError.UNAVAILABLE);
         assertThat(hello(router, loop, RouterKit.REALM).next(Message.Abort.class).reason())
                 .isEqualTo(WampError.UNAVAILABLE);
-        others.change(false, "n2");
+        cluster.change(false, "n2");
         hello(router, loop, RouterKit.REALM).next(Message.Welcome.class);
     }
 
     @Test
-    void aRouterIsNotReadyBeforeItKnowsWhatOthersHave() {
-        var others = new Others();
-        others.change(false, "n2");
+    void isNotReadyBeforeInitialRouteSync() {
+        var cluster = new FakeCluster();
+        cluster.change(false, "n2");
 
-        router.addCluster(others);
+        router.addCluster(cluster);
 
         assertThat(router.waitingFor().orElseThrow()).contains("n2");
-        others.change(false);
+        cluster.change(false);
         assertThat(router.waitingFor().orElseThrow()).doesNotContain("n2");
     }
 
     @Test
-    void nobodyWaitsLongerForTheRealmsThanForAnythingElse() {
-        TestClient client = hello(early, loop, RouterKit.REALM);
+    void appliesHelloTimeoutWhileWaitingForRealms() {
+        TestClient client = hello(unloadedRouter, loop, RouterKit.REALM);
 
-        loop.advance(early.limits().hello().plusMillis(1));
+        loop.advance(unloadedRouter.limits().helloTimeout().plusMillis(1));
 
         assertThat(client.next(Message.Abort.class).reason()).isEqualTo(WampError.UNAVAILABLE);
-        early.addDirectory(directory);
-        loop.settle();
+        unloadedRouter.addDirectory(directory);
+        loop.runUntilIdle();
         assertThat(client.received()).isEmpty();
     }
 
     @Test
-    void nothingRemembersWhoWentBeforeTheRealmsWereKnown() {
-        var remembered = new WeakReference<>(comeEarlyAndLeave());
+    void doesNotLeakClientThatDisconnectsBeforeRealmsLoad() {
+        var reference = new WeakReference<>(disconnectBeforeRealmsLoad());
 
         await().until(
                         () -> {
                             System.gc();
-                            return remembered.get() == null;
+                            return reference.get() == null;
                         });
     }
 
-    /** On a loop of its own. */
-    private ManualLoop comeEarlyAndLeave() {
-        ManualLoop own = ManualLoop.group(1).get(0);
-        hello(early, own, RouterKit.REALM).disconnect();
-        return own;
+    /** Returns the client's dedicated event loop. */
+    private ManualLoop disconnectBeforeRealmsLoad() {
+        ManualLoop dedicatedLoop = ManualLoop.group(1).get(0);
+        hello(unloadedRouter, dedicatedLoop, RouterKit.REALM).disconnect();
+        return dedicatedLoop;
     }
 
     private static TestClient hello(Router router, ManualLoop loop, String realm) {
@@ -243,7 +247,7 @@ class RouterTest {
     }
 
     @Test
-    void badValuesLeaveThePreviousLimitsInForce() {
+    void keepsPreviousLimitsOnInvalidUpdate() {
         Limits before = router.limits();
 
         for (Map<String, Object> bad :
@@ -263,99 +267,99 @@ class RouterTest {
     }
 
     @Test
-    void goodValuesTakeEffectAtOnce() {
+    void appliesValidUpdateImmediately() {
         router.modified(Map.of("hello.timeout.ms", "77", "request.ids", "strict"));
 
-        assertThat(router.limits().hello()).isEqualTo(Duration.ofMillis(77));
+        assertThat(router.limits().helloTimeout()).isEqualTo(Duration.ofMillis(77));
         assertThat(router.limits().sequentialIds()).isTrue();
     }
 
     @Test
-    void aSerializerThatGoesEndsItsSessionsAndNoOther() {
-        Serializer leaving = new MsgPackSerializer();
-        router.addSerializer(leaving);
-        TestClient msgPack = TestClient.connect(router, loop, leaving);
+    void closesOnlySessionsOfRemovedSerializer() {
+        Serializer removed = new MsgPackSerializer();
+        router.addSerializer(removed);
+        TestClient msgPack = TestClient.connect(router, loop, removed);
         TestClient json = TestClient.connect(router, loop, RouterKit.JSON);
         msgPack.join(RouterKit.REALM);
         json.join(RouterKit.REALM);
 
         CompletableFuture<Void> removal =
-                CompletableFuture.runAsync(() -> router.removeSerializer(leaving));
+                CompletableFuture.runAsync(() -> router.removeSerializer(removed));
         await().until(
                         () -> {
-                            loop.settle();
+                            loop.runUntilIdle();
                             return msgPack.received().stream()
                                     .anyMatch(Message.Goodbye.class::isInstance);
                         });
         msgPack.send(new Message.Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
         await().until(
                         () -> {
-                            loop.settle();
+                            loop.runUntilIdle();
                             return removal.isDone();
                         });
 
-        assertThat(msgPack.connection().isGone()).isTrue();
+        assertThat(msgPack.connection().isClosed()).isTrue();
         assertThat(json.subscribe("com.example.topic")).isPositive();
         assertThat(router.serializers()).containsExactly(RouterKit.JSON);
     }
 
     @Test
-    void nothingRemembersASerializerThatHasGone() {
-        var remembered = new WeakReference<>(useAndRemoveSerializer());
+    void doesNotLeakRemovedSerializer() {
+        var reference = new WeakReference<>(useAndRemoveSerializer());
 
         await().until(
                         () -> {
                             System.gc();
-                            return remembered.get() == null;
+                            return reference.get() == null;
                         });
     }
 
-    /** Both ways: as the format of a session, and as that of a payload for another session. */
+    /** Uses the serializer both for a session and for transcoding a payload, then removes it. */
     private Serializer useAndRemoveSerializer() {
-        Serializer leaving = new MsgPackSerializer();
-        router.addSerializer(leaving);
+        Serializer removed = new MsgPackSerializer();
+        router.addSerializer(removed);
         TestClient json = TestClient.connect(router, loop, RouterKit.JSON);
         json.join(RouterKit.REALM);
         json.subscribe("com.example.topic");
-        TestClient msgPack = TestClient.connect(router, loop, leaving);
+        TestClient msgPack = TestClient.connect(router, loop, removed);
         msgPack.join(RouterKit.REALM);
         msgPack.publish("com.example.topic", "hello");
         json.next(Message.Event.class);
         msgPack.disconnect();
-        whileLoopTurns(() -> router.removeSerializer(leaving));
-        return leaving;
+        runWhileAdvancingLoop(() -> router.removeSerializer(removed));
+        return removed;
     }
 
     @Test
-    void nothingRemembersALoopThatNobodyLivesOn() {
-        var remembered = new WeakReference<>(joinAndLeave());
+    void doesNotLeakUnusedEventLoop() {
+        var reference = new WeakReference<>(joinAndLeave());
 
         await().until(
                         () -> {
                             System.gc();
-                            return remembered.get() == null;
+                            return reference.get() == null;
                         });
     }
 
     @Test
-    void whatWasCountedOnALoopOutlivesIt() {
+    void preservesMessageCountsOfReleasedEventLoop() {
         joinAndLeave();
         joinAndLeave();
 
-        assertThat(collected("patchbay_messages_received_total", "HELLO")).isEqualTo(2);
-        assertThat(collected("patchbay_messages_sent_total", "WELCOME")).isEqualTo(2);
+        assertThat(metricValue("patchbay_messages_received_total", "HELLO")).isEqualTo(2);
+        assertThat(metricValue("patchbay_messages_sent_total", "WELCOME")).isEqualTo(2);
     }
 
-    /** On a loop of its own. */
+    /** Returns the client's dedicated event loop. */
     private ManualLoop joinAndLeave() {
-        ManualLoop own = ManualLoop.group(1).get(0);
-        TestClient client = TestClient.connect(router, own, RouterKit.JSON);
+        ManualLoop dedicatedLoop = ManualLoop.group(1).get(0);
+        TestClient client = TestClient.connect(router, dedicatedLoop, RouterKit.JSON);
         client.join(RouterKit.REALM);
         client.disconnect();
-        return own;
+        return dedicatedLoop;
     }
 
-    private double collected(String metric, String label) {
+    private double metricValue(String metric, String label) {
         var values = new ArrayList<Double>();
         router.collect(
                 new MetricSource.Sink() {
@@ -373,26 +377,26 @@ class RouterTest {
     }
 
     @Test
-    void aSerializerThatIsNotThereOpensNoSession() {
+    void rejectsConnectionWithUnregisteredSerializer() {
         assertThat(router.open(connectionOf(RouterKit.JSON), new MsgPackSerializer())).isEmpty();
     }
 
     @Test
-    void aRouterThatStopsSaysGoodbyeAndTakesNobody() {
+    void sendsGoodbyeAndRejectsConnectionsOnShutdown() {
         TestClient client = TestClient.connect(router, loop, RouterKit.JSON);
         client.join(RouterKit.REALM);
 
         CompletableFuture<Void> stopping = CompletableFuture.runAsync(router);
         await().until(
                         () -> {
-                            loop.settle();
+                            loop.runUntilIdle();
                             return client.received().stream()
                                     .anyMatch(Message.Goodbye.class::isInstance);
                         });
         client.send(new Message.Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
         await().until(
                         () -> {
-                            loop.settle();
+                            loop.runUntilIdle();
                             return stopping.isDone();
                         });
 
@@ -401,27 +405,27 @@ class RouterTest {
     }
 
     @Test
-    void whoeverIsMeantIsSentAway() {
+    void killsOnlyMatchingSessions() {
         TestClient client = TestClient.connect(router, loop, RouterKit.JSON);
         client.join(RouterKit.REALM);
         TestClient other = TestClient.connect(router, loop, RouterKit.JSON);
         long id = other.join(RouterKit.REALM).session();
         Uri realm = Uri.of(RouterKit.REALM);
 
-        assertThat(router.end(realm, session -> session.id() != id, WampError.KILLED, "go"))
+        assertThat(router.terminate(realm, session -> session.id() != id, WampError.KILLED, "go"))
                 .isOne();
-        loop.settle();
+        loop.runUntilIdle();
 
         Message.Goodbye goodbye = client.next(Message.Goodbye.class);
         assertThat(goodbye.reason()).isEqualTo(WampError.KILLED);
         assertThat(goodbye.details().string("message")).isEqualTo("go");
         assertThat(other.received()).isEmpty();
-        assertThat(router.end(Uri.of("com.none"), session -> true, WampError.KILLED, "go"))
+        assertThat(router.terminate(Uri.of("com.none"), session -> true, WampError.KILLED, "go"))
                 .isZero();
     }
 
     @Test
-    void localSessionsEndWithTheRouter() {
+    void closesLocalSessionsOnDeactivation() {
         LocalSession local =
                 router.open(
                                 Uri.of(RouterKit.REALM),
@@ -435,7 +439,7 @@ class RouterTest {
                         .toCompletableFuture();
         await().until(() -> !callee.received().isEmpty());
 
-        whileLoopTurns(router::deactivate);
+        runWhileAdvancingLoop(router::deactivate);
 
         await().until(pending::isCompletedExceptionally);
     }
@@ -446,15 +450,15 @@ class RouterTest {
         }
     }
 
-    /** Runs what waits for sessions while their loop turns and their time passes. */
-    private void whileLoopTurns(Runnable task) {
+    /** Runs a blocking task while driving the event loop and advancing its clock. */
+    private void runWhileAdvancingLoop(Runnable task) {
         CompletableFuture<Void> done = CompletableFuture.runAsync(task);
         await().until(
                         () -> {
                             loop.advance(Duration.ofSeconds(1));
                             return done.isDone();
                         });
-        loop.settle();
+        loop.runUntilIdle();
     }
 
     private BundleContext context() {
@@ -462,11 +466,11 @@ class RouterTest {
         return stub(BundleContext.class, Map.of("getBundle", bundle));
     }
 
-    private static <T> T stub(Class<T> type, Map<String, Object> answers) {
+    private static <T> T stub(Class<T> type, Map<String, Object> returnValues) {
         return type.cast(
                 Proxy.newProxyInstance(
                         type.getClassLoader(),
                         new Class<?>[] {type},
-                        (proxy, method, arguments) -> answers.get(method.getName())));
+                        (proxy, method, arguments) -> returnValues.get(method.getName())));
     }
 }

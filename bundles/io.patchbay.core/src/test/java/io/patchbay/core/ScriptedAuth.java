@@ -1,10 +1,10 @@
 package io.patchbay.core;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.auth.Conversation;
-import io.patchbay.api.auth.Credential;
+import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Dict;
 
@@ -14,25 +14,25 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** An authentication method that does what a test says. */
+/** An authentication method whose outcomes the test supplies. */
 public record ScriptedAuth(
         Supplier<CompletionStage<AuthOutcome>> start,
-        Function<String, CompletionStage<AuthOutcome>> answer,
-        Set<Credential> needs)
+        Function<String, CompletionStage<AuthOutcome>> verifier,
+        Set<CredentialType> requiredCredentials)
         implements AuthMethod {
 
     public ScriptedAuth(
             Supplier<CompletionStage<AuthOutcome>> start,
-            Function<String, CompletionStage<AuthOutcome>> answer) {
-        this(start, answer, Set.of());
+            Function<String, CompletionStage<AuthOutcome>> verifier) {
+        this(start, verifier, Set.of());
     }
 
-    /** Lets everybody in. */
+    /** Returns a method that accepts every client. */
     public static ScriptedAuth accepting(String role) {
         return new ScriptedAuth(() -> accepted(role), signature -> accepted(role));
     }
 
-    /** Lets everybody in as that user. */
+    /** Returns a method that accepts every client as the given user. */
     public static ScriptedAuth accepting(String authid, String role) {
         var identity = new Identity(authid, role, "test", "test", Dict.EMPTY);
         CompletionStage<AuthOutcome> accepted =
@@ -40,7 +40,7 @@ public record ScriptedAuth(
         return new ScriptedAuth(() -> accepted, signature -> accepted);
     }
 
-    /** Asks for a ticket, which is {@code secret}. */
+    /** Returns a method that sends a challenge and accepts the response {@code secret}. */
     public static ScriptedAuth challenging(String role) {
         return new ScriptedAuth(
                 () ->
@@ -49,16 +49,15 @@ public record ScriptedAuth(
                 signature ->
                         signature.equals("secret")
                                 ? accepted(role)
-                                : CompletableFuture.completedStage(new AuthOutcome.Unproven()));
+                                : CompletableFuture.completedStage(new AuthOutcome.Rejected()));
     }
 
-    /** The same for those users only who have that. */
-    public ScriptedAuth needing(Credential... credentials) {
-        return new ScriptedAuth(start, answer, Set.of(credentials));
+    /** Returns a copy that requires the given credential types. */
+    public ScriptedAuth requiring(CredentialType... credentials) {
+        return new ScriptedAuth(start, verifier, Set.of(credentials));
     }
 
-    /** Never comes to a decision. */
-    public static ScriptedAuth silent() {
+    public static ScriptedAuth neverCompleting() {
         return new ScriptedAuth(CompletableFuture::new, signature -> new CompletableFuture<>());
     }
 
@@ -68,16 +67,16 @@ public record ScriptedAuth(
     }
 
     @Override
-    public Conversation begin(AuthRequest request) {
-        return new Conversation() {
+    public AuthExchange begin(AuthRequest request) {
+        return new AuthExchange() {
             @Override
             public CompletionStage<AuthOutcome> start() {
                 return start.get();
             }
 
             @Override
-            public CompletionStage<AuthOutcome> answer(String signature, Dict extra) {
-                return answer.apply(signature);
+            public CompletionStage<AuthOutcome> authenticate(String signature, Dict extra) {
+                return verifier.apply(signature);
             }
         };
     }

@@ -21,7 +21,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** Between the serializers that ship; here because only the core's tests have them all. */
+/**
+ * Tests transcoding between the bundled serializers, which are all available only on the core's
+ * test class path.
+ */
 class TranscodingTest {
     private static final List<Format> FORMATS =
             List.of(new JsonSerializer(), new MsgPackSerializer(), new CborSerializer());
@@ -30,12 +33,12 @@ class TranscodingTest {
     private final Codecs codecs = new Codecs();
 
     @Test
-    void valuesSurviveEveryWay() {
+    void preservesValuesBetweenAllFormatPairs() {
         for (Object value : SampleValues.all(300)) {
             var payload = Payload.of(Collections.singletonList(value), Map.of("k", List.of()));
             for (Format from : FORMATS) {
                 for (Format to : FORMATS) {
-                    Payload received = sent(sent(payload, from), to);
+                    Payload received = roundTrip(roundTrip(payload, from), to);
 
                     assertThat(WireText.of(received.args()))
                             .as("%s to %s", from.name(), to.name())
@@ -47,23 +50,24 @@ class TranscodingTest {
     }
 
     @Test
-    void wayThroughAllAndBackIsTheIdentity() {
+    void preservesBytesAfterRoundTripThroughAllFormats() {
         for (Object value : SampleValues.all(100)) {
             for (Format format : FORMATS) {
-                Payload first = sent(Payload.of(Collections.singletonList(value)), format).kept();
+                Payload first =
+                        roundTrip(Payload.of(Collections.singletonList(value)), format).detach();
                 Payload last = first;
                 for (Format next : FORMATS) {
-                    last = sent(last, next).kept();
+                    last = roundTrip(last, next).detach();
                 }
 
-                assertThat(sent(last, format).kept().bytes()).isEqualTo(first.bytes());
+                assertThat(roundTrip(last, format).detach().bytes()).isEqualTo(first.bytes());
             }
         }
     }
 
     @Test
     @Timeout(60)
-    void hostileNestingCostsNoMoreThanItsSize() {
+    void transcodesDeepNestingInLinearTime() {
         String sixteen = "0,".repeat(16);
         String nested =
                 ("[" + sixteen).repeat(120) + "\"" + "x".repeat(LARGE) + "\"" + "]".repeat(120);
@@ -78,12 +82,12 @@ class TranscodingTest {
 
     @Test
     @Timeout(60)
-    void manyListsOfUnknownSizeCostNoMoreThanTheirSize() {
+    void transcodesManyUnsizedListsInLinearTime() {
         String list = "[" + "0,".repeat(29) + "0],";
         Payload payload = json("[" + list.repeat(LARGE / list.length()) + "[]]");
 
         for (Format to : FORMATS) {
-            Payload received = sent(payload, to);
+            Payload received = roundTrip(payload, to);
 
             assertThat(received.args()).hasSize(LARGE / list.length() + 1);
         }
@@ -95,8 +99,8 @@ class TranscodingTest {
                 .payload();
     }
 
-    /** The payload as it arrives at a peer that speaks the format. */
-    private Payload sent(Payload payload, Format format) {
+    /** Returns the payload as received by a peer that uses the format. */
+    private Payload roundTrip(Payload payload, Format format) {
         codecs.of(format).encode(new Message.Yield(1, Dict.EMPTY, payload));
         byte[] bytes = codecs.of(format).toBytes();
         return ((Message.Yield) codecs.of(format).decode(bytes, 0, bytes.length)).payload();

@@ -5,13 +5,13 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.Map;
 
-/** One evaluation of a template: what it reads, and what it may still spend. One thread. */
+/** The context and cost budget of one template evaluation. Not thread-safe. */
 final class Evaluation {
-    /** A value costs one, and so do 16 characters of new text. */
-    static final int LIMIT = 1 << 20;
+    /** The cost budget. Each value costs one unit, as does every 16 characters of a new string. */
+    static final int MAX_COST = 1 << 20;
 
     private final Map<String, ?> context;
-    private int spent;
+    private int totalCost;
 
     Evaluation(Map<String, ?> context) {
         this.context = context;
@@ -21,21 +21,21 @@ final class Evaluation {
         return context;
     }
 
-    int spent() {
-        return spent;
+    int totalCost() {
+        return totalCost;
     }
 
-    void spend(int cost) {
-        spent += cost;
-        if (spent > LIMIT) {
-            throw new EvaluationFailure("", "the result is too large");
+    void charge(int cost) {
+        totalCost += cost;
+        if (totalCost > MAX_COST) {
+            throw new EvaluationException("", "the result is too large");
         }
     }
 
-    /** For a value that was made anew. */
-    void spendOn(@Nullable Object made) {
-        spend(
-                switch (made) {
+    /** Charges for a newly created value in proportion to its size. */
+    void chargeFor(@Nullable Object value) {
+        charge(
+                switch (value) {
                     case CharSequence text -> 1 + text.length() / 16;
                     case byte[] bytes -> 1 + bytes.length / 16;
                     case Map<?, ?> map -> 1 + map.size();

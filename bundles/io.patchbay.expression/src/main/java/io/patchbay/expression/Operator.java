@@ -5,33 +5,33 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * What a value can be piped through.
+ * An operator that is applied to a piped value.
  *
- * @param least how many arguments it takes at least
- * @param most how many it takes at most
- * @param pure whether it always makes the same of the same
+ * @param minArgs the minimum number of arguments
+ * @param maxArgs the maximum number of arguments
+ * @param pure whether the operator is deterministic, which allows constant folding
  */
-record Operator(String name, int least, int most, boolean pure, Function function) {
+record Operator(String name, int minArgs, int maxArgs, boolean pure, Function function) {
 
-    /** How many arguments it takes, for people. */
+    /** Formats the allowed argument count for error messages. */
     String arity() {
-        return least == most ? String.valueOf(least) : least + " to " + most;
+        return minArgs == maxArgs ? String.valueOf(minArgs) : minArgs + " to " + maxArgs;
     }
 
-    /** Makes a new value and changes none. */
+    /** The implementation of an operator. Must not modify its operands. */
     @FunctionalInterface
     interface Function {
         /**
-         * @throws Mismatch if it takes no such input or arguments
+         * @throws InvalidOperandException if the input or an argument is invalid
          */
         @Nullable Object apply(@Nullable Object input, List<@Nullable Object> arguments);
     }
 
-    /** A value of the wrong kind. */
-    static final class Mismatch extends RuntimeException {
+    /** Thrown when an operand has an invalid type or value. */
+    static final class InvalidOperandException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        Mismatch(String message) {
+        InvalidOperandException(String message) {
             super(message, null, false, false);
         }
     }

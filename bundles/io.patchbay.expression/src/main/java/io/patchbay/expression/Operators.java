@@ -1,7 +1,7 @@
 package io.patchbay.expression;
 
 import io.patchbay.expression.Operator.Function;
-import io.patchbay.expression.Operator.Mismatch;
+import io.patchbay.expression.Operator.InvalidOperandException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,113 +23,136 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The operators of the language, by their names. */
+/** The built-in operators of the expression language. */
 final class Operators {
-    private static final Comparator<Object> BY_SIZE = Operators::compare;
-    private static final Map<String, Operator> ALL = new TreeMap<>();
+    private static final Comparator<Object> VALUE_ORDER = Operators::compare;
+    private static final Map<String, Operator> BY_NAME = new TreeMap<>();
 
     static {
-        plain("integer", value -> Values.whole(Values.number(value).toBigInteger()));
-        plain("float", value -> Values.number(value).doubleValue());
-        plain("boolean", Operators::bool);
-        plain("string", Values::text);
-        plain("abs", Operators::abs);
-        plain("head", value -> Values.list(value).isEmpty() ? "" : Values.list(value).getFirst());
-        plain("last", value -> Values.list(value).isEmpty() ? "" : Values.list(value).getLast());
-        plain("tail", value -> rest(Values.list(value)));
-        plain("length", value -> (long) Values.list(value).size());
-        plain("size", value -> (long) Values.map(value).size());
-        plain("min", value -> least(value, BY_SIZE));
-        plain("max", value -> least(value, BY_SIZE.reversed()));
-        plain("base64:encode", Operators::encode);
-        plain("base64:decode", Operators::decode);
-        with("nth", 1, 1, Operators::nth);
-        with("get", 1, 2, Operators::get);
-        with("put", 2, 2, Operators::put);
-        with("merge", 1, 2, Operators::merge);
-        with("with", 1, 1, (map, args) -> filtered(map, args, true));
-        with("without", 1, 1, (map, args) -> filtered(map, args, false));
-        plain("not", value -> !bool(value));
-        with("and", 1, 1, (value, args) -> bool(value) && bool(args.getFirst()));
-        with("or", 1, 1, (value, args) -> bool(value) || bool(args.getFirst()));
-        with("has", 1, 1, (map, args) -> Values.map(map).containsKey(Values.key(args.getFirst())));
-        with(
+        registerUnary(
+                "integer",
+                value -> ValueConversions.narrow(ValueConversions.asNumber(value).toBigInteger()));
+        registerUnary("float", value -> ValueConversions.asNumber(value).doubleValue());
+        registerUnary("boolean", Operators::bool);
+        registerUnary("string", ValueConversions::asString);
+        registerUnary("abs", Operators::abs);
+        registerUnary(
+                "head",
+                value ->
+                        ValueConversions.asList(value).isEmpty()
+                                ? ""
+                                : ValueConversions.asList(value).getFirst());
+        registerUnary(
+                "last",
+                value ->
+                        ValueConversions.asList(value).isEmpty()
+                                ? ""
+                                : ValueConversions.asList(value).getLast());
+        registerUnary("tail", value -> tail(ValueConversions.asList(value)));
+        registerUnary("length", value -> (long) ValueConversions.asList(value).size());
+        registerUnary("size", value -> (long) ValueConversions.asMap(value).size());
+        registerUnary("min", value -> minimum(value, VALUE_ORDER));
+        registerUnary("max", value -> minimum(value, VALUE_ORDER.reversed()));
+        registerUnary("base64:encode", Operators::encode);
+        registerUnary("base64:decode", Operators::decode);
+        register("nth", 1, 1, Operators::nth);
+        register("get", 1, 2, Operators::get);
+        register("put", 2, 2, Operators::put);
+        register("merge", 1, 2, Operators::merge);
+        register("with", 1, 1, (map, args) -> filterKeys(map, args, true));
+        register("without", 1, 1, (map, args) -> filterKeys(map, args, false));
+        registerUnary("not", value -> !bool(value));
+        register("and", 1, 1, (value, args) -> bool(value) && bool(args.getFirst()));
+        register("or", 1, 1, (value, args) -> bool(value) || bool(args.getFirst()));
+        register(
+                "has",
+                1,
+                1,
+                (map, args) ->
+                        ValueConversions.asMap(map)
+                                .containsKey(ValueConversions.asKey(args.getFirst())));
+        register(
                 "equals",
                 1,
                 1,
-                (value, args) -> Values.text(value).equals(Values.text(args.getFirst())));
-        with("greater", 1, 1, (value, args) -> difference(value, args.getFirst()) > 0);
-        with("less", 1, 1, (value, args) -> difference(value, args.getFirst()) < 0);
-        ALL.put("random", new Operator("random", 1, 1, false, Operators::random));
+                (value, args) ->
+                        ValueConversions.asString(value)
+                                .equals(ValueConversions.asString(args.getFirst())));
+        register("greater", 1, 1, (value, args) -> compareNumbers(value, args.getFirst()) > 0);
+        register("less", 1, 1, (value, args) -> compareNumbers(value, args.getFirst()) < 0);
+        BY_NAME.put("random", new Operator("random", 1, 1, false, Operators::random));
     }
 
     private Operators() {}
 
     static Optional<Operator> named(String name) {
-        return Optional.ofNullable(ALL.get(name));
+        return Optional.ofNullable(BY_NAME.get(name));
     }
 
     static Set<String> names() {
-        return ALL.keySet();
+        return BY_NAME.keySet();
     }
 
     @FunctionalInterface
     private interface Conversion {
-        @Nullable Object of(@Nullable Object value);
+        @Nullable Object apply(@Nullable Object value);
     }
 
-    private static void plain(String name, Conversion conversion) {
-        with(name, 0, 0, (value, none) -> conversion.of(value));
+    private static void registerUnary(String name, Conversion conversion) {
+        register(name, 0, 0, (value, args) -> conversion.apply(value));
     }
 
-    private static void with(String name, int least, int most, Function function) {
-        ALL.put(name, new Operator(name, least, most, true, function));
+    private static void register(String name, int min, int max, Function function) {
+        BY_NAME.put(name, new Operator(name, min, max, true, function));
     }
 
-    private static int difference(@Nullable Object one, @Nullable Object other) {
-        return Values.number(one).compareTo(Values.number(other));
+    private static int compareNumbers(@Nullable Object left, @Nullable Object right) {
+        return ValueConversions.asNumber(left).compareTo(ValueConversions.asNumber(right));
     }
 
     private static boolean bool(@Nullable Object value) {
-        return switch (Values.text(value)) {
+        return switch (ValueConversions.asString(value)) {
             case "true", "1" -> true;
             case "false", "0" -> false;
-            default -> Values.mismatch("true, false, 1 or 0", value);
+            default -> ValueConversions.typeMismatch("true, false, 1 or 0", value);
         };
     }
 
     private static Object abs(@Nullable Object value) {
-        BigDecimal size =
+        BigDecimal magnitude =
                 value instanceof Number
-                        ? Values.number(value).abs()
-                        : Values.mismatch("a number", value);
-        boolean real = value instanceof Double || value instanceof Float;
-        return real
-                ? (Object) size.doubleValue()
-                : value instanceof BigDecimal ? size : Values.whole(size.toBigInteger());
+                        ? ValueConversions.asNumber(value).abs()
+                        : ValueConversions.typeMismatch("a number", value);
+        boolean isFloatingPoint = value instanceof Double || value instanceof Float;
+        return isFloatingPoint
+                ? (Object) magnitude.doubleValue()
+                : value instanceof BigDecimal
+                        ? magnitude
+                        : ValueConversions.narrow(magnitude.toBigInteger());
     }
 
-    private static List<?> rest(List<?> list) {
+    private static List<?> tail(List<?> list) {
         return list.isEmpty() ? list : list.subList(1, list.size());
     }
 
-    private static Object least(@Nullable Object value, Comparator<Object> order) {
-        List<?> list = Values.list(value);
+    private static Object minimum(@Nullable Object value, Comparator<Object> order) {
+        List<?> list = ValueConversions.asList(value);
         if (list.contains(null)) {
-            throw new Mismatch("expected numbers and texts, in the list is null");
+            throw new InvalidOperandException(
+                    "expected numbers or strings, but the list contains null");
         }
         return list.isEmpty() ? "" : Collections.min(list, order);
     }
 
-    /** Numbers come before text; what has no order is refused. */
-    private static int compare(Object one, Object other) {
-        boolean isNumber = one instanceof Number;
-        if (isNumber != other instanceof Number) {
+    /** Orders numbers before strings and rejects values that cannot be ordered. */
+    private static int compare(Object left, Object right) {
+        boolean isNumber = left instanceof Number;
+        if (isNumber != right instanceof Number) {
             return isNumber ? -1 : 1;
         }
         return isNumber
-                ? Values.number(one).compareTo(Values.number(other))
-                : Values.key(one).compareTo(Values.key(other));
+                ? ValueConversions.asNumber(left).compareTo(ValueConversions.asNumber(right))
+                : ValueConversions.asKey(left).compareTo(ValueConversions.asKey(right));
     }
 
     private static String encode(@Nullable Object value) {
@@ -137,18 +160,20 @@ final class Operators {
                 switch (value) {
                     case byte[] binary -> binary;
                     case String text -> text.getBytes(StandardCharsets.UTF_8);
-                    case null, default -> Values.mismatch("text", value);
+                    case null, default -> ValueConversions.typeMismatch("text", value);
                 };
         return Base64.getEncoder().encodeToString(bytes);
     }
 
-    /** Text where the bytes are some. */
+    /**
+     * Decodes Base64. Returns a string if the result is valid UTF-8, and a byte array otherwise.
+     */
     private static Object decode(@Nullable Object value) {
         byte[] bytes;
         try {
-            bytes = Base64.getDecoder().decode(Values.key(value));
+            bytes = Base64.getDecoder().decode(ValueConversions.asKey(value));
         } catch (IllegalArgumentException e) {
-            throw new Mismatch("expected Base64, this is other text");
+            throw new InvalidOperandException("the string is not valid Base64");
         }
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
@@ -157,65 +182,74 @@ final class Operators {
         }
     }
 
-    private static int count(@Nullable Object argument, int least, int most) {
-        BigInteger number = Values.number(argument).toBigInteger();
-        if (number.compareTo(BigInteger.valueOf(least)) < 0
-                || number.compareTo(BigInteger.valueOf(most)) > 0) {
-            throw new Mismatch("the list has " + most + " items, not " + Values.text(argument));
+    private static int intInRange(@Nullable Object argument, int min, int max) {
+        BigInteger number = ValueConversions.asNumber(argument).toBigInteger();
+        if (number.compareTo(BigInteger.valueOf(min)) < 0
+                || number.compareTo(BigInteger.valueOf(max)) > 0) {
+            throw new InvalidOperandException(
+                    ValueConversions.asString(argument)
+                            + " is out of range for a list of "
+                            + max
+                            + " items");
         }
         return number.intValue();
     }
 
     private static @Nullable Object nth(@Nullable Object value, List<@Nullable Object> args) {
-        List<?> list = Values.list(value);
-        return list.get(count(args.getFirst(), 1, list.size()) - 1);
+        List<?> list = ValueConversions.asList(value);
+        return list.get(intInRange(args.getFirst(), 1, list.size()) - 1);
     }
 
     private static Object random(@Nullable Object value, List<@Nullable Object> args) {
-        var list = new ArrayList<@Nullable Object>(Values.list(value));
-        int wanted = count(args.getFirst(), 0, list.size());
-        for (int i = 0; i < wanted; i++) {
+        var list = new ArrayList<@Nullable Object>(ValueConversions.asList(value));
+        int sampleSize = intInRange(args.getFirst(), 0, list.size());
+        for (int i = 0; i < sampleSize; i++) {
             Collections.swap(list, i, ThreadLocalRandom.current().nextInt(i, list.size()));
         }
-        return new ArrayList<>(list.subList(0, wanted));
+        return new ArrayList<>(list.subList(0, sampleSize));
     }
 
     private static @Nullable Object get(@Nullable Object value, List<@Nullable Object> args) {
-        Map<?, ?> map = Values.map(value);
-        String key = Values.key(args.getFirst());
+        Map<?, ?> map = ValueConversions.asMap(value);
+        String key = ValueConversions.asKey(args.getFirst());
         if (map.get(key) != null || map.containsKey(key)) {
             return map.get(key);
         }
         if (args.size() == 1) {
-            throw new Mismatch("there is no member '" + key + "'");
+            throw new InvalidOperandException("no such field '" + key + "'");
         }
         return args.get(1);
     }
 
     private static Object put(@Nullable Object value, List<@Nullable Object> args) {
-        var map = new LinkedHashMap<@Nullable Object, @Nullable Object>(Values.map(value));
-        map.put(Values.key(args.getFirst()), args.get(1));
+        var map =
+                new LinkedHashMap<@Nullable Object, @Nullable Object>(
+                        ValueConversions.asMap(value));
+        map.put(ValueConversions.asKey(args.getFirst()), args.get(1));
         return map;
     }
 
-    /** Of members that both have, those on the right win; {@code _} stands for the piped map. */
+    /** Merges two maps; the right one wins for duplicate keys. {@code _} denotes the piped map. */
     private static Object merge(@Nullable Object value, List<@Nullable Object> args) {
         Object left = args.size() == 1 ? "_" : args.getFirst();
         Object right = args.getLast();
         if (args.size() == 2 && "_".equals(left) == "_".equals(right)) {
-            throw new Mismatch("expected _ once, for the map itself");
+            throw new InvalidOperandException(
+                    "exactly one argument must be _, the placeholder for the piped map");
         }
         var map =
                 new LinkedHashMap<@Nullable Object, @Nullable Object>(
-                        Values.map("_".equals(left) ? value : left));
-        map.putAll(Values.map("_".equals(right) ? value : right));
+                        ValueConversions.asMap("_".equals(left) ? value : left));
+        map.putAll(ValueConversions.asMap("_".equals(right) ? value : right));
         return map;
     }
 
-    private static Object filtered(
+    private static Object filterKeys(
             @Nullable Object value, List<@Nullable Object> args, boolean keep) {
-        var names = new HashSet<@Nullable Object>(Values.list(args.getFirst()));
-        var map = new LinkedHashMap<@Nullable Object, @Nullable Object>(Values.map(value));
+        var names = new HashSet<@Nullable Object>(ValueConversions.asList(args.getFirst()));
+        var map =
+                new LinkedHashMap<@Nullable Object, @Nullable Object>(
+                        ValueConversions.asMap(value));
         map.keySet().removeIf(name -> names.contains(name) != keep);
         return map;
     }

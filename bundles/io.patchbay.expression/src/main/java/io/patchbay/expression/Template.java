@@ -1,6 +1,6 @@
 package io.patchbay.expression;
 
-import io.patchbay.expression.Node.Constant;
+import io.patchbay.expression.ExpressionNode.Constant;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,47 +9,47 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A document whose expressions are compiled. Immutable; any thread. */
+/** A compiled document. Immutable and thread-safe. */
 public final class Template {
-    private final Node root;
+    private final ExpressionNode root;
 
-    Template(Node root) {
+    Template(ExpressionNode root) {
         this.root = root;
     }
 
     /**
-     * The document with each expression replaced by its value. Parts that need no context are
-     * shared by all results: a result must not be changed.
+     * Returns the document with each expression replaced by its value. The result must not be
+     * modified, because its constant parts are shared between evaluations.
      *
-     * @param context what the expressions read, by first names, as maps, lists and values
-     * @throws EvaluationFailure if an expression has no value in that context
+     * @param context the variables by top-level name, as maps, lists and scalars
+     * @throws EvaluationException if an expression cannot be evaluated in this context
      */
-    public @Nullable Object value(Map<String, ?> context) {
+    public @Nullable Object evaluate(Map<String, ?> context) {
         return root instanceof Constant constant
                 ? constant.value()
-                : root.value(new Evaluation(context));
+                : root.evaluate(new Evaluation(context));
     }
 
     /**
-     * What a member of the document reads of the context, say {@code request.body.name}: tells
-     * whoever gave a value from whoever wrote the expression.
+     * Returns the context paths, such as {@code request.body.name}, on which a field of the
+     * document depends. Callers can use them to distinguish invalid input from a faulty expression.
      *
-     * @param member its name, after those of the objects that it is in. If one of these is made by
-     *     an expression, what that reads
+     * @param fieldPath the names of the enclosing objects, followed by the field name. If an
+     *     enclosing object is produced by an expression, the paths of that expression are returned
      */
-    public Set<String> reads(List<String> member) {
-        Node node = root;
-        for (String name : member) {
-            if (node instanceof Node.Members members && members.nodes().containsKey(name)) {
-                node = members.nodes().get(name);
+    public Set<String> referencedPaths(List<String> fieldPath) {
+        ExpressionNode node = root;
+        for (String name : fieldPath) {
+            if (node instanceof ExpressionNode.MapLiteral map && map.nodes().containsKey(name)) {
+                node = map.nodes().get(name);
             }
         }
         var paths = new HashSet<String>();
-        node.addReads(paths);
+        node.collectPaths(paths);
         return paths;
     }
 
-    /** Whether the value is the same in each context. */
+    /** Returns whether the result is independent of the context. */
     public boolean isConstant() {
         return root instanceof Constant;
     }

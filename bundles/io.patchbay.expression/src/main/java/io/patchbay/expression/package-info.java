@@ -1,11 +1,10 @@
 /**
- * The expressions in API specifications and in bridge specifications: {@code {{request.body |>
- * get(name)}}}. A document is compiled once, with {@link io.patchbay.expression.Expressions}, and
- * its {@link io.patchbay.expression.Template} evaluated as often as needed. For bundles that serve
- * such documents.
+ * The expression language of API and bridge specifications, for example {@code {{request.body |>
+ * get(name)}}}. Compile a document once with {@link io.patchbay.expression.ExpressionCompiler},
+ * then evaluate the resulting {@link io.patchbay.expression.Template} as often as needed.
  *
- * <p>An expression reads, converts and combines values and can do nothing else. It has no loops,
- * and both what it may spend and how deep it nests are limited, so it always comes to an end.
+ * <p>Expressions can only read, convert and combine values. There are no loops, and cost and
+ * nesting depth are limited, so evaluation always terminates.
  */
 @NullMarked
 @Export

@@ -6,12 +6,12 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.store.WriteOrigin;
-import io.patchbay.gateway.ApiRecords.Loaded;
-import io.patchbay.gateway.openapi.OpenApiExport;
-import io.patchbay.gateway.openapi.OpenApiImport;
+import io.patchbay.gateway.ApiSpecRepository.SpecRevision;
+import io.patchbay.gateway.openapi.OpenApiExporter;
+import io.patchbay.gateway.openapi.OpenApiImporter;
 import io.patchbay.gateway.spec.Api;
-import io.patchbay.gateway.spec.InvalidSpec;
-import io.patchbay.gateway.spec.Version;
+import io.patchbay.gateway.spec.ApiVersion;
+import io.patchbay.gateway.spec.InvalidSpecException;
 import io.patchbay.wamp.Payload;
 
 import org.slf4j.Logger;
@@ -26,99 +26,105 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code bondy.http_gateway.api.*}. */
+/** Implements the {@code bondy.http_gateway.api.*} management procedures. */
 final class ApiProcedures {
     private static final Logger LOG = LoggerFactory.getLogger(ApiProcedures.class);
-    private static final String FAMILY = "http_gateway.api.";
+    private static final String PREFIX = "http_gateway.api.";
     private static final String ID = "id";
     private static final String SPEC = "spec";
     private static final String REVISION = "revision";
     private static final String VERSION = "version";
     private static final String WARNINGS = "warnings";
 
-    private final Apis apis;
-    private final ApiRecords records;
-    private final Realms realms;
+    private final ApiRegistry registry;
+    private final ApiSpecRepository repository;
+    private final RealmTracker realmTracker;
 
-    ApiProcedures(Apis apis, ApiRecords records, Realms realms) {
-        this.apis = apis;
-        this.records = records;
-        this.realms = realms;
+    ApiProcedures(ApiRegistry registry, ApiSpecRepository repository, RealmTracker realmTracker) {
+        this.registry = registry;
+        this.repository = repository;
+        this.realmTracker = realmTracker;
     }
 
     Collection<ManagementProcedure> all() {
         return List.of(
-                onMaster(FAMILY + "load", this::load, SPEC),
-                onMaster(FAMILY + "validate", this::validate, SPEC),
-                onMaster(FAMILY + "get", this::get, ID),
-                onMaster(FAMILY + "info", this::info, ID),
-                onMaster(FAMILY + "openapi", this::describe, ID).optionally(VERSION),
-                onMaster(FAMILY + "list", this::list),
-                onMaster(FAMILY + "delete", this::delete, ID),
-                onMaster(FAMILY + "history", this::history, ID),
-                onMaster(FAMILY + "rollback", this::rollback, ID, REVISION));
+                onMaster(PREFIX + "load", this::load, SPEC),
+                onMaster(PREFIX + "validate", this::validate, SPEC),
+                onMaster(PREFIX + "get", this::get, ID),
+                onMaster(PREFIX + "info", this::info, ID),
+                onMaster(PREFIX + "openapi", this::exportOpenApi, ID).withOptionalArgs(VERSION),
+                onMaster(PREFIX + "list", this::list),
+                onMaster(PREFIX + "delete", this::delete, ID),
+                onMaster(PREFIX + "history", this::history, ID),
+                onMaster(PREFIX + "rollback", this::rollback, ID, REVISION));
     }
 
     private CompletionStage<Payload> load(ManagementCall call) {
         return load(specification(call), call.caller().identity().authid());
     }
 
-    /** An OpenAPI document that says what becomes of requests will do. */
+    /**
+     * Returns the specification argument, converting it first if it is an OpenAPI document with
+     * {@code x-wamp-*} extensions.
+     */
     private static Map<String, Object> specification(ManagementCall call) {
-        Map<String, Object> document = call.dict(SPEC);
+        Map<String, Object> document = call.dictArg(SPEC);
         try {
             return document.containsKey("openapi")
-                    ? new OpenApiImport(document).specification()
+                    ? new OpenApiImporter(document).specification()
                     : document;
-        } catch (InvalidSpec e) {
-            throw refused(e);
+        } catch (InvalidSpecException e) {
+            throw invalidSpec(e);
         }
     }
 
     private CompletionStage<Payload> load(Map<String, Object> spec, String author) {
-        Api api = checked(spec);
+        Api api = compileAndValidate(spec);
         return store(api, spec, author, WriteOrigin.USER)
                 .thenApply(
-                        loaded -> {
-                            Map<String, Object> summary = loaded.summary();
+                        stored -> {
+                            Map<String, Object> summary = stored.summary();
                             summary.put(WARNINGS, warnings(api));
                             return Payload.of(summary);
                         });
     }
 
-    /** It is served here once the stage is complete. */
-    CompletionStage<Loaded> store(
+    /** Stores a new revision. The API is active on this node when the returned stage completes. */
+    CompletionStage<SpecRevision> store(
             Api api, Map<String, Object> spec, String author, WriteOrigin origin) {
         warnings(api).forEach(warning -> LOG.warn("API {}: {}", api.id(), warning));
-        return records.put(api.id(), spec, author, origin)
+        return repository
+                .put(api.id(), spec, author, origin)
                 .thenApply(
-                        loaded -> {
-                            apis.refresh(false);
-                            return loaded;
+                        stored -> {
+                            registry.refresh(false);
+                            return stored;
                         });
     }
 
     private static List<String> warnings(Api api) {
-        return api.unknown().stream().map(member -> member + " has no meaning here").toList();
+        return api.unknownFields().stream()
+                .map(pointer -> "ignoring unknown field " + pointer)
+                .toList();
     }
 
-    private Api checked(Map<String, Object> spec) {
+    private Api compileAndValidate(Map<String, Object> spec) {
         try {
-            Api api = apis.check(spec);
-            realms.check(api);
+            Api api = registry.validate(spec);
+            realmTracker.requireRealm(api);
             return api;
-        } catch (InvalidSpec e) {
-            throw refused(e);
+        } catch (InvalidSpecException e) {
+            throw invalidSpec(e);
         }
     }
 
-    private static RuntimeException refused(InvalidSpec why) {
-        return ManagementError.because(
-                ManagementError.INVALID_VALUE, String.valueOf(why.getMessage()), why.pointer());
+    private static RuntimeException invalidSpec(InvalidSpecException cause) {
+        return ManagementError.exception(
+                ManagementError.INVALID_VALUE, String.valueOf(cause.getMessage()), cause.pointer());
     }
 
     private CompletionStage<Payload> validate(ManagementCall call) {
-        Api api = checked(specification(call));
+        Api api = compileAndValidate(specification(call));
         var paths = new ArrayList<String>();
         api.versions()
                 .forEach(
@@ -145,83 +151,85 @@ final class ApiProcedures {
     }
 
     private CompletionStage<Payload> get(ManagementCall call) {
-        return CompletableFuture.completedStage(Payload.of(found(call.string(ID)).source()));
+        return CompletableFuture.completedStage(
+                Payload.of(requireApi(call.stringArg(ID)).source()));
     }
 
-    private Loaded found(String id) {
-        return records.get(id).orElseThrow(() -> missing("there is no API '" + id + "'"));
+    private SpecRevision requireApi(String id) {
+        return repository.get(id).orElseThrow(() -> notFound("API '" + id + "' not found"));
     }
 
-    private static RuntimeException missing(String message) {
-        return ManagementError.because(ManagementError.NOT_FOUND, message, ID);
+    private static RuntimeException notFound(String message) {
+        return ManagementError.exception(ManagementError.NOT_FOUND, message, ID);
     }
 
-    /** As an OpenAPI document that can be loaded again. */
-    private CompletionStage<Payload> describe(ManagementCall call) {
-        Api api = checked(found(call.string(ID)).spec());
-        Version described =
+    /** Exports an API version as an OpenAPI document that can be imported again. */
+    private CompletionStage<Payload> exportOpenApi(ManagementCall call) {
+        Api api = compileAndValidate(requireApi(call.stringArg(ID)).spec());
+        ApiVersion selected =
                 api.versions().stream()
                         .filter(
                                 version ->
                                         !call.has(VERSION)
-                                                || version.name().equals(call.string(VERSION)))
+                                                || version.name().equals(call.stringArg(VERSION)))
                         .findFirst()
-                        .orElseThrow(() -> missing("there is no such version"));
+                        .orElseThrow(() -> notFound("API version not found"));
         return CompletableFuture.completedStage(
-                Payload.of(new OpenApiExport(api, described, true).document()));
+                Payload.of(new OpenApiExporter(api, selected, true).document()));
     }
 
     private CompletionStage<Payload> info(ManagementCall call) {
-        String id = call.string(ID);
-        return CompletableFuture.completedStage(Payload.of(listed(id, found(id))));
+        String id = call.stringArg(ID);
+        return CompletableFuture.completedStage(Payload.of(statusEntry(id, requireApi(id))));
     }
 
     private CompletionStage<Payload> list(ManagementCall call) {
         var all = new TreeMap<String, Object>();
-        for (String id : records.all().keySet()) {
-            records.get(id).ifPresent(loaded -> all.put(id, listed(id, loaded)));
+        for (String id : repository.all().keySet()) {
+            repository.get(id).ifPresent(stored -> all.put(id, statusEntry(id, stored)));
         }
-        return CompletableFuture.completedStage(call.listed(List.copyOf(all.values())));
+        return CompletableFuture.completedStage(call.listResult(List.copyOf(all.values())));
     }
 
-    private Map<String, Object> listed(String id, Loaded loaded) {
-        var entry = new LinkedHashMap<>(loaded.summary());
-        String fault = apis.faults().get(id);
-        entry.put("served", fault == null);
-        if (fault != null) {
-            entry.put("fault", fault);
+    private Map<String, Object> statusEntry(String id, SpecRevision stored) {
+        var entry = new LinkedHashMap<>(stored.summary());
+        String error = registry.errors().get(id);
+        entry.put("served", error == null);
+        if (error != null) {
+            entry.put("fault", error);
         }
         return entry;
     }
 
     private CompletionStage<Payload> delete(ManagementCall call) {
-        String id = call.string(ID);
-        found(id);
-        return records.remove(id)
+        String id = call.stringArg(ID);
+        requireApi(id);
+        return repository
+                .remove(id)
                 .thenApply(
                         done -> {
-                            apis.refresh(false);
+                            registry.refresh(false);
                             return Payload.EMPTY;
                         });
     }
 
     private CompletionStage<Payload> history(ManagementCall call) {
         List<Map<String, Object>> entries =
-                records.history(call.string(ID)).stream().map(Loaded::summary).toList();
+                repository.history(call.stringArg(ID)).stream().map(SpecRevision::summary).toList();
         if (entries.isEmpty()) {
-            throw missing("there was no API '" + call.string(ID) + "'");
+            throw notFound("no history found for API '" + call.stringArg(ID) + "'");
         }
         return CompletableFuture.completedStage(Payload.of((Object) entries));
     }
 
-    /** What was loaded then is loaded again, as a new revision. */
+    /** Reloads an earlier revision as a new revision. */
     private CompletionStage<Payload> rollback(ManagementCall call) {
-        long revision = call.id(REVISION);
-        Loaded then =
-                records.history(call.string(ID)).stream()
-                        .filter(loaded -> loaded.revision() == revision)
+        long revision = call.idArg(REVISION);
+        SpecRevision target =
+                repository.history(call.stringArg(ID)).stream()
+                        .filter(stored -> stored.revision() == revision)
                         .findFirst()
-                        .orElseThrow(() -> missing("there is no revision " + revision));
-        return load(then.spec(), call.caller().identity().authid());
+                        .orElseThrow(() -> notFound("revision " + revision + " not found"));
+        return load(target.spec(), call.caller().identity().authid());
     }
 }

@@ -1,7 +1,7 @@
 package io.patchbay.gateway;
 
 import io.patchbay.api.cluster.Cluster;
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.gateway.ActionType;
 import io.patchbay.api.http.HttpRoute;
@@ -13,11 +13,11 @@ import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
-import io.patchbay.gateway.action.Forward;
-import io.patchbay.gateway.action.StaticAnswer;
-import io.patchbay.gateway.action.WampCall;
-import io.patchbay.gateway.action.WampPublish;
-import io.patchbay.gateway.traffic.Breakers;
+import io.patchbay.gateway.action.ForwardAction;
+import io.patchbay.gateway.action.StaticAction;
+import io.patchbay.gateway.action.WampCallAction;
+import io.patchbay.gateway.action.WampPublishAction;
+import io.patchbay.gateway.traffic.CircuitBreakers;
 import io.patchbay.http.HttpClient;
 
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The APIs that are loaded, on the public listener, and the procedures that load them. */
+/**
+ * The API gateway component. Serves the loaded APIs on the public listener and provides their
+ * management procedures.
+ */
 @Component(
         name = Gateway.PID,
         immediate = true,
@@ -59,16 +62,24 @@ public final class Gateway implements ManagementProcedures, MetricSource {
     static final String PID = "io.patchbay.gateway";
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
 
-    /** {@code etc/io.patchbay.gateway.cfg}. */
+    /** Configuration from {@code etc/io.patchbay.gateway.cfg}. */
     @ObjectClassDefinition(name = "Patchbay API gateway")
     @interface Config {
-        @AttributeDefinition(description = "Specifications to load, relative to the base directory")
+        @AttributeDefinition(
+                description =
+                        "File with the API specifications to load, relative to the base directory")
         String apis_file() default "etc/apis.json";
 
-        @AttributeDefinition(description = "Hosts to forward to; empty: those that APIs name")
+        @AttributeDefinition(
+                description =
+                        "Allowed hosts for the forward action; if empty, any constant host in"
+                                + " an API specification is allowed")
         String forward_hosts() default "";
 
-        @AttributeDefinition(description = "How long a login serves further requests, in seconds")
+        @AttributeDefinition(
+                description =
+                        "Time in seconds for which an authenticated session is reused for"
+                                + " further requests")
         int sessions_reuse_s() default 30;
     }
 
@@ -77,19 +88,19 @@ public final class Gateway implements ManagementProcedures, MetricSource {
                     Thread.ofPlatform().daemon().name("gateway").factory());
 
     private final Collection<Serializer> serializers = new CopyOnWriteArrayList<>();
-    private final Map<String, ActionType> types = new ConcurrentHashMap<>();
-    private final Collection<LoginEndpoints> endpoints = new CopyOnWriteArrayList<>();
-    private final Figures figures = new Figures();
+    private final Map<String, ActionType> actionTypes = new ConcurrentHashMap<>();
+    private final Collection<LoginEndpoints> loginProviders = new CopyOnWriteArrayList<>();
+    private final GatewayMetrics metrics = new GatewayMetrics();
     private final BundleContext bundle;
     private final Object listener;
-    private final Logins logins;
-    private final Realms realms;
-    private final Apis apis;
+    private final SessionPool sessionPool;
+    private final RealmTracker realmTracker;
+    private final ApiRegistry registry;
     private final ApiProcedures procedures;
-    private final Store.Listening changes;
+    private final Store.ListenerRegistration storeListener;
     private volatile @Nullable Cluster cluster;
     private @Nullable ServiceRegistration<HttpRoute> registration;
-    private boolean isOver;
+    private boolean deactivated;
 
     @Activate
     public Gateway(
@@ -102,47 +113,69 @@ public final class Gateway implements ManagementProcedures, MetricSource {
         this.listener = properties.getOrDefault(HttpRoute.LISTENER, "public");
         Path base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
         Settings settings = Settings.of(PID, Config.class, properties);
-        logins = new Logins(sessions, reuse(settings), System::nanoTime);
-        realms = new Realms(sessions);
-        var forward = new Forward(settings.list("forward.hosts"), http::send);
+        sessionPool = new SessionPool(sessions, sessionTtl(settings), System::nanoTime);
+        realmTracker = new RealmTracker(sessions);
+        var forward = new ForwardAction(settings.getStringList("forward.hosts"), http::send);
         for (ActionType type :
-                List.of(new WampCall(), new WampPublish(), new StaticAnswer(), forward)) {
-            types.put(type.name(), type);
+                List.of(
+                        new WampCallAction(),
+                        new WampPublishAction(),
+                        new StaticAction(),
+                        forward)) {
+            actionTypes.put(type.name(), type);
         }
-        var bodies = new Bodies(() -> serializers);
-        var records = new ApiRecords(store);
-        var breakers = new Breakers(System::nanoTime);
+        var bodyCodec = new BodyCodec(() -> serializers);
+        var repository = new ApiSpecRepository(store);
+        var breakers = new CircuitBreakers(System::nanoTime);
         var services =
-                new Exchange.Services(logins, bodies, new Answers(bodies), breakers, figures);
-        apis = new Apis(records, () -> types, () -> endpoints, services, this::nodes, this::serve);
-        procedures = new ApiProcedures(apis, records, realms);
-        changes = store.listen(this::refreshFor);
-        apis.refresh(false);
-        var file = new ApiFile(base.resolve(settings.text("apis.file")), apis, records, procedures);
-        worker.scheduleWithFixedDelay(() -> safely(file::look), 0, 1, TimeUnit.SECONDS);
-        worker.scheduleWithFixedDelay(() -> safely(logins::sweep), 1, 1, TimeUnit.SECONDS);
+                new GatewayExchange.Services(
+                        sessionPool, bodyCodec, new ResponseRenderer(bodyCodec), breakers, metrics);
+        registry =
+                new ApiRegistry(
+                        repository,
+                        () -> actionTypes,
+                        () -> loginProviders,
+                        services,
+                        this::nodeCount,
+                        this::setRouteEnabled);
+        procedures = new ApiProcedures(registry, repository, realmTracker);
+        storeListener = store.listen(this::onCommit);
+        registry.refresh(false);
+        var fileWatcher =
+                new ApiFileWatcher(
+                        base.resolve(settings.getString("apis.file")),
+                        registry,
+                        repository,
+                        procedures);
+        worker.scheduleWithFixedDelay(
+                () -> runLoggingErrors(fileWatcher::poll), 0, 1, TimeUnit.SECONDS);
+        worker.scheduleWithFixedDelay(
+                () -> runLoggingErrors(sessionPool::evictExpired), 1, 1, TimeUnit.SECONDS);
     }
 
-    private static Duration reuse(Settings settings) {
+    private static Duration sessionTtl(Settings settings) {
         try {
-            return Duration.ofSeconds(settings.integer("sessions.reuse.s", 0, 3600));
-        } catch (InvalidSetting e) {
-            LOG.error("{}; requests log in anew", e.getMessage());
+            return Duration.ofSeconds(settings.getInt("sessions.reuse.s", 0, 3600));
+        } catch (InvalidSettingException e) {
+            LOG.error(
+                    "{}; session reuse is disabled, so every request authenticates separately",
+                    e.getMessage());
             return Duration.ZERO;
         }
     }
 
-    private void refreshFor(List<Change> committed) {
-        if (committed.stream().anyMatch(change -> change.map().equals(ApiRecords.CURRENT))) {
-            worker.execute(() -> safely(() -> apis.refresh(false)));
+    private void onCommit(List<Change> committed) {
+        if (committed.stream()
+                .anyMatch(change -> change.map().equals(ApiSpecRepository.CURRENT_MAP))) {
+            worker.execute(() -> runLoggingErrors(() -> registry.refresh(false)));
         }
     }
 
-    private static void safely(Runnable task) {
+    private static void runLoggingErrors(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException e) {
-            LOG.error("The APIs could not be looked after", e);
+            LOG.error("API gateway background task failed", e);
         }
     }
 
@@ -157,55 +190,61 @@ public final class Gateway implements ManagementProcedures, MetricSource {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addType(ActionType type) {
-        types.putIfAbsent(type.name(), type);
-        refreshAnew();
+        actionTypes.putIfAbsent(type.name(), type);
+        scheduleRecompile();
     }
 
     void removeType(ActionType type) {
-        types.remove(type.name(), type);
-        refreshAnew();
+        actionTypes.remove(type.name(), type);
+        scheduleRecompile();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addEndpoints(LoginEndpoints more) {
-        endpoints.add(more);
-        refreshAnew();
+    void addEndpoints(LoginEndpoints provider) {
+        loginProviders.add(provider);
+        scheduleRecompile();
     }
 
-    void removeEndpoints(LoginEndpoints gone) {
-        endpoints.remove(gone);
-        refreshAnew();
+    void removeEndpoints(LoginEndpoints removed) {
+        loginProviders.remove(removed);
+        scheduleRecompile();
     }
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
-    void setCluster(Cluster there) {
-        cluster = there;
+    void setCluster(Cluster current) {
+        cluster = current;
     }
 
-    void unsetCluster(Cluster gone) {
-        cluster = cluster == gone ? null : cluster;
+    void unsetCluster(Cluster removed) {
+        cluster = cluster == removed ? null : cluster;
     }
 
-    private int nodes() {
-        Cluster there = cluster;
-        return there == null ? 1 : there.present().size();
+    private int nodeCount() {
+        Cluster current = cluster;
+        return current == null ? 1 : current.reachableNodes().size();
     }
 
-    /** Not once the gateway has ended: what it referred to goes after that. */
-    private void refreshAnew() {
+    /**
+     * Schedules recompilation of all APIs. Does nothing after deactivation, when references are
+     * still being unbound.
+     */
+    private void scheduleRecompile() {
         if (!worker.isShutdown()) {
-            worker.execute(() -> safely(() -> apis.refresh(true)));
+            worker.execute(() -> runLoggingErrors(() -> registry.refresh(true)));
         }
     }
 
-    /** The listener need not be open for the gateway while there is no API. */
-    private synchronized void serve(boolean isNeeded) {
-        if (isNeeded && registration == null && !isOver) {
+    /**
+     * Registers or unregisters the HTTP route, so that a gateway without APIs does not hold the
+     * listener open.
+     */
+    private synchronized void setRouteEnabled(boolean enabled) {
+        if (enabled && registration == null && !deactivated) {
             var properties = new Hashtable<String, Object>(Map.of(HttpRoute.LISTENER, listener));
             registration =
                     bundle.registerService(
-                            HttpRoute.class, new PublicRoute(apis::router), properties);
-        } else if (!isNeeded && registration != null) {
+                            HttpRoute.class, new GatewayRoute(registry::routeTable), properties);
+        } else if (!enabled && registration != null) {
             registration.unregister();
             registration = null;
         }
@@ -213,11 +252,11 @@ public final class Gateway implements ManagementProcedures, MetricSource {
 
     @Override
     public void collect(Sink sink) {
-        figures.collect(sink);
+        metrics.collect(sink);
         sink.gauge(
                 "patchbay_gateway_apis_failed",
-                "APIs that are stored and not served, wholly or in part",
-                apis.faults().size());
+                "Stored APIs that failed to deploy, fully or partially",
+                registry.errors().size());
     }
 
     @Override
@@ -227,13 +266,13 @@ public final class Gateway implements ManagementProcedures, MetricSource {
 
     @Deactivate
     void deactivate() {
-        changes.close();
+        storeListener.close();
         worker.shutdownNow();
         synchronized (this) {
-            isOver = true;
+            deactivated = true;
         }
-        serve(false);
-        realms.close();
-        logins.close();
+        setRouteEnabled(false);
+        realmTracker.close();
+        sessionPool.close();
     }
 }

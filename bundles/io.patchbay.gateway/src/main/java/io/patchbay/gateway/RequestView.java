@@ -1,7 +1,7 @@
 package io.patchbay.gateway;
 
 import io.patchbay.api.http.HttpRequest;
-import io.patchbay.api.http.Percent;
+import io.patchbay.api.http.PercentEncoding;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 
@@ -14,14 +14,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** What expressions see of a request and of who sent it. */
+/** Builds the {@code request} and {@code security} variables for template expressions. */
 final class RequestView {
     private RequestView() {}
 
     /**
-     * What they read as {@code request}.
+     * Returns the {@code request} variable.
      *
-     * @param bindings as they came, still encoded
+     * @param bindings the percent-encoded path parameters
      */
     static Map<String, @Nullable Object> request(
             HttpRequest http,
@@ -42,63 +42,66 @@ final class RequestView {
                         : path);
         view.put("host", http.target().host());
         view.put("port", (long) http.target().port());
-        view.put("headers", joined(http.headers()));
+        view.put("headers", joinHeaders(http.headers()));
         view.put("language", language);
         view.put("query_string", http.target().query());
-        view.put("query_params", last(http.query()));
-        view.put("bindings", decoded(bindings));
+        view.put("query_params", lastValues(http.query()));
+        view.put("bindings", decodeBindings(bindings));
         view.put("body", body);
         view.put("body_length", (long) http.body().length);
         return view;
     }
 
-    private static Map<String, String> decoded(Map<String, String> bindings) {
+    private static Map<String, String> decodeBindings(Map<String, String> bindings) {
         if (bindings.isEmpty()) {
             return bindings;
         }
         var decoded = HashMap.<String, String>newHashMap(bindings.size());
-        bindings.forEach((name, value) -> decoded.put(name, Percent.decode(value)));
+        bindings.forEach((name, value) -> decoded.put(name, PercentEncoding.decode(value)));
         return decoded;
     }
 
     /**
-     * What those see that make a path for another server: each value stays within its segment,
-     * unless it is a path itself.
+     * Returns the variables for an upstream path template. Values are percent-encoded so that they
+     * cannot escape their path segment; the request path and path parameters retain their original
+     * encoding.
      *
-     * @param context what the others see
-     * @param bindings as they came, still encoded
-     * @param reads what these ones read of it
+     * @param context the unencoded variables
+     * @param bindings the percent-encoded path parameters
+     * @param referencedPaths the variable paths that the template references
      */
-    static Map<String, Map<String, @Nullable Object>> inPath(
-            Map<String, Object> context, Map<String, String> bindings, Set<String> reads) {
+    static Map<String, Map<String, @Nullable Object>> pathContext(
+            Map<String, Object> context,
+            Map<String, String> bindings,
+            Set<String> referencedPaths) {
         var view = new HashMap<String, Map<String, @Nullable Object>>();
-        for (String read : reads) {
-            String[] names = read.split("\\.");
-            var members = view.computeIfAbsent(names[0], first -> new HashMap<>());
-            if (context.get(names[0]) instanceof Map<?, ?> all) {
-                all.forEach(
+        for (String reference : referencedPaths) {
+            String[] names = reference.split("\\.");
+            var fields = view.computeIfAbsent(names[0], key -> new HashMap<>());
+            if (context.get(names[0]) instanceof Map<?, ?> source) {
+                source.forEach(
                         (name, value) -> {
                             if (names.length == 1 || names[1].equals(name)) {
-                                members.put(String.valueOf(name), encoded(value));
+                                fields.put(String.valueOf(name), percentEncode(value));
                             }
                         });
             }
         }
         Map<String, @Nullable Object> request = view.get("request");
-        if (request != null && context.get("request") instanceof Map<?, ?> all) {
-            request.replace("path", all.get("path"));
+        if (request != null && context.get("request") instanceof Map<?, ?> source) {
+            request.replace("path", source.get("path"));
             request.replace("bindings", bindings);
         }
         return view;
     }
 
-    private static @Nullable Object encoded(@Nullable Object value) {
+    private static @Nullable Object percentEncode(@Nullable Object value) {
         return switch (value) {
-            case String text -> Percent.encode(text);
-            case List<?> list -> list.stream().map(RequestView::encoded).toList();
+            case String text -> PercentEncoding.encode(text);
+            case List<?> list -> list.stream().map(RequestView::percentEncode).toList();
             case Map<?, ?> map -> {
                 var encoded = new HashMap<Object, @Nullable Object>();
-                map.forEach((name, member) -> encoded.put(name, encoded(member)));
+                map.forEach((name, fieldValue) -> encoded.put(name, percentEncode(fieldValue)));
                 yield encoded;
             }
             case null, default -> value;
@@ -112,7 +115,7 @@ final class RequestView {
                 : "";
     }
 
-    private static Map<String, Object> joined(Map<String, List<String>> headers) {
+    private static Map<String, Object> joinHeaders(Map<String, List<String>> headers) {
         var joined = HashMap.<String, Object>newHashMap(headers.size());
         headers.forEach(
                 (name, values) ->
@@ -124,7 +127,7 @@ final class RequestView {
         return joined;
     }
 
-    private static Map<String, Object> last(Map<String, List<String>> query) {
+    private static Map<String, Object> lastValues(Map<String, List<String>> query) {
         if (query.isEmpty()) {
             return Map.of();
         }
@@ -133,19 +136,19 @@ final class RequestView {
         return last;
     }
 
-    /** What they read as {@code security}. */
+    /** Returns the {@code security} variable. */
     static Map<String, Object> security(LocalSession session, String language) {
-        Identity who = session.identity();
+        Identity identity = session.identity();
 
         return Map.of(
                 "realm_uri", session.realm().toString(),
                 "session", session.id(),
-                "client_id", who.authextra().string("client_id", ""),
-                "username", who.authid(),
-                "authid", who.authid(),
-                "authmethod", who.authmethod(),
-                "groups", who.activeRoles(),
+                "client_id", identity.authextra().string("client_id", ""),
+                "username", identity.authid(),
+                "authid", identity.authid(),
+                "authmethod", identity.authmethod(),
+                "groups", identity.activeRoles(),
                 "locale", language,
-                "meta", who.authextra().dict("meta").asMap());
+                "meta", identity.authextra().dict("meta").asMap());
     }
 }

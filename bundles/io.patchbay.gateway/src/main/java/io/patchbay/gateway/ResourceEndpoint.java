@@ -1,75 +1,85 @@
 package io.patchbay.gateway;
 
 import io.patchbay.api.http.HttpHandler;
-import io.patchbay.api.http.HttpIntake;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.RequestHandling;
 import io.patchbay.gateway.route.Endpoint;
 import io.patchbay.gateway.spec.Operation;
+import io.patchbay.gateway.spec.RequestPolicy;
 import io.patchbay.gateway.spec.Resource;
-import io.patchbay.gateway.spec.Terms;
 
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves a path of an API: what can be refused without the body is refused before it comes. */
+/** Serves one API path. Checks the method, scheme and content type before the body is read. */
 final class ResourceEndpoint implements Endpoint {
-    /** What an answer may take longer than its action. */
-    private static final Duration GRACE = Duration.ofSeconds(5);
+    /** Added to the action timeout to obtain the response timeout. */
+    private static final Duration RESPONSE_GRACE_PERIOD = Duration.ofSeconds(5);
 
     /** A longer body is not even received until the client has authenticated. */
     private static final int EAGER_BODY_BYTES = 16 * 1024;
 
     private final Resource resource;
-    private final Exchange.Services services;
-    private final String methods;
+    private final GatewayExchange.Services services;
+    private final String allowedMethods;
 
-    ResourceEndpoint(Resource resource, Exchange.Services services) {
+    ResourceEndpoint(Resource resource, GatewayExchange.Services services) {
         this.resource = resource;
         this.services = services;
         var all = new TreeSet<>(resource.operations().keySet());
         all.add("OPTIONS");
-        this.methods = String.join(",", all);
+        this.allowedMethods = String.join(",", all);
     }
 
     @Override
-    public HttpIntake take(HttpRequest asked, Map<String, String> bindings) {
-        HttpRequest head = meant(asked);
+    public RequestHandling accept(HttpRequest received, Map<String, String> bindings) {
+        HttpRequest head = withEffectiveMethod(received);
         Operation operation = resource.operations().get(head.method());
-        boolean isServed = operation != null && operation.action().isPresent();
-        if (!isServed && head.method().equals("OPTIONS")) {
-            return answered(HttpResponse.of(200).with("allow", methods), resource.terms(), head);
+        boolean hasAction = operation != null && operation.action().isPresent();
+        if (!hasAction && head.method().equals("OPTIONS")) {
+            return respondImmediately(
+                    HttpResponse.of(200).withHeader("allow", allowedMethods),
+                    resource.requestPolicy(),
+                    head);
         }
-        if (operation == null || !isServed) {
-            HttpResponse refusal = refusal(405, "this method is not served").with("allow", methods);
-            return answered(refusal, resource.terms(), head);
+        if (operation == null || !hasAction) {
+            HttpResponse rejection =
+                    errorResponse(405, "method not allowed").withHeader("allow", allowedMethods);
+            return respondImmediately(rejection, resource.requestPolicy(), head);
         }
-        Terms terms = operation.terms();
-        if (head.target().scheme().equals("http") && !terms.schemes().contains("http")) {
-            return answered(refusal(403, "this path is served over TLS only"), terms, head);
+        RequestPolicy policy = operation.requestPolicy();
+        if (head.target().scheme().equals("http") && !policy.schemes().contains("http")) {
+            return respondImmediately(errorResponse(403, "this path requires TLS"), policy, head);
         }
-        String type = MediaType.plain(String.join(",", head.header("content-type")));
-        if (!type.isEmpty() && hasBody(head) && !accepts(terms, type)) {
-            return answered(refusal(415, "expected one of " + terms.accepts()), terms, head);
+        String type = MediaType.baseType(String.join(",", head.header("content-type")));
+        if (!type.isEmpty() && hasBody(head) && !accepts(policy, type)) {
+            return respondImmediately(
+                    errorResponse(
+                            415, "unsupported content type, expected one of " + policy.accepts()),
+                    policy,
+                    head);
         }
         boolean isStreamed =
                 operation.isStreamed()
-                        && operation.traffic().schema().isEmpty()
-                        && !Bodies.isChecked(type);
+                        && operation.trafficPolicy().schema().isEmpty()
+                        && !BodyCodec.requiresDecoding(type);
         boolean isDeferred =
-                !isStreamed && Login.isRequired(terms.security()) && mayHaveLargeBody(head);
-        var gate = new Gate(operation.traffic());
+                !isStreamed
+                        && RequestCredentials.isRequired(policy.security())
+                        && mayHaveLargeBody(head);
+        var filter = new TrafficFilter(operation.trafficPolicy());
         HttpHandler handler =
-                whole -> {
-                    long begun = System.nanoTime();
-                    HttpRequest request = meant(whole);
-                    var trace = Trace.of(request);
-                    return gate.pass(
+                fullRequest -> {
+                    long startNanos = System.nanoTime();
+                    HttpRequest request = withEffectiveMethod(fullRequest);
+                    var trace = TraceContext.of(request);
+                    return filter.filter(
                                     request,
                                     () ->
-                                            new Exchange(
+                                            new GatewayExchange(
                                                             services,
                                                             operation,
                                                             operation.action().orElseThrow(),
@@ -77,22 +87,29 @@ final class ResourceEndpoint implements Endpoint {
                                                             bindings,
                                                             trace,
                                                             isDeferred)
-                                                    .answer())
+                                                    .execute())
                             .thenApply(
                                     response -> {
-                                        services.figures().took(api(), System.nanoTime() - begun);
-                                        return with(response, terms, request)
-                                                .with("x-request-id", trace.id());
+                                        services.metrics()
+                                                .recordDuration(
+                                                        api(), System.nanoTime() - startNanos);
+                                        return finishResponse(response, policy, request)
+                                                .withHeader("x-request-id", trace.id());
                                     });
                 };
-        return (isStreamed || isDeferred ? HttpIntake.streamed(handler) : HttpIntake.whole(handler))
+        return (isStreamed || isDeferred
+                        ? RequestHandling.streamed(handler)
+                        : RequestHandling.aggregated(handler))
                 .withBodyLimit(operation.bodyMaxBytes())
                 .withBodyTimeout(operation.bodyTimeout())
-                .withAnswerTimeout(operation.timeout().plus(GRACE));
+                .withResponseTimeout(operation.timeout().plus(RESPONSE_GRACE_PERIOD));
     }
 
-    /** HEAD is answered as GET, unless there is an operation for it. */
-    private HttpRequest meant(HttpRequest request) {
+    /**
+     * Restores the HEAD method if the resource has a HEAD operation. Otherwise HEAD is handled as
+     * GET.
+     */
+    private HttpRequest withEffectiveMethod(HttpRequest request) {
         return request.exchange().isHead() && resource.operations().containsKey("HEAD")
                 ? request.withMethod("HEAD")
                 : request;
@@ -113,54 +130,59 @@ final class ResourceEndpoint implements Endpoint {
                         .anyMatch(length -> Long.parseLong(length) > EAGER_BODY_BYTES);
     }
 
-    private static boolean accepts(Terms terms, String type) {
-        return terms.accepts().stream()
-                .map(MediaType::plain)
-                .anyMatch(known -> known.equals(type) || known.equals("*/*"));
+    private static boolean accepts(RequestPolicy policy, String type) {
+        return policy.accepts().stream()
+                .map(MediaType::baseType)
+                .anyMatch(accepted -> accepted.equals(type) || accepted.equals("*/*"));
     }
 
-    private static HttpResponse refusal(int status, String message) {
-        return new Problem(status, Problem.BAD_INPUT, message).response();
+    private static HttpResponse errorResponse(int status, String message) {
+        return new GatewayException(status, GatewayException.INVALID_DATA, message).toResponse();
     }
 
-    /** Without its body. */
-    private HttpIntake answered(HttpResponse response, Terms terms, HttpRequest head) {
-        HttpResponse whole = with(response, terms, head);
-        return HttpIntake.streamed(request -> CompletableFuture.completedStage(whole));
+    /** Responds without reading the request body. */
+    private RequestHandling respondImmediately(
+            HttpResponse response, RequestPolicy policy, HttpRequest head) {
+        HttpResponse decorated = finishResponse(response, policy, head);
+        return RequestHandling.streamed(request -> CompletableFuture.completedStage(decorated));
     }
 
-    /** With what all answers have. */
-    private HttpResponse with(HttpResponse response, Terms terms, HttpRequest head) {
-        services.figures().answered(api(), response.status());
-        HttpResponse whole = response;
+    /** Counts the response and adds the deprecation, configured and CORS headers. */
+    private HttpResponse finishResponse(
+            HttpResponse response, RequestPolicy policy, HttpRequest head) {
+        services.metrics().recordResponse(api(), response.status());
+        HttpResponse decorated = response;
         if (resource.version().isDeprecated()) {
-            whole = whole.with("deprecation", "true");
+            decorated = decorated.withHeader("deprecation", "true");
         }
-        boolean isSpoken = response.headers().containsKey("access-control-allow-origin");
-        for (Map.Entry<String, Object> header : terms.headers().entrySet()) {
+        boolean hasCorsHeaders = response.headers().containsKey("access-control-allow-origin");
+        for (Map.Entry<String, Object> header : policy.headers().entrySet()) {
             if (!response.headers().containsKey(header.getKey())) {
-                whole = whole.with(header.getKey(), value(header));
+                decorated = decorated.withHeader(header.getKey(), headerValue(header));
             }
         }
-        if (resource.cors().isPresent() && !isSpoken) {
+        if (resource.cors().isPresent() && !hasCorsHeaders) {
             boolean isPreflight = head.method().equals("OPTIONS");
             Map<String, String> headers =
                     resource.cors()
                             .get()
-                            .headers(
+                            .responseHeaders(
                                     String.join(",", head.header("origin")),
-                                    isPreflight ? methods : "");
+                                    isPreflight ? allowedMethods : "");
             for (Map.Entry<String, String> header : headers.entrySet()) {
-                whole = whole.with(header.getKey(), header.getValue());
+                decorated = decorated.withHeader(header.getKey(), header.getValue());
             }
         }
-        return whole;
+        return decorated;
     }
 
-    /** The methods that pages of other sites may use are those that there are. */
-    private String value(Map.Entry<String, Object> header) {
+    /**
+     * Returns a configured header value. {@code access-control-allow-methods} always lists the
+     * methods of the resource.
+     */
+    private String headerValue(Map.Entry<String, Object> header) {
         return header.getKey().equals("access-control-allow-methods")
-                ? methods
+                ? allowedMethods
                 : String.valueOf(header.getValue());
     }
 }

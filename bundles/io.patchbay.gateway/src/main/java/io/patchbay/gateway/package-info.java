@@ -1,7 +1,7 @@
 /**
- * The API gateway: serves APIs that are described in documents.
+ * The API gateway, which serves REST APIs defined by JSON specifications.
  *
- * <p>Private to its bundle.
+ * <p>Not exported.
  */
 @NullMarked
 package io.patchbay.gateway;

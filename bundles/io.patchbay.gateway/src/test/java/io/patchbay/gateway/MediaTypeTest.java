@@ -23,9 +23,9 @@ class MediaTypeTest {
                 "text/html|``",
                 "application/json;q=x|``"
             })
-    void whatTheClientLikesBestIsChosen(String accept, String expected) {
+    void selectsTypeWithHighestQuality(String accept, String expected) {
         List<String> header = accept.isEmpty() ? List.of() : List.of(accept);
 
-        assertThat(MediaType.choose(header, OFFERED).orElse("")).isEqualTo(expected);
+        assertThat(MediaType.negotiate(header, OFFERED).orElse("")).isEqualTo(expected);
     }
 }

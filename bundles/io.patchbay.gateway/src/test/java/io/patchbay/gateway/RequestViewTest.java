@@ -23,13 +23,13 @@ class RequestViewTest {
                                     "localhost"),
                     "security", Map.of("authid", "jane/admin", "session", 1L));
 
-    private static Map<String, ?> inPath(String... reads) {
-        return RequestView.inPath(CONTEXT, Map.of("id", "1%2F2"), Set.of(reads));
+    private static Map<String, ?> pathContext(String... referencedPaths) {
+        return RequestView.pathContext(CONTEXT, Map.of("id", "1%2F2"), Set.of(referencedPaths));
     }
 
     @Test
-    void whatARequestHasStaysWithinItsSegmentOfAPath() {
-        assertThat(inPath("request.bindings.id", "request.body.names", "security.authid"))
+    void encodesValuesAsSinglePathSegments() {
+        assertThat(pathContext("request.bindings.id", "request.body.names", "security.authid"))
                 .isEqualTo(
                         Map.of(
                                 "request",
@@ -43,7 +43,8 @@ class RequestViewTest {
     }
 
     @Test
-    void aWholePathStaysOne() {
-        assertThat(inPath("request.path")).isEqualTo(Map.of("request", Map.of("path", "/a/1%2F2")));
+    void preservesRequestPath() {
+        assertThat(pathContext("request.path"))
+                .isEqualTo(Map.of("request", Map.of("path", "/a/1%2F2")));
     }
 }

@@ -4,10 +4,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A host and perhaps a port, as in the header {@code host} (RFC 9110 section 7.2).
+ * A host and optional port, as in the {@code Host} header (RFC 9110 section 7.2).
  *
- * @param host in lower case; an IPv6 address with its brackets
- * @param port 0 if there is none
+ * @param host the lowercase host; an IPv6 address includes its brackets
+ * @param port the port, or 0 if absent
  */
 record Authority(String host, int port) {
     static final Authority NONE = new Authority("", 0);
@@ -15,18 +15,22 @@ record Authority(String host, int port) {
     private static final int PORT_MAX = 65_535;
     private static final int HOST_MAX = 255;
 
-    /** Empty if it is none: what is not a plain host could be read in another way by others. */
+    /**
+     * Parses an authority, returning empty if it is invalid. Only plain hosts are accepted, because
+     * other parsers could interpret anything else differently.
+     */
     static Optional<Authority> parse(String text) {
         int colon = text.startsWith("[") ? text.indexOf(':', text.indexOf(']')) : text.indexOf(':');
         String host = colon < 0 ? text : text.substring(0, colon);
-        int port = colon < 0 || colon == text.length() - 1 ? 0 : port(text.substring(colon + 1));
-        return port >= 0 && isHost(host)
+        int port =
+                colon < 0 || colon == text.length() - 1 ? 0 : parsePort(text.substring(colon + 1));
+        return port >= 0 && isValidHost(host)
                 ? Optional.of(new Authority(host.toLowerCase(Locale.ROOT), port))
                 : Optional.empty();
     }
 
-    /** -1 if it is none. */
-    private static int port(String digits) {
+    /** Parses a port number, returning -1 if it is invalid. */
+    private static int parsePort(String digits) {
         if (digits.length() > 5) {
             return -1;
         }
@@ -41,18 +45,19 @@ record Authority(String host, int port) {
         return port <= PORT_MAX ? port : -1;
     }
 
-    private static boolean isHost(String host) {
+    private static boolean isValidHost(String host) {
         if (host.isEmpty() || host.length() > HOST_MAX) {
             return false;
         }
-        boolean isAddress = host.startsWith("[") && host.endsWith("]") && host.length() > 2;
-        String name = isAddress ? host.substring(1, host.length() - 1) : host;
+        boolean isIpv6Literal = host.startsWith("[") && host.endsWith("]") && host.length() > 2;
+        String name = isIpv6Literal ? host.substring(1, host.length() - 1) : host;
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
             boolean isLetter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
             boolean isDigit = c >= '0' && c <= '9';
-            boolean isOther = isAddress ? c == ':' || c == '.' : c == '-' || c == '.' || c == '_';
-            if (!isLetter && !isDigit && !isOther) {
+            boolean isAllowedSymbol =
+                    isIpv6Literal ? c == ':' || c == '.' : c == '-' || c == '.' || c == '_';
+            if (!isLetter && !isDigit && !isAllowedSymbol) {
                 return false;
             }
         }

@@ -18,7 +18,7 @@ final class BodyBudget {
         this.limit = limit;
     }
 
-    void limit(long bytes) {
+    void setLimit(long bytes) {
         limit = bytes;
     }
 
@@ -26,17 +26,17 @@ final class BodyBudget {
      * Grows a body's reservation, or returns false. Small unauthenticated bodies such as login
      * forms are always admitted: {@link RequestMemory} bounds their total.
      */
-    boolean take(int reserved, int capacity, boolean trusted) {
+    boolean tryReserve(int reserved, int capacity, boolean trusted) {
         int bytes = capacity - reserved;
         if (counter(trusted).addAndGet(bytes) <= limit
                 || (!trusted && capacity <= limit / SMALL_BODY_DIVISOR)) {
             return true;
         }
-        giveBack(bytes, trusted);
+        release(bytes, trusted);
         return false;
     }
 
-    void giveBack(int bytes, boolean trusted) {
+    void release(int bytes, boolean trusted) {
         counter(trusted).addAndGet(-bytes);
     }
 

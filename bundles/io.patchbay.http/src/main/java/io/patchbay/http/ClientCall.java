@@ -17,27 +17,29 @@ import java.net.URI;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** A request on its way to a server, perhaps by one connection after another. */
+/** An outbound request in flight, which may be retried on another connection. */
 record ClientCall(
         ClientRequest request,
         HttpHeaders headers,
         Upstream server,
-        CompletableFuture<HttpResponse> answer) {
-    /** Servers may want to know that there is no body (RFC 9110 section 8.6). */
-    private static final Set<String> WITH_BODY = Set.of("POST", "PUT", "PATCH");
+        CompletableFuture<HttpResponse> response) {
+    /** Methods that send {@code Content-Length} even for an empty body (RFC 9110 section 8.6). */
+    private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH");
 
     /**
-     * @throws IllegalArgumentException if HTTP does not allow what the request says
+     * Validates the request and adds the host and framing headers.
+     *
+     * @throws IllegalArgumentException if the URI, method or a header is invalid
      */
     static ClientCall of(ClientRequest request) {
         Upstream server = Upstream.of(request.uri());
-        HttpMethod.valueOf(request.method()); // what is no token is refused now
+        HttpMethod.valueOf(request.method()); // throws early if the method is not a valid token
         var headers = new DefaultHttpHeaders();
         request.headers().forEach((name, values) -> headers.add(name, values));
         headers.set(HttpHeaderNames.HOST, server.authority());
         boolean isStreamed = request.stream().isPresent();
         long length = isStreamed ? request.length() : request.body().length;
-        if (length > 0 || (length == 0 && WITH_BODY.contains(request.method()))) {
+        if (length > 0 || (length == 0 && METHODS_WITH_BODY.contains(request.method()))) {
             headers.set(HttpHeaderNames.CONTENT_LENGTH, length);
         } else if (length < 0) {
             headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
@@ -45,7 +47,10 @@ record ClientCall(
         return new ClientCall(request, headers, server, new CompletableFuture<>());
     }
 
-    /** What is sent first: all, or the head if the body comes as a stream. */
+    /**
+     * Returns the first message to write: the full request, or only its head if the body is
+     * streamed.
+     */
     HttpRequest message() {
         HttpMethod method = HttpMethod.valueOf(request.method());
         return request.stream().isPresent()

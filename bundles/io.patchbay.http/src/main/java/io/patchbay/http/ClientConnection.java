@@ -31,47 +31,53 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
 /**
- * The client's side of one HTTP connection: sends a request and, at the same time, takes its answer
- * in, as fast as that is read. On the loop, but for what says otherwise.
+ * The client side of an HTTP/1.1 connection. Sends a request while concurrently receiving the
+ * response, with back-pressure from the response's subscriber. Confined to the event loop unless
+ * noted otherwise.
  */
 final class ClientConnection extends ChannelInboundHandlerAdapter
-        implements OutgoingBody.Owner, Inbox.Owner {
-    /** Less than after what servers close a connection that nobody uses, five seconds say. */
-    private static final Duration IDLE = Duration.ofSeconds(4);
+        implements OutgoingBody.Callback, InboundQueue.Handler {
+    /** Shorter than typical server keep-alive timeouts, such as five seconds. */
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(4);
 
     private static final int HEAD_BYTES_MAX = 64 * 1024;
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     private final Channel channel;
     private final Upstream server;
-    private final ClientPool idle;
-    private final Consumer<ClientCall> another;
-    private final Inbox inbox;
+    private final ClientPool pool;
+    private final Consumer<ClientCall> retry;
+    private final InboundQueue inboundQueue;
     private final Deadline deadline;
     private @Nullable ClientCall call;
-    private @Nullable OutgoingBody upload;
-    private @Nullable IncomingBody answer;
-    private boolean isSent;
+    private @Nullable OutgoingBody requestBody;
+    private @Nullable IncomingBody responseBody;
+    private boolean isRequestSent;
     private boolean isInterim;
-    private boolean isLasting;
-    private int served;
+    private boolean isKeepAlive;
+    private int completedRequests;
 
     /**
-     * @param another takes calls that this connection could not carry
+     * Creates the handler.
+     *
+     * @param retry resends a call on a new connection if this one cannot complete it
      */
     ClientConnection(
-            Channel channel, Upstream server, ClientPool idle, Consumer<ClientCall> another) {
+            Channel channel, Upstream server, ClientPool pool, Consumer<ClientCall> retry) {
         this.channel = channel;
         this.server = server;
-        this.idle = idle;
-        this.another = another;
-        this.inbox = new Inbox(channel, this);
-        this.deadline = new Deadline(channel.eventLoop(), this::timeOut);
+        this.pool = pool;
+        this.retry = retry;
+        this.inboundQueue = new InboundQueue(channel, this);
+        this.deadline = new Deadline(channel.eventLoop(), this::onTimeout);
     }
 
-    /** Before the channel connects. The call begins once it has. */
-    void install(@Nullable SslContext tls, ClientCall first) {
-        // A server may answer, stop reading and leave: what it said counts then, not our loss.
+    /**
+     * Installs the handlers before the channel connects. The first call starts once it is active.
+     */
+    void install(@Nullable SslContext tls, ClientCall firstCall) {
+        // A server may respond early, stop reading and close. Keep reading the response after a
+        // write failure.
         channel.config().setOption(ChannelOption.AUTO_CLOSE, false);
         if (tls != null) {
             channel.pipeline()
@@ -82,19 +88,21 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                         .setMaxInitialLineLength(HEAD_BYTES_MAX)
                         .setMaxHeaderSize(HEAD_BYTES_MAX);
         channel.pipeline().addLast(new HttpClientCodec(config, false, false), this);
-        call = first;
+        call = firstCall;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        if (call != null && !call.answer().isDone()) {
+        if (call != null && !call.response().isDone()) {
             send(call);
         } else {
-            ctx.close(); // it was canceled meanwhile
+            ctx.close(); // canceled while connecting
         }
     }
 
-    /** Sends the next request. Any thread, of one that has taken it from the idle ones. */
+    /**
+     * Sends the next request. May be called by any thread that took this connection from the pool.
+     */
     void begin(ClientCall next) {
         channel.eventLoop()
                 .execute(
@@ -102,84 +110,87 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                             if (channel.isActive()) {
                                 send(next);
                             } else {
-                                another.accept(next);
+                                retry.accept(next);
                             }
                         });
     }
 
     private void send(ClientCall next) {
         call = next;
-        answer = null;
-        upload = null;
-        isSent = false;
+        responseBody = null;
+        requestBody = null;
+        isRequestSent = false;
         deadline.set(next.request().timeout());
-        next.answer()
+        next.response()
                 .whenComplete(
                         (response, failure) -> {
                             if (failure instanceof CancellationException) {
-                                channel.eventLoop().execute(() -> giveUp(next));
+                                channel.eventLoop().execute(() -> cancel(next));
                             }
                         });
-        ChannelFuture sending = channel.writeAndFlush(next.message());
+        ChannelFuture writeFuture = channel.writeAndFlush(next.message());
         if (next.request().stream().isEmpty()) {
-            sending.addListener(sent -> isSent = sent.isSuccess());
+            writeFuture.addListener(sent -> isRequestSent = sent.isSuccess());
         } else {
-            upload = new OutgoingBody(channel, this, next.request().length(), true, null);
-            next.request().stream().get().subscribe(upload);
+            requestBody = new OutgoingBody(channel, this, next.request().length(), true, null);
+            next.request().stream().get().subscribe(requestBody);
         }
     }
 
-    private void giveUp(ClientCall given) {
-        if (call == given) {
+    private void cancel(ClientCall canceledCall) {
+        if (call == canceledCall) {
             channel.close();
         }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (upload != null) {
-            upload.proceed();
+        if (requestBody != null) {
+            requestBody.requestIfWritable();
         }
     }
 
     @Override
     public void onProgress() {
-        // the server has until the deadline, whatever it does
+        // Upload progress does not extend the deadline.
     }
 
     @Override
-    public void onEnd(LastHttpContent last) {
-        channel.writeAndFlush(last).addListener(sent -> isSent = sent.isSuccess());
+    public void onBodyEnd(LastHttpContent last) {
+        channel.writeAndFlush(last).addListener(sent -> isRequestSent = sent.isSuccess());
     }
 
     @Override
-    public void onBroken(Throwable why) {
-        fail(why);
+    public void onBodyError(Throwable cause) {
+        fail(cause);
         channel.close();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (message instanceof HttpObject part && call != null) {
-            inbox.add(part);
+            inboundQueue.add(part);
         } else {
             ReferenceCountUtil.release(message);
-            channel.close(); // nobody has asked
+            channel.close(); // unsolicited response
         }
     }
 
     @Override
-    public boolean takes(HttpObject part) {
+    public boolean canHandle(HttpObject part) {
         boolean isEmpty = part instanceof HttpContent content && !content.content().isReadable();
-        return answer == null || isEmpty || answer.isWanted() || answer.isAbandoned();
+        return responseBody == null
+                || isEmpty
+                || responseBody.hasDemand()
+                || responseBody.isCanceled();
     }
 
     @Override
-    public void take(HttpObject part) {
+    public void handle(HttpObject part) {
         if (part.decoderResult().isFailure()) {
-            onBroken(
+            onBodyError(
                     new IOException(
-                            "the server does not speak HTTP", part.decoderResult().cause()));
+                            "Invalid HTTP response from the server", part.decoderResult().cause()));
             return;
         }
         if (part instanceof HttpResponse head) {
@@ -188,26 +199,27 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                 begin(head);
             }
         }
-        if (part instanceof HttpContent content && !isInterim && answer != null) {
-            IncomingBody body = answer;
+        if (part instanceof HttpContent content && !isInterim && responseBody != null) {
+            IncomingBody body = responseBody;
             body.push(content.content());
             if (content instanceof LastHttpContent) {
-                end(); // whoever has read it all may use this connection again at once
-                body.finish();
+                // pool the connection first, so that the subscriber can reuse it immediately
+                onResponseComplete();
+                body.complete();
             }
         }
     }
 
     private void begin(HttpResponse head) {
         deadline.clear();
-        isLasting = HttpUtil.isKeepAlive(head);
-        var body = new IncomingBody(channel.eventLoop(), this::wanted, Long.MAX_VALUE);
-        answer = body;
+        isKeepAlive = HttpUtil.isKeepAlive(head);
+        var body = new IncomingBody(channel.eventLoop(), this::onDemandChanged, Long.MAX_VALUE);
+        responseBody = body;
         var response =
                 new io.patchbay.api.http.HttpResponse(
-                        head.status().code(), headers(head), NOTHING, Optional.of(body));
+                        head.status().code(), headers(head), EMPTY, Optional.of(body));
         if (call != null) {
-            call.answer().complete(response);
+            call.response().complete(response);
         }
     }
 
@@ -215,48 +227,49 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         var headers = new LinkedHashMap<String, List<String>>();
         for (Map.Entry<String, String> header : head.headers()) {
             headers.computeIfAbsent(
-                            header.getKey().toLowerCase(Locale.ROOT), first -> new ArrayList<>(1))
+                            header.getKey().toLowerCase(Locale.ROOT), name -> new ArrayList<>(1))
                     .add(header.getValue());
         }
         return headers;
     }
 
-    /** The answer is read on, or not any more. */
-    private void wanted() {
-        if (answer != null && answer.isAbandoned()) {
-            inbox.drop();
+    /** Handles new demand for the response body, or its cancellation. */
+    private void onDemandChanged() {
+        if (responseBody != null && responseBody.isCanceled()) {
+            inboundQueue.clear();
             channel.close();
-        } else if (answer != null) {
-            inbox.proceed();
-            lookAfterEnd();
+        } else if (responseBody != null) {
+            inboundQueue.drain();
+            handleDisconnect();
         }
     }
 
-    /** The answer has come whole. */
-    private void end() {
+    /** Returns the connection to the pool if it is reusable, and closes it otherwise. */
+    private void onResponseComplete() {
         call = null;
-        served++;
-        if (!isSent && upload != null) {
-            upload.cancel();
+        completedRequests++;
+        if (!isRequestSent && requestBody != null) {
+            requestBody.cancel();
         }
-        // An answer that nobody has asked for must not be taken for that of the next request.
-        boolean isReusable = isSent && isLasting && inbox.isEmpty() && channel.isActive();
+        // An unsolicited response must not be mistaken for the response to the next request.
+        boolean isReusable =
+                isRequestSent && isKeepAlive && inboundQueue.isEmpty() && channel.isActive();
         if (isReusable) {
-            deadline.set(IDLE);
+            deadline.set(IDLE_TIMEOUT);
         }
-        if (!isReusable || !idle.add(server, this)) {
-            inbox.drop();
+        if (!isReusable || !pool.add(server, this)) {
+            inboundQueue.clear();
             channel.close();
         }
     }
 
-    private void timeOut() {
+    private void onTimeout() {
         if (call == null) {
-            if (idle.remove(server, this)) {
+            if (pool.remove(server, this)) {
                 channel.close();
             }
         } else {
-            fail(new HttpTimeoutException("no answer in time"));
+            fail(new HttpTimeoutException("Timed out waiting for the HTTP response"));
             channel.close();
         }
     }
@@ -271,42 +284,49 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        deadline.end();
-        idle.remove(server, this);
-        lookAfterEnd();
+        deadline.cancel();
+        pool.remove(server, this);
+        handleDisconnect();
     }
 
-    /** What came before the server left is read first. */
-    private void lookAfterEnd() {
-        if (call == null || channel.isActive() || !inbox.isEmpty()) {
+    /**
+     * Retries or fails the call once the channel is closed and all queued input has been processed.
+     */
+    private void handleDisconnect() {
+        if (call == null || channel.isActive() || !inboundQueue.isEmpty()) {
             return;
         }
-        ClientCall lost = call;
-        boolean mayBeStale = served > 0 && answer == null && lost.request().isRepeatable();
-        if (mayBeStale && !lost.answer().isDone()) {
+        ClientCall pendingCall = call;
+        boolean mayBeStale =
+                completedRequests > 0
+                        && responseBody == null
+                        && pendingCall.request().isRetryable();
+        if (mayBeStale && !pendingCall.response().isDone()) {
             call = null;
-            another.accept(lost);
+            retry.accept(pendingCall);
         } else {
-            fail(new IOException("the server has left without the whole answer"));
+            fail(
+                    new IOException(
+                            "The server closed the connection before the response was complete"));
         }
     }
 
-    private void fail(Throwable why) {
-        ClientCall failed = call;
+    private void fail(Throwable cause) {
+        ClientCall failedCall = call;
         call = null;
-        inbox.drop();
-        if (upload != null) {
-            upload.cancel();
+        inboundQueue.clear();
+        if (requestBody != null) {
+            requestBody.cancel();
         }
-        if (answer != null) {
-            answer.fail(why);
+        if (responseBody != null) {
+            responseBody.fail(cause);
         }
-        if (failed != null) {
-            failed.answer().completeExceptionally(why);
+        if (failedCall != null) {
+            failedCall.response().completeExceptionally(cause);
         }
     }
 
-    /** Any thread. */
+    /** Closes the channel. Thread-safe. */
     void close() {
         channel.close();
     }

@@ -9,49 +9,52 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Connections to other servers that wait for their next request. Any thread. */
+/** A pool of idle outbound connections per server. Thread-safe. */
 final class ClientPool {
-    private final Map<Upstream, Deque<ClientConnection>> waiting = new HashMap<>();
+    private final Map<Upstream, Deque<ClientConnection>> idleConnections = new HashMap<>();
     private boolean isClosed;
 
-    /** The one that was used last, as the others can then grow old. */
-    synchronized @Nullable ClientConnection take(Upstream server) {
-        Deque<ClientConnection> known = waiting.get(server);
-        ClientConnection last = known == null ? null : known.pollLast();
-        if (known != null && known.isEmpty()) {
-            waiting.remove(server);
+    /**
+     * Removes the most recently used connection, or returns null. LIFO order lets surplus
+     * connections expire.
+     */
+    synchronized @Nullable ClientConnection acquire(Upstream server) {
+        Deque<ClientConnection> connections = idleConnections.get(server);
+        ClientConnection last = connections == null ? null : connections.pollLast();
+        if (connections != null && connections.isEmpty()) {
+            idleConnections.remove(server);
         }
         return last;
     }
 
-    /** False if nobody will take it. */
+    /** Adds an idle connection. Returns false if the pool is closed. */
     synchronized boolean add(Upstream server, ClientConnection connection) {
         if (!isClosed) {
-            waiting.computeIfAbsent(server, first -> new ArrayDeque<>()).addLast(connection);
+            idleConnections.computeIfAbsent(server, key -> new ArrayDeque<>()).addLast(connection);
         }
         return !isClosed;
     }
 
-    /** False if somebody has taken it already. */
+    /** Removes an idle connection. Returns false if it has already been acquired. */
     synchronized boolean remove(Upstream server, ClientConnection connection) {
-        Deque<ClientConnection> known = waiting.get(server);
-        if (known == null || !known.remove(connection)) {
+        Deque<ClientConnection> connections = idleConnections.get(server);
+        if (connections == null || !connections.remove(connection)) {
             return false;
         }
-        if (known.isEmpty()) {
-            waiting.remove(server);
+        if (connections.isEmpty()) {
+            idleConnections.remove(server);
         }
         return true;
     }
 
-    /** Those that are in use close when they would come back. */
+    /** Closes the idle connections. Connections in use are closed when their request completes. */
     void close() {
-        List<ClientConnection> all = new ArrayList<>();
+        List<ClientConnection> connections = new ArrayList<>();
         synchronized (this) {
             isClosed = true;
-            waiting.values().forEach(all::addAll);
-            waiting.clear();
+            idleConnections.values().forEach(connections::addAll);
+            idleConnections.clear();
         }
-        all.forEach(ClientConnection::close);
+        connections.forEach(ClientConnection::close);
     }
 }

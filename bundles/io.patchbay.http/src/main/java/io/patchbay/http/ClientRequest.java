@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.concurrent.Flow;
 
 /**
- * A request to another server.
+ * An outbound request for {@link HttpClient}.
  *
- * @param uri with {@code http} or {@code https} and a host
- * @param headers all values by name, but for {@code host} and those of the body's length
- * @param body the whole body; empty if there is a stream
- * @param stream the body as it comes; it is asked for as fast as the server reads
- * @param length of the stream in bytes; -1 if it is not known
- * @param connectTimeout for a new connection
- * @param timeout from when it is sent to the head of the answer
+ * @param uri an {@code http} or {@code https} URI with a host
+ * @param headers the values by header name, excluding {@code host} and the body framing headers
+ * @param body the complete body; empty if {@code stream} is present
+ * @param stream the streamed body, requested only as fast as the server reads
+ * @param length the length of the stream in bytes, or -1 if unknown
+ * @param connectTimeout the timeout for opening a new connection
+ * @param timeout the maximum time from sending the request to receiving the response head
  */
 public record ClientRequest(
         String method,
@@ -29,8 +29,11 @@ public record ClientRequest(
         Duration connectTimeout,
         Duration timeout) {
 
-    /** Whether the server is in the same state whether it comes once or twice (RFC 9110, 9.2.2). */
-    public boolean isRepeatable() {
+    /**
+     * Returns whether the request can safely be resent: its method is idempotent (RFC 9110 section
+     * 9.2.2) and its body is not streamed.
+     */
+    public boolean isRetryable() {
         return stream.isEmpty()
                 && List.of("GET", "HEAD", "PUT", "DELETE", "OPTIONS").contains(method);
     }

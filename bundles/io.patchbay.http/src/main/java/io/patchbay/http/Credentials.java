@@ -1,7 +1,7 @@
 package io.patchbay.http;
 
 import io.patchbay.api.http.HttpRequest;
-import io.patchbay.json.InvalidJson;
+import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.Dict;
 
@@ -13,20 +13,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Who a request comes from, as a client of WAMP would say it: what {@code LocalSessions.join} asks
- * for. Nothing of it is proven yet.
+ * Unverified credentials from an HTTP request, in the WAMP form that {@code LocalSessions.join}
+ * expects. The factory methods return empty if the credentials are absent or malformed.
  *
- * @param hello {@code HELLO.Details}
- * @param answer what is said if a challenge comes; is a secret
+ * @param hello the {@code HELLO.Details}
+ * @param secret the password or token with which to respond to a CHALLENGE
  */
-public record Credentials(Dict hello, String answer) {
-    /** Of somebody who does not say. */
+public record Credentials(Dict hello, String secret) {
+    /** Credentials for anonymous authentication. */
     public static final Credentials ANONYMOUS =
             new Credentials(Dict.of("authmethods", List.of("anonymous")), "");
 
-    private static final String TOKENS = "bearer";
+    private static final String BEARER_SCHEME = "bearer";
 
-    /** A user and its password (RFC 7617), a token (RFC 6750), or else a client certificate. */
+    /**
+     * Extracts Basic (RFC 7617) or Bearer (RFC 6750) credentials. Uses the client certificate if
+     * there is no {@code Authorization} header.
+     */
     public static Optional<Credentials> of(HttpRequest request) {
         if (request.headers().containsKey("authorization")) {
             return basic(request).or(() -> bearer(request));
@@ -34,10 +37,10 @@ public record Credentials(Dict hello, String answer) {
         return certificate(request);
     }
 
-    /** A user and its password (RFC 7617). */
+    /** Extracts a user name and password (RFC 7617). */
     public static Optional<Credentials> basic(HttpRequest request) {
         return authorization(request, "basic")
-                .flatMap(value -> decoded(Base64.getDecoder(), value))
+                .flatMap(value -> decode(Base64.getDecoder(), value))
                 .filter(text -> text.indexOf(':') > 0)
                 .map(
                         text -> {
@@ -48,14 +51,14 @@ public record Credentials(Dict hello, String answer) {
                         });
     }
 
-    /** A token (RFC 6750). */
+    /** Extracts a bearer token (RFC 6750). */
     public static Optional<Credentials> bearer(HttpRequest request) {
-        return authorization(request, TOKENS).flatMap(Credentials::token);
+        return authorization(request, BEARER_SCHEME).flatMap(Credentials::token);
     }
 
     /**
-     * A ticket or an access token. Whom it names is only a claim; the method that it is for checks
-     * it.
+     * Creates credentials from a ticket or access token. The {@code authid} comes from the token's
+     * unverified claims; the authentication method verifies the token later.
      */
     public static Optional<Credentials> token(String token) {
         String[] parts = token.split("\\.", -1);
@@ -69,7 +72,7 @@ public record Credentials(Dict hello, String answer) {
         return Optional.empty();
     }
 
-    /** The certificate that the connection was made with. */
+    /** Returns credentials for the {@code tls} method if the client presented a certificate. */
     public static Optional<Credentials> certificate(HttpRequest request) {
         return request.connection().peerCertificates().isEmpty()
                 ? Optional.empty()
@@ -86,19 +89,19 @@ public record Credentials(Dict hello, String answer) {
     }
 
     private static Map<?, ?> claims(String part) {
-        Optional<String> json = decoded(Base64.getUrlDecoder(), part);
+        Optional<String> json = decode(Base64.getUrlDecoder(), part);
         try {
             return json.isPresent()
                             && Json.readUntrusted(json.get().getBytes(StandardCharsets.UTF_8))
                                     instanceof Map<?, ?> claims
                     ? claims
                     : Map.of();
-        } catch (InvalidJson e) {
+        } catch (InvalidJsonException e) {
             return Map.of();
         }
     }
 
-    private static Optional<String> decoded(Base64.Decoder decoder, String text) {
+    private static Optional<String> decode(Base64.Decoder decoder, String text) {
         try {
             return Optional.of(new String(decoder.decode(text), StandardCharsets.UTF_8));
         } catch (IllegalArgumentException e) {
@@ -110,7 +113,7 @@ public record Credentials(Dict hello, String answer) {
         return Dict.of("authid", authid).with("authmethods", methods);
     }
 
-    /** Without the secret. */
+    /** Omits the secret. */
     @Override
     public String toString() {
         return "Credentials[" + hello + "]";

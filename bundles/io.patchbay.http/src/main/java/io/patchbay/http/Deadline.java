@@ -9,22 +9,23 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The one time limit that a connection has at a time. Moving it later costs no timer, as the timer
- * that runs looks again when it ends. On the loop.
+ * A resettable timeout of a connection. Extending it does not schedule a new timer: the running
+ * timer checks the deadline when it fires and reschedules itself. Confined to the event loop.
  */
 public final class Deadline {
     private final EventExecutor loop;
-    private final Runnable onPassed;
+    private final Runnable onExpired;
     private @Nullable Future<?> timer;
     private long timerNanos;
     private long dueNanos;
     private boolean isSet;
 
-    public Deadline(EventExecutor loop, Runnable onPassed) {
+    public Deadline(EventExecutor loop, Runnable onExpired) {
         this.loop = loop;
-        this.onPassed = onPassed;
+        this.onExpired = onExpired;
     }
 
+    /** Sets the deadline to the given delay from now, replacing any previous one. */
     public void set(Duration delay) {
         dueNanos = loop.ticker().nanoTime() + delay.toNanos();
         isSet = true;
@@ -37,12 +38,13 @@ public final class Deadline {
         }
     }
 
+    /** Clears the deadline but leaves the timer scheduled for reuse. */
     public void clear() {
         isSet = false;
     }
 
-    /** Also stops the timer. */
-    public void end() {
+    /** Clears the deadline and cancels the timer. */
+    public void cancel() {
         isSet = false;
         if (timer != null) {
             timer.cancel(false);
@@ -52,20 +54,20 @@ public final class Deadline {
 
     private void start(long nanos) {
         timerNanos = loop.ticker().nanoTime() + nanos;
-        timer = loop.schedule(this::look, nanos, TimeUnit.NANOSECONDS);
+        timer = loop.schedule(this::checkExpired, nanos, TimeUnit.NANOSECONDS);
     }
 
-    private void look() {
+    private void checkExpired() {
         timer = null;
         if (!isSet) {
             return;
         }
-        long left = dueNanos - loop.ticker().nanoTime();
-        if (left > 0) {
-            start(left);
+        long remainingNanos = dueNanos - loop.ticker().nanoTime();
+        if (remainingNanos > 0) {
+            start(remainingNanos);
         } else {
             isSet = false;
-            onPassed.run();
+            onExpired.run();
         }
     }
 }

@@ -22,14 +22,14 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLException;
 
 /**
- * Speaks HTTP/1.1 to other servers, on the router's event loops. Bodies stream both ways at the
- * same time, and an answer that comes before the request has ended counts. Connections serve
- * further requests for a short while. A service; any thread, and nothing blocks.
+ * A non-blocking HTTP/1.1 client that runs on the router's event loops. It streams bodies in both
+ * directions concurrently and accepts a response that arrives before the request is complete. Idle
+ * connections are pooled briefly. Registered as an OSGi service; thread-safe.
  */
 @Component(service = HttpClient.class)
 public final class HttpClient {
     private final Dialer dialer;
-    private final ClientPool idle = new ClientPool();
+    private final ClientPool pool = new ClientPool();
     private volatile @Nullable SslContext tls;
 
     @Activate
@@ -38,29 +38,31 @@ public final class HttpClient {
     }
 
     /**
-     * Sends a request. The future has the answer once its head is there; the body is a stream,
-     * which has to be read or canceled. Its completions run on an event loop. Canceling the future
-     * gives the request up.
+     * Sends a request. The future completes on an event loop when the response head arrives. The
+     * response body is a stream that the caller must consume or cancel. Canceling the future aborts
+     * the request.
      *
-     * <p>It fails with {@link java.net.http.HttpTimeoutException}, or another {@link IOException}
-     * if the server cannot be reached, leaves without an answer or gives none of HTTP. A request
-     * that changes nothing if it comes twice is then sent once more, if it came by a connection
-     * that the server may have been about to close.
+     * <p>The future fails with {@link java.net.http.HttpTimeoutException} on a timeout, or with
+     * another {@link IOException} if the server is unreachable, disconnects without responding or
+     * sends invalid HTTP. A {@linkplain ClientRequest#isRetryable retryable} request is resent once
+     * if a reused connection closes before the response arrives.
      *
-     * @throws IllegalArgumentException if HTTP does not allow what the request says
+     * @throws IllegalArgumentException if the URI, method or a header is invalid
      */
     public CompletableFuture<HttpResponse> send(ClientRequest request) {
         ClientCall call = ClientCall.of(request);
-        ClientConnection known = idle.take(call.server());
-        if (known == null) {
+        ClientConnection pooled = pool.acquire(call.server());
+        if (pooled == null) {
             dial(call);
         } else {
-            known.begin(call);
+            pooled.begin(call);
         }
-        return call.answer();
+        return call.response();
     }
 
-    /** Names are looked up, and authorities are read, by a thread that may wait for it. */
+    /**
+     * Connects from a virtual thread, because the DNS lookup and loading the trust store may block.
+     */
     private void dial(ClientCall call) {
         Thread.startVirtualThread(
                 () -> {
@@ -72,26 +74,26 @@ public final class HttpClient {
                                 new InetSocketAddress(host, server.port()),
                                 call.request().connectTimeout(),
                                 channel ->
-                                        new ClientConnection(channel, server, idle, this::dial)
+                                        new ClientConnection(channel, server, pool, this::dial)
                                                 .install(context, call),
-                                why -> call.answer().completeExceptionally(why));
+                                cause -> call.response().completeExceptionally(cause));
                     } catch (IOException | RuntimeException e) {
-                        call.answer().completeExceptionally(e);
+                        call.response().completeExceptionally(e);
                     }
                 });
     }
 
     private SslContext tls() throws SSLException {
-        SslContext known = tls;
-        if (known == null) {
-            known = SslContextBuilder.forClient().sslProvider(SslProvider.JDK).build();
-            tls = known;
+        SslContext context = tls;
+        if (context == null) {
+            context = SslContextBuilder.forClient().sslProvider(SslProvider.JDK).build();
+            tls = context;
         }
-        return known;
+        return context;
     }
 
     @Deactivate
     public void close() {
-        idle.close();
+        pool.close();
     }
 }

@@ -22,7 +22,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.transport.netty.ChannelMemory;
-import io.patchbay.transport.netty.ShutDown;
+import io.patchbay.transport.netty.ShutdownEvent;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,207 +33,212 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * The server's side of one HTTP connection: takes one request at a time, asks who answers it, and
- * begins with the next once the answer has left, so that answers come in order and a peer that does
- * not read is not read from. On the loop.
+ * The server side of an HTTP connection. It routes one request at a time and starts the next only
+ * after the response has been written. This keeps pipelined responses in order and applies
+ * back-pressure to a client that does not read. Confined to the event loop.
  */
 final class HttpConnection extends ChannelInboundHandlerAdapter
-        implements Responder.Owner, Inbox.Owner {
+        implements ResponseWriter.Callback, InboundQueue.Handler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
-    /** How long a peer that still sends may take to see the answer after which it is closed. */
+    /** The time that a client that is still sending has to read the final response. */
     private static final Duration LINGER = Duration.ofSeconds(1);
 
-    /** What ends only the request and not the connection. */
-    private static final Set<HttpResponseStatus> HARMLESS =
+    /** Rejection statuses after which the connection can stay open. */
+    private static final Set<HttpResponseStatus> KEEP_ALIVE_REJECTIONS =
             Set.of(HttpResponseStatus.NOT_FOUND, HttpResponseStatus.METHOD_NOT_ALLOWED);
 
     private enum Phase {
         /** Between requests. */
         IDLE,
-        /** A request has begun. */
+        /** A request is being received. */
         RECEIVING,
-        /** The answer is being made; a body that is streamed may still come. */
-        ANSWERING,
-        /** An answer is on its way. */
+        /** The route is handling the request; a streamed body may still be arriving. */
+        HANDLING,
+        /** The response is being written. */
         WRITING,
-        /** The answer has left; the rest of the request is dropped. */
+        /** The response has been sent; the rest of the request body is discarded. */
         DRAINING,
-        /** The last answer was given: what comes is dropped. */
-        LEAVING
+        /** The final response has been sent; all input is discarded. */
+        CLOSING
     }
 
     private final Channel channel;
-    private final HttpService service;
-    private final boolean tooMany;
+    private final ListenerContext listenerContext;
+    private final boolean overLimit;
     private final Deadline deadline;
-    private final Responder responder;
-    private final Inbox inbox;
+    private final ResponseWriter responseWriter;
+    private final InboundQueue inboundQueue;
     private final ChannelMemory memory;
     private long lingerEndNanos;
     private @Nullable ConnectionInfo info;
-    private @Nullable Reception reception;
+    private @Nullable InboundRequest currentRequest;
     private Phase phase = Phase.IDLE;
-    private boolean last;
-    private long asked;
-    private int served;
+    private boolean closeAfterResponse;
+    private long generation;
+    private int responseCount;
 
     /**
-     * @param tooMany whether all that it gets is 503
+     * Creates the handler.
+     *
+     * @param overLimit whether to respond with 503 because the connection limit is exceeded
      */
-    HttpConnection(Channel channel, HttpService service, boolean tooMany) {
+    HttpConnection(Channel channel, ListenerContext listenerContext, boolean overLimit) {
         this.channel = channel;
-        this.service = service;
-        this.tooMany = tooMany;
-        this.deadline = new Deadline(channel.eventLoop(), this::timeOut);
-        this.responder = new Responder(channel, service, deadline, this);
-        this.inbox = new Inbox(channel, this);
+        this.listenerContext = listenerContext;
+        this.overLimit = overLimit;
+        this.deadline = new Deadline(channel.eventLoop(), this::onTimeout);
+        this.responseWriter = new ResponseWriter(channel, listenerContext, deadline, this);
+        this.inboundQueue = new InboundQueue(channel, this);
         this.memory = ChannelMemory.of(channel);
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        deadline.set(service.limits().requestTimeout());
+        deadline.set(listenerContext.limits().requestTimeout());
     }
 
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
-        deadline.end();
-        inbox.drop();
-        if (reception != null) {
-            reception.close();
+        deadline.cancel();
+        inboundQueue.clear();
+        if (currentRequest != null) {
+            currentRequest.close();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        phase = Phase.LEAVING;
-        giveUp("the client has left");
-        deadline.end();
-        inbox.drop();
+        phase = Phase.CLOSING;
+        abortRequest("The client closed the connection");
+        deadline.cancel();
+        inboundQueue.clear();
         ctx.fireChannelInactive();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) {
-        if (phase == Phase.LEAVING
+        if (phase == Phase.CLOSING
                 && msg instanceof HttpContent
                 && System.nanoTime() - lingerEndNanos < 0) {
             // Many clients read the response only after they have sent the whole body.
             deadline.set(LINGER);
         }
-        if (phase == Phase.LEAVING || memory.isShed() || !(msg instanceof HttpObject part)) {
+        if (phase == Phase.CLOSING || memory.isShed() || !(msg instanceof HttpObject part)) {
             ReferenceCountUtil.release(msg);
             return;
         }
-        inbox.add(part);
+        inboundQueue.add(part);
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (reception != null && responder.isStreaming() && !channel.isWritable()) {
-            reception.chargeResponseBacklog();
+        if (currentRequest != null && responseWriter.isStreaming() && !channel.isWritable()) {
+            currentRequest.chargeResponseBacklog();
         }
-        responder.proceed();
+        responseWriter.onWritabilityChanged();
         ctx.fireChannelWritabilityChanged();
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (!(event instanceof ShutDown)) {
+        if (!(event instanceof ShutdownEvent)) {
             ctx.fireUserEventTriggered(event);
         } else if (phase == Phase.IDLE) {
             ctx.close();
         } else {
-            last = true;
+            closeAfterResponse = true;
         }
     }
 
-    /** What is no request of HTTP/2 is found out by who makes one of HTTP/1.1 of it. */
+    /** Responds with 400 if the codec cannot convert an HTTP/2 request to HTTP/1.1 objects. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (reception == null
+        if (currentRequest == null
                 && cause instanceof DecoderException
                 && channel instanceof Http2StreamChannel) {
-            reception = newReception(RequestHead.unknown());
-            refuse(HttpResponseStatus.BAD_REQUEST);
+            currentRequest = newReception(RequestHead.placeholder());
+            reject(HttpResponseStatus.BAD_REQUEST);
         } else {
             onFailed(cause);
         }
     }
 
     @Override
-    public void onFailed(Throwable why) {
-        boolean isPeersFault =
-                why instanceof IOException
-                        || why instanceof DecoderException
-                        || why instanceof Http2Exception;
-        if (isPeersFault) {
-            LOG.debug("{}: {}", channel.remoteAddress(), why.toString());
+    public void onFailed(Throwable cause) {
+        boolean causedByPeer =
+                cause instanceof IOException
+                        || cause instanceof DecoderException
+                        || cause instanceof Http2Exception;
+        if (causedByPeer) {
+            LOG.debug("Connection with {} failed: {}", channel.remoteAddress(), cause.toString());
         } else {
-            LOG.error("{}: closed after an error", channel.remoteAddress(), why);
+            LOG.error(
+                    "Closing HTTP connection from {} after an unexpected error",
+                    channel.remoteAddress(),
+                    cause);
         }
         channel.close();
     }
 
-    /** Some bytes were read; they need not make a request yet. */
-    void bytesArrived() {
+    /** Starts the request timeout when the first bytes of a request arrive. */
+    void onBytesRead() {
         if (phase == Phase.IDLE) {
             phase = Phase.RECEIVING;
-            deadline.set(service.limits().requestTimeout());
+            deadline.set(listenerContext.limits().requestTimeout());
         }
     }
 
     @Override
-    public boolean takes(HttpObject part) {
+    public boolean canHandle(HttpObject part) {
         return switch (phase) {
             case IDLE, RECEIVING, DRAINING -> true;
-            case ANSWERING, WRITING -> reception().wants(part);
-            case LEAVING -> false;
+            case HANDLING, WRITING -> currentRequest().canAccept(part);
+            case CLOSING -> false;
         };
     }
 
     @Override
-    public void take(HttpObject part) {
-        bytesArrived();
+    public void handle(HttpObject part) {
+        onBytesRead();
         if (part instanceof HttpRequest head) {
-            reception = newReception(RequestHead.of(head));
-            if (reception.memory().isDenied()) {
-                reception.close();
-                reception = null;
+            currentRequest = newReception(RequestHead.of(head));
+            if (currentRequest.memory().isDenied()) {
+                currentRequest.close();
+                currentRequest = null;
                 abort();
                 return;
             }
         }
         if (part.decoderResult().isFailure()) {
-            refuse(statusOf(part.decoderResult().cause()));
+            reject(statusOf(part.decoderResult().cause()));
             return;
         }
         if (part instanceof HttpRequest) {
-            begin(reception());
+            beginRequest(currentRequest());
         }
         if (part instanceof HttpContent content) {
-            collect(reception(), content);
+            handleContent(currentRequest(), content);
         }
     }
 
-    private Reception newReception(RequestHead head) {
-        if (reception != null) {
-            reception.close();
+    private InboundRequest newReception(RequestHead head) {
+        if (currentRequest != null) {
+            currentRequest.close();
         }
-        return new Reception(service, head, channel.eventLoop(), memory, this::shed);
+        return new InboundRequest(listenerContext, head, channel.eventLoop(), memory, this::shed);
     }
 
     /** Ends the current request if the memory budget has shed it. */
     private void shed() {
-        Reception current = reception;
+        InboundRequest current = currentRequest;
         if (current == null || !current.memory().isShed()) {
             return;
         }
-        if (phase == Phase.RECEIVING || phase == Phase.ANSWERING) {
-            refuse(current.memory().shedStatus());
+        if (phase == Phase.RECEIVING || phase == Phase.HANDLING) {
+            reject(current.memory().shedStatus());
         }
-        if (phase == Phase.LEAVING && current.memory().isMostlyBody()) {
+        if (phase == Phase.CLOSING && current.memory().isMostlyBody()) {
             lingerEndNanos = System.nanoTime();
         } else {
             abort();
@@ -242,7 +247,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
 
     /** Closes the connection or stream without waiting for the client to read. */
     private void abort() {
-        phase = Phase.LEAVING;
+        phase = Phase.CLOSING;
         channel.unsafe().close(channel.newPromise());
     }
 
@@ -254,112 +259,117 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         };
     }
 
-    private void begin(Reception begun) {
-        if (tooMany) {
-            begun.refuse(HttpResponseStatus.SERVICE_UNAVAILABLE);
+    private void beginRequest(InboundRequest request) {
+        if (overLimit) {
+            request.reject(HttpResponseStatus.SERVICE_UNAVAILABLE);
         } else {
-            begun.begin(info());
+            request.route(info());
         }
-        if (begun.refusal().isPresent()) {
-            if (begun.head().hasBody()) {
-                answer(begun);
+        if (request.rejection().isPresent()) {
+            if (request.head().hasBody()) {
+                dispatch(request);
             }
-        } else if (begun.isStreamed()) {
-            begun.stream(this::bodyWanted);
-            answer(begun);
+        } else if (request.isStreamed()) {
+            request.startStreaming(this::onBodyDemand);
+            dispatch(request);
         } else {
-            deadline.set(begun.bodyTimeout());
-            invite(begun);
+            deadline.set(request.bodyTimeout());
+            sendContinueIfExpected(request);
         }
     }
 
-    /** Lets a client send its body that waits to be told so. */
-    private void invite(Reception invited) {
-        if (invited.invites()) {
+    /** Sends {@code 100 Continue} if the client is waiting for it. */
+    private void sendContinueIfExpected(InboundRequest request) {
+        if (request.claimContinue()) {
             channel.writeAndFlush(
                     new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         }
     }
 
-    /** The one who answers reads on in the body. */
-    private void bodyWanted() {
-        if (phase == Phase.ANSWERING || phase == Phase.WRITING) {
-            if (reception().isReadingDeferredBody()) {
-                deadline.set(reception().bodyTimeout());
+    /** Resumes reading when the handler requests more of a streamed body. */
+    private void onBodyDemand() {
+        if (phase == Phase.HANDLING || phase == Phase.WRITING) {
+            if (currentRequest().isReadingDeferredBody()) {
+                deadline.set(currentRequest().bodyTimeout());
             }
-            received(reception());
-            inbox.proceed();
+            onBodyProgress(currentRequest());
+            inboundQueue.drain();
         }
     }
 
-    private void collect(Reception receiving, HttpContent content) {
+    private void handleContent(InboundRequest request, HttpContent content) {
         if (phase == Phase.DRAINING) {
-            receiving.drop(content);
-            if (receiving.isWhole()) {
-                next();
+            request.discard(content);
+            if (request.isComplete()) {
+                awaitNextRequest();
             }
-        } else if (phase == Phase.RECEIVING || receiving.wants(content)) {
-            receiving.take(content).ifPresentOrElse(this::refuse, () -> received(receiving));
+        } else if (phase == Phase.RECEIVING || request.canAccept(content)) {
+            request.addContent(content)
+                    .ifPresentOrElse(this::reject, () -> onBodyProgress(request));
         }
     }
 
-    private void received(Reception receiving) {
-        if (phase == Phase.RECEIVING && receiving.isWhole()) {
-            answer(receiving);
+    private void onBodyProgress(InboundRequest request) {
+        if (phase == Phase.RECEIVING && request.isComplete()) {
+            dispatch(request);
         } else if (phase == Phase.RECEIVING) {
-            receiving.extendOnProgress(deadline);
-        } else if (phase == Phase.ANSWERING && receiving.waitsForClient()) {
-            if (receiving.isReadingDeferredBody()) {
-                receiving.extendOnProgress(deadline);
+            request.extendOnProgress(deadline);
+        } else if (phase == Phase.HANDLING && request.waitsForClient()) {
+            if (request.isReadingDeferredBody()) {
+                request.extendOnProgress(deadline);
             } else {
-                deadline.set(receiving.bodyTimeout());
+                deadline.set(request.bodyTimeout());
             }
-            invite(receiving);
-        } else if (phase == Phase.ANSWERING) {
-            deadline.set(receiving.answerTimeout());
+            sendContinueIfExpected(request);
+        } else if (phase == Phase.HANDLING) {
+            deadline.set(request.responseTimeout());
         }
     }
 
-    /** The request is wrong in a way that leaves nothing to go on with. */
-    private void refuse(HttpResponseStatus status) {
+    /** Rejects the request after an unrecoverable error and closes the connection. */
+    private void reject(HttpResponseStatus status) {
         if (phase == Phase.WRITING || phase == Phase.DRAINING) {
             channel.close();
         } else {
-            asked++; // what the route says of a body that breaks off comes too late
-            giveUp("refused with " + status);
-            service.counters().refused(status.code());
-            respond(Problem.of(status), false);
+            generation++; // ignore the route's response to the aborted body
+            abortRequest("Request rejected with status " + status);
+            listenerContext.counters().rejected(status.code());
+            respond(ProblemResponse.of(status), false);
         }
     }
 
-    private void answer(Reception whole) {
-        phase = Phase.ANSWERING;
-        deadline.set(whole.answerTimeout());
-        if (whole.refusal().isPresent()) {
-            HttpResponseStatus status = whole.refusal().get();
-            service.counters().refused(status.code());
-            respond(Problem.of(status), HARMLESS.contains(status));
+    private void dispatch(InboundRequest request) {
+        phase = Phase.HANDLING;
+        deadline.set(request.responseTimeout());
+        if (request.rejection().isPresent()) {
+            HttpResponseStatus status = request.rejection().get();
+            listenerContext.counters().rejected(status.code());
+            respond(ProblemResponse.of(status), KEEP_ALIVE_REJECTIONS.contains(status));
             return;
         }
         try {
-            if (whole.upgrade().isPresent()) {
-                upgrade(whole, whole.upgrade().get());
+            if (request.upgrade().isPresent()) {
+                upgrade(request, request.upgrade().get());
             } else {
-                ask(whole);
+                invokeHandler(request);
             }
         } catch (RuntimeException | LinkageError e) {
-            fail(whole.head().path(), e);
+            fail(request.head().path(), e);
         }
     }
 
-    private void ask(Reception whole) {
-        long question = ++asked;
-        whole.handle()
+    private void invokeHandler(InboundRequest request) {
+        long requestGeneration = ++generation;
+        request.handle()
                 .whenComplete(
-                        (response, failure) -> inLoop(() -> answered(question, response, failure)));
+                        (response, failure) ->
+                                runOnEventLoop(
+                                        () ->
+                                                onHandlerComplete(
+                                                        requestGeneration, response, failure)));
     }
 
-    private void inLoop(Runnable task) {
+    private void runOnEventLoop(Runnable task) {
         if (channel.eventLoop().inEventLoop()) {
             task.run();
         } else {
@@ -367,28 +377,28 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    private void answered(
-            long question, @Nullable HttpResponse response, @Nullable Throwable failure) {
-        if (question != asked || phase != Phase.ANSWERING) {
+    private void onHandlerComplete(
+            long requestGeneration, @Nullable HttpResponse response, @Nullable Throwable failure) {
+        if (requestGeneration != generation || phase != Phase.HANDLING) {
             if (response != null) {
                 OutgoingBody.discard(response);
             }
-        } else if (reception().memory().isDenied()) {
+        } else if (currentRequest().memory().isDenied()) {
             if (response != null) {
                 OutgoingBody.discard(response);
             }
-            refuse(reception().memory().shedStatus());
+            reject(currentRequest().memory().shedStatus());
         } else if (response != null) {
             respond(response, true);
         } else {
-            fail(reception().head().path(), failure);
+            fail(currentRequest().head().path(), failure);
         }
     }
 
     private void fail(String path, @Nullable Throwable failure) {
-        LOG.error("The route of {} failed", path, failure);
-        if (phase == Phase.ANSWERING) {
-            respond(Problem.of(HttpResponseStatus.INTERNAL_SERVER_ERROR), true);
+        LOG.error("HTTP route failed to handle a request for {}", path, failure);
+        if (phase == Phase.HANDLING) {
+            respond(ProblemResponse.of(HttpResponseStatus.INTERNAL_SERVER_ERROR), true);
         }
     }
 
@@ -398,19 +408,24 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
             abort();
             return;
         }
-        Reception answered = reception();
-        served++;
-        last = last || served == service.limits().requestsMax();
-        boolean keep = keepAlive && !last && answered.head().isKeepAlive() && answered.endsSoon();
+        InboundRequest request = currentRequest();
+        responseCount++;
+        closeAfterResponse =
+                closeAfterResponse || responseCount == listenerContext.limits().requestsMax();
+        boolean keepOpen =
+                keepAlive
+                        && !closeAfterResponse
+                        && request.head().isKeepAlive()
+                        && request.isDrainable();
         phase = Phase.WRITING;
-        asked++;
-        responder.respond(answered.head(), response, keep);
+        generation++;
+        responseWriter.respond(request.head(), response, keepOpen);
     }
 
     @Override
     public void onWritten(int bytes) {
-        if (reception != null) {
-            reception.written(bytes);
+        if (currentRequest != null) {
+            currentRequest.written(bytes);
         }
     }
 
@@ -419,101 +434,106 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         if (phase != Phase.WRITING) {
             return;
         }
-        reception().answered();
+        currentRequest().complete();
         if (!keepAlive) {
-            leave();
-        } else if (reception().isWhole()) {
-            next();
+            closeGracefully();
+        } else if (currentRequest().isComplete()) {
+            awaitNextRequest();
         } else {
             phase = Phase.DRAINING;
-            deadline.set(service.limits().requestTimeout());
-            inbox.proceed();
+            deadline.set(listenerContext.limits().requestTimeout());
+            inboundQueue.drain();
         }
     }
 
-    private void next() {
-        reception().close();
-        reception = null;
+    private void awaitNextRequest() {
+        currentRequest().close();
+        currentRequest = null;
         phase = Phase.IDLE;
-        deadline.set(service.limits().idleTimeout());
-        inbox.proceed();
+        deadline.set(listenerContext.limits().idleTimeout());
+        inboundQueue.drain();
     }
 
-    /** A socket that is closed with input unread would destroy the answer on its way. */
-    private void leave() {
-        phase = Phase.LEAVING;
-        inbox.drop();
-        inbox.read(true);
+    /**
+     * Performs a lingering close: closing a socket with unread input could discard the response in
+     * flight.
+     */
+    private void closeGracefully() {
+        phase = Phase.CLOSING;
+        inboundQueue.clear();
+        inboundQueue.setAutoRead(true);
         lingerEndNanos =
                 System.nanoTime()
-                        + (reception().isWhole() ? 0 : service.limits().requestTimeout().toNanos());
+                        + (currentRequest().isComplete()
+                                ? 0
+                                : listenerContext.limits().requestTimeout().toNanos());
         if (channel instanceof DuplexChannel duplex
                 && channel.pipeline().get(SslHandler.class) == null) {
             duplex.shutdownOutput();
             deadline.set(LINGER);
             return;
         }
-        if (channel instanceof DuplexChannel && !reception().isWhole()) {
+        if (channel instanceof DuplexChannel && !currentRequest().isComplete()) {
             deadline.set(LINGER);
             return;
         }
-        if (channel instanceof Http2StreamChannel && !reception().isWhole()) {
-            // RFC 9113 section 8.1: the answer counts, though the client is not heard out.
+        if (channel instanceof Http2StreamChannel && !currentRequest().isComplete()) {
+            // RFC 9113 section 8.1: stop the request body without invalidating the response.
             channel.write(new DefaultHttp2ResetFrame(Http2Error.NO_ERROR));
         }
         channel.close();
     }
 
-    private void upgrade(Reception whole, HttpUpgrade upgrade) {
-        var answer = upgrade.answer(whole.request());
-        if (answer instanceof HttpUpgrade.Refused refused) {
-            respond(refused.response(), true);
-        } else if (!inbox.isEmpty() || channel instanceof Http2StreamChannel) {
-            respond(Problem.of(HttpResponseStatus.BAD_REQUEST), false);
-        } else if (answer instanceof HttpUpgrade.Accepted accepted) {
-            service.counters().upgraded();
-            whole.answered();
-            phase = Phase.LEAVING;
-            Http1.leave(this, channel, accepted);
+    private void upgrade(InboundRequest request, HttpUpgrade upgrade) {
+        var result = upgrade.handle(request.request());
+        if (result instanceof HttpUpgrade.Rejected rejected) {
+            respond(rejected.response(), true);
+        } else if (!inboundQueue.isEmpty() || channel instanceof Http2StreamChannel) {
+            respond(ProblemResponse.of(HttpResponseStatus.BAD_REQUEST), false);
+        } else if (result instanceof HttpUpgrade.Accepted accepted) {
+            listenerContext.counters().upgraded();
+            request.complete();
+            phase = Phase.CLOSING;
+            Http1Pipeline.switchProtocols(this, channel, accepted);
         }
     }
 
-    private void timeOut() {
-        if (phase != Phase.RECEIVING && phase != Phase.ANSWERING) {
+    private void onTimeout() {
+        if (phase != Phase.RECEIVING && phase != Phase.HANDLING) {
             channel.close();
             return;
         }
-        service.counters().timedOut();
-        if (reception == null) {
-            reception = newReception(RequestHead.unknown());
+        listenerContext.counters().timedOut();
+        if (currentRequest == null) {
+            currentRequest = newReception(RequestHead.placeholder());
         }
-        boolean isClientLate = phase == Phase.RECEIVING || reception.waitsForClient();
-        refuse(
+        boolean isClientLate = phase == Phase.RECEIVING || currentRequest.waitsForClient();
+        reject(
                 isClientLate
                         ? HttpResponseStatus.REQUEST_TIMEOUT
                         : HttpResponseStatus.SERVICE_UNAVAILABLE);
     }
 
-    /** Whoever makes the answer or reads the body is told that it is of no use any more. */
-    private void giveUp(String why) {
-        responder.cancel();
-        if (reception != null) {
-            reception.gone(new IOException(why));
+    /** Cancels the response stream and notifies the handler and the request body's subscriber. */
+    private void abortRequest(String reason) {
+        responseWriter.cancel();
+        if (currentRequest != null) {
+            currentRequest.abort(new IOException(reason));
         }
     }
 
-    /** What is known of the client; asked for once, as it takes some work with TLS. */
+    /** Returns the connection info, cached because it is expensive to compute with TLS. */
     private ConnectionInfo info() {
         if (info == null) {
-            info = service.describe().apply(channel);
+            info = listenerContext.infoProvider().apply(channel);
         }
         return info;
     }
 
-    private Reception reception() {
-        if (reception == null) {
-            throw new IllegalStateException("no request");
+    private InboundRequest currentRequest() {
+        if (currentRequest == null) {
+            throw new IllegalStateException("No request in progress");
         }
-        return reception;
+        return currentRequest;
     }
 }

@@ -6,18 +6,18 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What one listener counts. Any thread. */
+/** The HTTP metrics of one listener. Thread-safe. */
 final class HttpCounters {
-    private static final int CLASSES = 6;
+    private static final int STATUS_CLASSES = 6;
 
-    private final LongAdder[] responses = new LongAdder[CLASSES];
-    private final Map<Integer, LongAdder> refusals = new ConcurrentHashMap<>();
+    private final LongAdder[] responses = new LongAdder[STATUS_CLASSES];
+    private final Map<Integer, LongAdder> rejections = new ConcurrentHashMap<>();
     private final LongAdder timeouts = new LongAdder();
     private final LongAdder upgrades = new LongAdder();
-    private final LongAdder broken = new LongAdder();
+    private final LongAdder abortedResponses = new LongAdder();
 
     HttpCounters() {
-        for (int i = 0; i < CLASSES; i++) {
+        for (int i = 0; i < STATUS_CLASSES; i++) {
             responses[i] = new LongAdder();
         }
     }
@@ -26,18 +26,18 @@ final class HttpCounters {
         responses[status / 100].increment();
     }
 
-    /** No route was asked, or its answer did not come. */
-    void refused(int status) {
-        refusals.computeIfAbsent(status, first -> new LongAdder()).increment();
+    /** Counts a request that the listener rejected or that a route did not respond to in time. */
+    void rejected(int status) {
+        rejections.computeIfAbsent(status, key -> new LongAdder()).increment();
     }
 
     void timedOut() {
         timeouts.increment();
     }
 
-    /** The body of an answer ended too early. */
-    void broken() {
-        broken.increment();
+    /** Counts a response whose body ended prematurely. */
+    void responseAborted() {
+        abortedResponses.increment();
     }
 
     void upgraded() {
@@ -45,7 +45,7 @@ final class HttpCounters {
     }
 
     void collect(Sink sink, String listener) {
-        for (int i = 1; i < CLASSES; i++) {
+        for (int i = 1; i < STATUS_CLASSES; i++) {
             sink.counter(
                     "patchbay_http_responses_total",
                     "HTTP responses",
@@ -55,11 +55,12 @@ final class HttpCounters {
                     "status",
                     i + "xx");
         }
-        refusals.forEach(
+        rejections.forEach(
                 (status, count) ->
                         sink.counter(
                                 "patchbay_http_refusals_total",
-                                "HTTP requests that no route has answered",
+                                "HTTP requests rejected by the listener without a"
+                                        + " response from a route",
                                 (double) count.sum(),
                                 "listener",
                                 listener,
@@ -67,19 +68,19 @@ final class HttpCounters {
                                 status.toString()));
         sink.counter(
                 "patchbay_http_timeouts_total",
-                "HTTP connections ended because a request or an answer did not come in time",
+                "HTTP connections closed after a request or response timeout",
                 (double) timeouts.sum(),
                 "listener",
                 listener);
         sink.counter(
                 "patchbay_http_broken_responses_total",
-                "HTTP responses whose body could not be sent whole, as it failed where it is made",
-                (double) broken.sum(),
+                "HTTP responses aborted because the body publisher failed",
+                (double) abortedResponses.sum(),
                 "listener",
                 listener);
         sink.counter(
                 "patchbay_http_upgrades_total",
-                "Connections that another protocol took over from HTTP",
+                "HTTP connections upgraded to another protocol",
                 (double) upgrades.sum(),
                 "listener",
                 listener);

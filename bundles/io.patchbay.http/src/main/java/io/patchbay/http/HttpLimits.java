@@ -8,10 +8,10 @@ import java.time.Duration;
  * @param headersMax headers that a request may have
  * @param requestsMax requests until it is closed; 0 = any number
  * @param streamsMax requests at the same time over HTTP/2; 0 = there is no HTTP/2
- * @param compressionBytes from which length on answers are compressed; 0 = none are
+ * @param compressionMinBytes from which length on answers are compressed; 0 = none are
  * @param requestTimeout from the first byte of a request to its last; restarts while the body makes
  *     progress
- * @param answerTimeout from the last byte of a request to the route's answer
+ * @param responseTimeout from the last byte of a request to the route's answer
  * @param idleTimeout between requests
  */
 record HttpLimits(
@@ -21,7 +21,7 @@ record HttpLimits(
         int bodyBytes,
         int requestsMax,
         int streamsMax,
-        int compressionBytes,
+        int compressionMinBytes,
         Duration requestTimeout,
-        Duration answerTimeout,
+        Duration responseTimeout,
         Duration idleTimeout) {}

@@ -1,7 +1,7 @@
 package io.patchbay.http;
 
 import io.netty.channel.Channel;
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
@@ -36,8 +36,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An HTTP listener; each configuration of the factory PID is another one, named by its file. Its
- * socket is open while a route or an upgrade is mounted on it. Any thread.
+ * An HTTP listener. Each configuration of the factory PID creates one, named after its file. The
+ * socket is open while at least one route or upgrade is mounted. Thread-safe.
  */
 @Component(
         name = HttpListener.PID,
@@ -51,96 +51,96 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
 
-    /** How long requests and sessions may take to end when the listener closes. */
-    private static final Duration GRACE = Duration.ofSeconds(2);
+    /** The time allowed for requests and sessions to finish when the listener closes. */
+    private static final Duration SHUTDOWN_GRACE_PERIOD = Duration.ofSeconds(2);
 
     @ObjectClassDefinition(name = "HTTP listener")
     @interface Config {
         @AttributeDefinition(description = "Address to listen on")
         String host() default "127.0.0.1";
 
-        @AttributeDefinition(description = "TCP port; 0 = any free one, -1 = none")
+        @AttributeDefinition(description = "TCP port; 0 = any free port, -1 = no TCP")
         int port() default 18080;
 
-        @AttributeDefinition(description = "Unix domain socket to listen on as well; empty = none")
+        @AttributeDefinition(description = "Path of an additional Unix domain socket; empty = none")
         String unix_path() default "";
 
-        @AttributeDefinition(description = "Who may connect to the Unix domain socket")
+        @AttributeDefinition(description = "File permissions of the Unix domain socket")
         String unix_permissions() default "rw-rw----";
 
-        @AttributeDefinition(description = "Connections that wait to be accepted")
+        @AttributeDefinition(description = "Maximum length of the accept queue")
         int backlog() default 1024;
 
-        @AttributeDefinition(description = "Connections open at the same time; 0 = no limit")
+        @AttributeDefinition(description = "Maximum concurrent connections; 0 = no limit")
         int connections_max() default 100_000;
 
         @AttributeDefinition(
-                description = "Those of one address, unless it is a trusted proxy; 0 = no limit")
+                description =
+                        "Maximum connections per client address, except trusted"
+                                + " proxies; 0 = no limit")
         int connections_per_address_max() default 0;
 
-        @AttributeDefinition(description = "Longest first line of a request")
+        @AttributeDefinition(description = "Maximum length of the request line")
         int url_limit_bytes() default 8_192;
 
-        @AttributeDefinition(description = "All headers of a request together")
+        @AttributeDefinition(description = "Maximum total size of the request headers")
         int header_limit_bytes() default 16_384;
 
-        @AttributeDefinition(description = "Headers that a request may have")
+        @AttributeDefinition(description = "Maximum number of headers per request")
         int headers_max() default 100;
 
-        @AttributeDefinition(description = "Largest body of a request")
+        @AttributeDefinition(description = "Maximum size of a request body")
         int body_limit_bytes() default 1_048_576;
 
-        @AttributeDefinition(description = "The bodies of all requests at one time together")
+        @AttributeDefinition(description = "Memory limit for all buffered request bodies")
         long bodies_limit_bytes() default 67_108_864;
 
-        @AttributeDefinition(
-                description = "What a request may take from its first byte to its last")
+        @AttributeDefinition(description = "Timeout for receiving a complete request")
         int request_timeout_ms() default 10_000;
 
-        @AttributeDefinition(description = "What a route may take to answer, and a peer to read it")
+        @AttributeDefinition(
+                description =
+                        "Timeout for a route to respond, and for the client to read the response")
         int answer_timeout_ms() default 60_000;
 
-        @AttributeDefinition(description = "How long a connection is kept without a request")
+        @AttributeDefinition(description = "Keep-alive timeout between requests")
         int idle_timeout_ms() default 60_000;
 
-        @AttributeDefinition(description = "Requests until a connection is closed; 0 = any number")
+        @AttributeDefinition(description = "Maximum requests per connection; 0 = no limit")
         int requests_max() default 0;
 
         @AttributeDefinition(
-                description = "Requests at the same time on a connection of HTTP/2; 0 = no HTTP/2")
+                description = "Maximum concurrent streams per HTTP/2 connection; 0 disables HTTP/2")
         int http2_streams_max() default 100;
 
-        @AttributeDefinition(
-                description = "From which length on answers are compressed; 0 = none are")
+        @AttributeDefinition(description = "Minimum response size for gzip; 0 disables compression")
         int compression_min_bytes() default 0;
 
-        @AttributeDefinition(description = "Addresses of proxies that may tell for whom they speak")
+        @AttributeDefinition(description = "Addresses or CIDR ranges of trusted proxies")
         String proxy_trusted() default "";
 
-        @AttributeDefinition(
-                description = "Whether connections begin with the address by the PROXY protocol")
+        @AttributeDefinition(description = "Whether to require a PROXY protocol header")
         boolean proxy_protocol() default false;
 
         @AttributeDefinition(
-                description = "The headers by which these proxies tell it",
+                description = "Forwarding headers that the trusted proxies set",
                 options = {
                     @Option(label = "x-forwarded", value = "x-forwarded"),
                     @Option(label = "forwarded", value = "forwarded")
                 })
         String proxy_headers() default "x-forwarded";
 
-        @AttributeDefinition(description = "Who may show answers in a frame; empty = everybody")
+        @AttributeDefinition(description = "X-Frame-Options header; empty = omit")
         String header_x_frame_options() default "SAMEORIGIN";
 
-        @AttributeDefinition(description = "What pages may load and run; empty = anything")
+        @AttributeDefinition(description = "Content-Security-Policy header; empty = omit")
         String header_content_security_policy() default "";
 
         @AttributeDefinition(
-                description =
-                        "For how long browsers use nothing but TLS, if this does; 0 = no word")
+                description = "Strict-Transport-Security max-age on TLS listeners; 0 = omit")
         int header_strict_transport_security_s() default 0;
 
-        @AttributeDefinition(description = "The name of the server; empty = none")
+        @AttributeDefinition(description = "Server header; empty = omit")
         String header_server() default "";
 
         @AttributeDefinition(description = "PEM files with certificate chains; empty = no TLS")
@@ -149,11 +149,11 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
         @AttributeDefinition(description = "PEM files with the private keys, PKCS#8")
         String tls_key_file() default "";
 
-        @AttributeDefinition(description = "PEM file with the authorities for client certificates")
+        @AttributeDefinition(description = "PEM file with the CAs trusted for client certificates")
         String tls_client_ca_file() default "";
 
         @AttributeDefinition(
-                description = "Whether clients show certificates",
+                description = "Client certificate authentication mode",
                 options = {
                     @Option(label = "none", value = "none"),
                     @Option(label = "want", value = "want"),
@@ -161,18 +161,18 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
                 })
         String tls_client_auth() default "none";
 
-        @AttributeDefinition(description = "Versions of TLS that are spoken")
+        @AttributeDefinition(description = "Enabled TLS versions")
         String tls_protocols() default "TLSv1.3,TLSv1.2";
     }
 
     private final EventLoops loops;
     private final String name;
-    private final Mounts mounts = new Mounts();
+    private final RouteTable routeTable = new RouteTable();
     private final HttpCounters counters = new HttpCounters();
     private final BodyBudget budget = new BodyBudget(0);
     private volatile @Nullable HttpSettings settings;
     private volatile @Nullable Listener listener;
-    private volatile @Nullable String problem;
+    private volatile @Nullable String configError;
     private volatile boolean stopped;
 
     @Activate
@@ -180,27 +180,29 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
         this.loops = loops;
         this.name = HttpSettings.name(properties);
         try {
-            use(HttpSettings.of(properties));
-        } catch (InvalidSetting e) {
-            complain(e);
+            applySettings(HttpSettings.of(properties));
+        } catch (InvalidSettingException e) {
+            reportConfigError(e);
         }
     }
 
-    /** What is wrong is told once; then the former configuration stays in force. */
+    /**
+     * Applies a configuration. If it is invalid, logs the error once and keeps the previous one.
+     */
     @Modified
     public synchronized void modified(Map<String, Object> properties) {
-        HttpSettings former = settings;
+        HttpSettings previous = settings;
         try {
             HttpSettings next = HttpSettings.of(properties);
-            if (former != null) {
-                move(former.listener(), next.listener());
+            if (previous != null) {
+                rebind(previous.listener(), next.listener());
             }
-            use(next);
-        } catch (InvalidSetting e) {
+            applySettings(next);
+        } catch (InvalidSettingException e) {
             LOG.error(
-                    "{}{}",
+                    "Invalid configuration: {}{}",
                     e.getMessage(),
-                    former == null ? "" : "; the former configuration stays in force");
+                    previous == null ? "" : "; keeping the previous configuration");
         }
         openOrClose();
     }
@@ -213,27 +215,27 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void bindRoute(HttpRoute route, Map<String, Object> properties) {
-        if (isMine(properties)) {
-            mounts.add(route);
+        if (targetsThisListener(properties)) {
+            routeTable.add(route);
             openOrClose();
         }
     }
 
     public void unbindRoute(HttpRoute route) {
-        mounts.remove(route);
+        routeTable.remove(route);
         openOrClose();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void bindUpgrade(HttpUpgrade upgrade, Map<String, Object> properties) {
-        if (isMine(properties)) {
-            mounts.add(upgrade);
+        if (targetsThisListener(properties)) {
+            routeTable.add(upgrade);
             openOrClose();
         }
     }
 
     public void unbindUpgrade(HttpUpgrade upgrade) {
-        mounts.remove(upgrade);
+        routeTable.remove(upgrade);
         openOrClose();
     }
 
@@ -244,26 +246,26 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
 
     @Override
     public List<SocketAddress> addresses() {
-        Listener open = listener;
-        return open == null ? List.of() : open.addresses();
+        Listener activeListener = listener;
+        return activeListener == null ? List.of() : activeListener.addresses();
     }
 
     @Override
     public void stopAccepting() {
         stopped = true;
-        Listener open = listener;
-        if (open != null) {
-            open.stopAccepting();
+        Listener activeListener = listener;
+        if (activeListener != null) {
+            activeListener.stopAccepting();
         }
     }
 
     @Override
     public Optional<String> waitingFor() {
-        String trouble = problem;
-        if (trouble != null) {
-            return Optional.of(trouble);
+        String error = configError;
+        if (error != null) {
+            return Optional.of(error);
         }
-        return mounts.isEmpty() || !addresses().isEmpty()
+        return routeTable.isEmpty() || !addresses().isEmpty()
                 ? Optional.empty()
                 : Optional.of(name() + " to listen");
     }
@@ -271,137 +273,144 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     @Override
     public void collect(Sink sink) {
         counters.collect(sink, name());
-        Listener open = listener;
-        if (open != null) {
-            collect(open, sink);
+        Listener activeListener = listener;
+        if (activeListener != null) {
+            collect(activeListener, sink);
         }
         sink.gauge(
                 "patchbay_http_connections",
-                "Open connections, those that another protocol took over included",
-                open == null ? 0 : open.connections(),
+                "Open connections, including upgraded ones",
+                activeListener == null ? 0 : activeListener.connections(),
                 "listener",
                 name());
         sink.gauge(
                 "patchbay_http_bodies_bytes",
-                "Memory that request bodies take",
+                "Memory used by buffered request bodies",
                 (double) budget.used(),
                 "listener",
                 name());
     }
 
-    private void collect(Listener open, Sink sink) {
+    private void collect(Listener activeListener, Sink sink) {
         sink.counter(
                 "patchbay_http_dropped_total",
-                "Connections closed at once because there were too many",
-                (double) open.dropped(),
+                "Connections closed immediately because of a connection limit",
+                (double) activeListener.dropped(),
                 "listener",
                 name());
         sink.counter(
                 "patchbay_http_strangers_total",
-                "Connections closed because they came past the proxies",
-                (double) open.strangers(),
+                "Connections closed because of an untrusted source or an invalid PROXY header",
+                (double) activeListener.untrusted(),
                 "listener",
                 name());
-        open.certificateExpiry()
+        activeListener
+                .certificateExpiry()
                 .ifPresent(
-                        end ->
+                        expiry ->
                                 sink.gauge(
                                         "patchbay_http_certificate_expiry_seconds",
-                                        "When the first certificate ends, since 1970",
-                                        (double) end.getEpochSecond(),
+                                        "Earliest certificate expiry, in seconds since"
+                                                + " the Unix epoch",
+                                        (double) expiry.getEpochSecond(),
                                         "listener",
                                         name()));
     }
 
-    private boolean isMine(Map<String, Object> properties) {
-        Object wanted = properties.get(HttpRoute.LISTENER);
-        return switch (wanted) {
+    private boolean targetsThisListener(Map<String, Object> properties) {
+        Object target = properties.get(HttpRoute.LISTENER);
+        return switch (target) {
             case null -> false;
             case Object[] names -> Arrays.asList(names).contains(name);
             case Collection<?> names -> names.contains(name);
-            default -> wanted.equals(name);
+            default -> target.equals(name);
         };
     }
 
-    private void use(HttpSettings valid) {
-        settings = valid;
-        problem = null;
-        budget.limit(valid.bodiesBytes());
+    private void applySettings(HttpSettings newSettings) {
+        settings = newSettings;
+        configError = null;
+        budget.setLimit(newSettings.bodyMemoryLimitBytes());
     }
 
     private synchronized void openOrClose() {
-        HttpSettings valid = settings;
-        if (mounts.isEmpty()) {
+        HttpSettings currentSettings = settings;
+        if (routeTable.isEmpty()) {
             close();
-        } else if (listener == null && valid != null && !stopped) {
-            open(valid);
+        } else if (listener == null && currentSettings != null && !stopped) {
+            open(currentSettings);
         }
     }
 
     private void close() {
-        Listener open = listener;
+        Listener activeListener = listener;
         listener = null;
-        if (open != null) {
-            open.close(WampError.SYSTEM_SHUTDOWN, GRACE);
+        if (activeListener != null) {
+            activeListener.close(WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD);
         }
     }
 
-    private void open(HttpSettings valid) {
+    private void open(HttpSettings currentSettings) {
         try {
-            listener = Listener.open(loops, valid.listener(), this::accept);
-            problem = null;
-        } catch (InvalidSetting e) {
-            complain(e);
+            listener = Listener.open(loops, currentSettings.listener(), this::accept);
+            configError = null;
+        } catch (InvalidSettingException e) {
+            reportConfigError(e);
         }
     }
 
-    private void complain(InvalidSetting e) {
-        problem = name() + ": " + e.getMessage();
-        LOG.error("{}", e.getMessage());
+    private void reportConfigError(InvalidSettingException e) {
+        configError = name() + ": " + e.getMessage();
+        LOG.error("Cannot start HTTP listener: {}", e.getMessage());
     }
 
     /**
-     * @throws InvalidSetting if it cannot listen as the next settings say; then all is as before
+     * Applies new listener settings, reopening the sockets if necessary.
+     *
+     * @throws InvalidSettingException if the new sockets cannot be opened; the old listener then
+     *     stays active
      */
-    private void move(ListenerSettings former, ListenerSettings next) {
+    private void rebind(ListenerSettings previous, ListenerSettings next) {
         Listener old = listener;
-        if (old == null || stopped || old.adopt(next)) {
+        if (old == null || stopped || old.tryUpdateSettings(next)) {
             return;
         }
-        if (!next.collidesWith(former)) {
+        if (!next.collidesWith(previous)) {
             listener = Listener.open(loops, next, this::accept);
         } else {
             old.stopAccepting();
             try {
                 listener = Listener.open(loops, next, this::accept);
-            } catch (InvalidSetting e) {
+            } catch (InvalidSettingException e) {
                 old.startAccepting();
                 throw e;
             }
         }
-        old.close(WampError.SYSTEM_SHUTDOWN, GRACE);
+        old.close(WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD);
     }
 
-    /** Limits that were changed count for connections that come. */
-    private void accept(Listener by, Channel channel, boolean tooMany) {
-        HttpSettings valid = settings;
-        if (valid == null) {
+    /**
+     * Initializes an accepted channel with the current settings. Later changes do not affect it.
+     */
+    private void accept(Listener acceptedBy, Channel channel, boolean overLimit) {
+        HttpSettings currentSettings = settings;
+        if (currentSettings == null) {
             channel.close();
             return;
         }
-        if (by.settings().tls().isEmpty()) {
+        if (acceptedBy.settings().tls().isEmpty()) {
             channel.config().setRecvByteBufAllocator(loops.loop(channel.eventLoop()).readBuffers());
         }
-        var service =
-                new HttpService(
+        var listenerContext =
+                new ListenerContext(
                         loops,
-                        mounts,
+                        routeTable,
                         counters,
                         budget,
-                        valid.limits(),
-                        valid.forwarding(),
-                        valid.headers(),
-                        of -> by.describe(of, "http"));
-        ProtocolChoice.install(channel, service, tooMany);
+                        currentSettings.limits(),
+                        currentSettings.forwardedHeaders(),
+                        currentSettings.headers(),
+                        accepted -> acceptedBy.connectionInfo(accepted, "http"));
+        ProtocolNegotiator.install(channel, listenerContext, overLimit);
     }
 }

@@ -1,6 +1,6 @@
 package io.patchbay.http;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.transport.netty.ListenerSettings;
 
@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A valid configuration of a listener.
+ * The validated configuration of an HTTP listener.
  *
- * @param name the one that routes ask for, say {@code public}
- * @param bodiesBytes what the request bodies of all connections may take at one time
- * @param headers what all answers have that do not say otherwise
+ * @param name the name by which routes select the listener, such as {@code public}
+ * @param bodyMemoryLimitBytes the memory limit for the buffered request bodies of all connections
+ * @param headers the headers added to every response that does not set them
  */
 record HttpSettings(
         String name,
         ListenerSettings listener,
         HttpLimits limits,
-        long bodiesBytes,
-        Forwarding forwarding,
+        long bodyMemoryLimitBytes,
+        ForwardedHeaders forwardedHeaders,
         Map<String, String> headers) {
 
     private static final int DAY_MS = 86_400_000;
@@ -29,52 +29,56 @@ record HttpSettings(
     private static final int HEADERS_MAX = 1000;
 
     /**
-     * @throws InvalidSetting naming the key that cannot be used
+     * Parses and validates the settings.
+     *
+     * @throws InvalidSettingException if a value is invalid
      */
     static HttpSettings of(Map<String, Object> properties) {
         Settings settings = Settings.of(HttpListener.PID, HttpListener.Config.class, properties);
         String name = name(properties);
         HttpLimits limits = limits(settings);
         ListenerSettings listener = ListenerSettings.of("http-" + name, settings);
-        boolean isStandard =
-                settings.choice("proxy.headers", "x-forwarded", "forwarded").equals("forwarded");
+        boolean useRfc7239 =
+                settings.getChoice("proxy.headers", "x-forwarded", "forwarded").equals("forwarded");
         return new HttpSettings(
                 name,
-                limits.streamsMax() == 0 ? listener : listener.speaking(ProtocolChoice.NAMES),
+                limits.streamsMax() == 0
+                        ? listener
+                        : listener.withAlpnProtocols(ProtocolNegotiator.ALPN_PROTOCOLS),
                 limits,
-                settings.number("bodies.limit.bytes", 0, Long.MAX_VALUE),
-                new Forwarding(listener.proxies(), isStandard),
+                settings.getLong("bodies.limit.bytes", 0, Long.MAX_VALUE),
+                new ForwardedHeaders(listener.proxies(), useRfc7239),
                 headers(settings, listener.tls().isPresent()));
     }
 
-    /** The listener's name, which is a part of the name of its configuration file. */
+    /** Returns the listener name, which is derived from the name of the configuration file. */
     static String name(Map<String, Object> properties) {
         return Settings.instance(HttpListener.PID, properties);
     }
 
     private static HttpLimits limits(Settings settings) {
         return new HttpLimits(
-                settings.integer("url.limit.bytes", BYTES_MIN, 1 << 20),
-                settings.integer("header.limit.bytes", BYTES_MIN, 1 << 20),
-                settings.integer("headers.max", 1, HEADERS_MAX),
-                settings.integer("body.limit.bytes", 0, 1 << 30),
-                settings.integer("requests.max", 0, Integer.MAX_VALUE),
-                settings.integer("http2.streams.max", 0, 10_000),
-                settings.integer("compression.min.bytes", 0, 1 << 30),
+                settings.getInt("url.limit.bytes", BYTES_MIN, 1 << 20),
+                settings.getInt("header.limit.bytes", BYTES_MIN, 1 << 20),
+                settings.getInt("headers.max", 1, HEADERS_MAX),
+                settings.getInt("body.limit.bytes", 0, 1 << 30),
+                settings.getInt("requests.max", 0, Integer.MAX_VALUE),
+                settings.getInt("http2.streams.max", 0, 10_000),
+                settings.getInt("compression.min.bytes", 0, 1 << 30),
                 millis(settings, "request.timeout.ms"),
                 millis(settings, "answer.timeout.ms"),
                 millis(settings, "idle.timeout.ms"));
     }
 
     private static Duration millis(Settings settings, String key) {
-        return Duration.ofMillis(settings.integer(key, 1, DAY_MS));
+        return Duration.ofMillis(settings.getInt(key, 1, DAY_MS));
     }
 
     private static Map<String, String> headers(Settings settings, boolean overTls) {
         var headers = new LinkedHashMap<String, String>();
         headers.put("x-content-type-options", "nosniff");
         for (String name : List.of("x-frame-options", "content-security-policy", "server")) {
-            String value = settings.text("header." + name.replace('-', '.'));
+            String value = settings.getString("header." + name.replace('-', '.'));
             if (value.chars().anyMatch(c -> c < ' ' || c > '~')) {
                 throw settings.invalid("header." + name.replace('-', '.'), "printable ASCII");
             }
@@ -82,7 +86,7 @@ record HttpSettings(
                 headers.put(name, value);
             }
         }
-        int seconds = settings.integer("header.strict.transport.security.s", 0, Integer.MAX_VALUE);
+        int seconds = settings.getInt("header.strict.transport.security.s", 0, Integer.MAX_VALUE);
         if (overTls && seconds > 0) {
             headers.put("strict-transport-security", "max-age=" + seconds);
         }

@@ -4,40 +4,41 @@ import io.netty.channel.ChannelHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
-import io.patchbay.transport.netty.ShutDown;
+import io.patchbay.transport.netty.ShutdownEvent;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.Map;
 
 /**
- * Takes connections over from HTTP, as WebSocket does. Registered as a service with the property
- * {@link HttpRoute#LISTENER}; a listener is open while an upgrade is mounted on it.
+ * Upgrades HTTP connections to another protocol, such as WebSocket. Register it as a service with
+ * the {@link HttpRoute#LISTENER} property. A listener stays open while an upgrade is mounted on it.
  *
- * <p>The connections that were taken over stay with the bundle: it ends them when it leaves.
+ * <p>The registering bundle owns the upgraded connections and must close them when it stops.
  */
 @ConsumerType
 public interface HttpUpgrade {
-    /** The exact path, say {@code /ws}. */
+    /** Returns the exact request path, such as {@code /ws}. */
     String path();
 
     /**
-     * Answers a request for the path, whatever its method and headers. Called on the connection's
-     * event loop; must not block.
+     * Handles a request for the path, regardless of its method and headers. Called on the
+     * connection's event loop; must not block.
      */
-    Answer answer(HttpRequest request);
+    Result handle(HttpRequest request);
 
-    /** What becomes of the connection. */
-    sealed interface Answer {}
+    /** The result of an upgrade request. */
+    sealed interface Result {}
 
-    /** It stays with HTTP. */
-    record Refused(HttpResponse response) implements Answer {}
+    /** Rejects the upgrade with the given response; the connection continues to use HTTP. */
+    record Rejected(HttpResponse response) implements Result {}
 
     /**
-     * The answer is 101 with these headers, besides {@code connection: upgrade}. All HTTP handlers
-     * leave the pipeline and {@code next} comes instead: it is added while the channel is active,
-     * reads every byte that came after the request, and must react to {@link ShutDown}. It may not
-     * keep a buffer that it reads.
+     * Accepts the upgrade. The listener responds with 101, the given headers and {@code connection:
+     * upgrade}, and replaces all HTTP handlers with {@code handler}.
+     *
+     * <p>The handler is added while the channel is active and receives every byte that follows the
+     * request. It must handle {@link ShutdownEvent} and must not retain inbound buffers.
      */
-    record Accepted(Map<String, String> headers, ChannelHandler next) implements Answer {}
+    record Accepted(Map<String, String> headers, ChannelHandler handler) implements Result {}
 }

@@ -10,107 +10,111 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Flow;
 
 /**
- * The body of a request or an answer on its way to the one who reads it. Its subscription may be
- * used by any thread; all else is on the loop.
+ * Publishes an inbound request or response body to a single subscriber. Subscribing and the
+ * subscription are thread-safe; everything else is confined to the event loop.
  */
 final class IncomingBody implements Flow.Publisher<ByteBuffer> {
     private final EventExecutor loop;
-    private final Runnable onWanted;
+    private final Runnable onDemand;
     private final long limit;
     private Flow.@Nullable Subscriber<? super ByteBuffer> reader;
     private @Nullable Throwable failure;
-    private long wanted;
+    private long demand;
     private long length;
-    private boolean isWhole;
-    private boolean isOver;
+    private boolean isComplete;
+    private boolean isTerminated;
 
     /**
-     * @param onWanted told when more is wanted, or nothing any more
-     * @param limit the most bytes that may come
+     * Creates the publisher.
+     *
+     * @param onDemand run when the subscriber requests more or cancels
+     * @param limit the maximum body size in bytes
      */
-    IncomingBody(EventExecutor loop, Runnable onWanted, long limit) {
+    IncomingBody(EventExecutor loop, Runnable onDemand, long limit) {
         this.loop = loop;
-        this.onWanted = onWanted;
+        this.onDemand = onDemand;
         this.limit = limit;
     }
 
     @Override
     public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
-        loop.execute(() -> begin(subscriber));
+        loop.execute(() -> addSubscriber(subscriber));
     }
 
-    /** Whether somebody waits for the next piece. */
-    boolean isWanted() {
-        return wanted > 0 && !isOver;
+    /** Returns whether the subscriber is waiting for another chunk. */
+    boolean hasDemand() {
+        return demand > 0 && !isTerminated;
     }
 
-    /** Whether its reader has left before the end. */
-    boolean isAbandoned() {
-        return isOver && !isWhole && failure == null;
+    /** Returns whether the subscriber canceled before the end of the body. */
+    boolean isCanceled() {
+        return isTerminated && !isComplete && failure == null;
     }
 
-    /** Hands a piece on; only if it is wanted. Returns false if the body is longer than allowed. */
-    boolean push(ByteBuf piece) {
-        int bytes = piece.readableBytes();
+    /**
+     * Publishes a copy of the chunk; requires demand. Returns false if the body exceeds the limit.
+     */
+    boolean push(ByteBuf chunk) {
+        int bytes = chunk.readableBytes();
         length += bytes;
         if (length > limit) {
             return false;
         }
-        if (bytes > 0 && reader != null && !isOver) {
-            wanted--;
+        if (bytes > 0 && reader != null && !isTerminated) {
+            demand--;
             var copy = ByteBuffer.allocate(bytes);
-            piece.readBytes(copy);
+            chunk.readBytes(copy);
             reader.onNext(copy.flip());
         }
         return true;
     }
 
-    /** It is whole. */
-    void finish() {
-        isWhole = true;
-        settle();
+    /** Signals the end of the body. */
+    void complete() {
+        isComplete = true;
+        signalTermination();
     }
 
-    /** Nothing more will come. */
-    void fail(Throwable why) {
-        if (failure == null && !isWhole) {
-            failure = why;
-            settle();
+    /** Signals an error unless the body has already completed or failed. */
+    void fail(Throwable cause) {
+        if (failure == null && !isComplete) {
+            failure = cause;
+            signalTermination();
         }
     }
 
-    private void begin(Flow.Subscriber<? super ByteBuffer> subscriber) {
+    private void addSubscriber(Flow.Subscriber<? super ByteBuffer> subscriber) {
         if (reader != null) {
-            var refused = new BodyWriter(0);
-            refused.fail(new IllegalStateException("the body has a reader"));
-            refused.subscribe(subscriber);
+            var rejected = new BodyWriter(0);
+            rejected.fail(new IllegalStateException("The body already has a subscriber"));
+            rejected.subscribe(subscriber);
             return;
         }
         reader = subscriber;
-        subscriber.onSubscribe(new Reading());
-        settle();
+        subscriber.onSubscribe(new BodySubscription());
+        signalTermination();
     }
 
-    private void settle() {
-        if (reader == null || isOver) {
+    private void signalTermination() {
+        if (reader == null || isTerminated) {
             return;
         }
-        if (isWhole) {
-            isOver = true;
+        if (isComplete) {
+            isTerminated = true;
             reader.onComplete();
         } else if (failure != null) {
-            isOver = true;
+            isTerminated = true;
             reader.onError(failure);
         }
     }
 
-    private final class Reading implements Flow.Subscription {
+    private final class BodySubscription implements Flow.Subscription {
         @Override
-        public void request(long more) {
+        public void request(long count) {
             loop.execute(
                     () -> {
-                        wanted = wanted + more < 0 ? Long.MAX_VALUE : wanted + more;
-                        onWanted.run();
+                        demand = demand + count < 0 ? Long.MAX_VALUE : demand + count;
+                        onDemand.run();
                     });
         }
 
@@ -118,8 +122,8 @@ final class IncomingBody implements Flow.Publisher<ByteBuffer> {
         public void cancel() {
             loop.execute(
                     () -> {
-                        isOver = true;
-                        onWanted.run();
+                        isTerminated = true;
+                        onDemand.run();
                     });
         }
     }

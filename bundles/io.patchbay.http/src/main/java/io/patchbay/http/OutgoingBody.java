@@ -15,168 +15,176 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.Flow;
 
 /**
- * Sends the body of an answer or a request piece by piece, and asks for the next when the peer has
- * room. Its publisher may use any thread; all else is on the loop.
+ * Writes a streamed request or response body, requesting one chunk at a time while the channel is
+ * writable. The publisher may signal on any thread; everything else is confined to the event loop.
  */
 final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
     /** Bodies are written in slices of this size, so that a slow reader's progress is visible. */
     static final int SLICE_BYTES = 32 * 1024;
 
-    /** Who sends the rest. On the loop. */
-    interface Owner {
-        /** A piece went out, or waits for the peer to read. */
+    /** Receives the progress and outcome of the body. Called on the event loop. */
+    interface Callback {
+        /** Called after a chunk was passed to the channel, where it may still be buffered. */
         void onProgress();
 
         /** A slice of the body has been written to the socket. */
         default void onWritten(int bytes) {}
 
-        /** The last piece is to be written as given. */
-        void onEnd(LastHttpContent last);
+        /** Called at the end of the body with the final content, which the callback must write. */
+        void onBodyEnd(LastHttpContent last);
 
-        /** The body is not what was promised: the peer must not take it as whole. */
-        void onBroken(Throwable why);
+        /**
+         * Called if the body fails or has the wrong length. The peer must not see it as complete.
+         */
+        void onBodyError(Throwable cause);
     }
 
     private final Channel channel;
-    private final Owner owner;
+    private final Callback callback;
     private final boolean sendsBody;
-    private final @Nullable Compression compression;
-    private long left;
+    private final @Nullable GzipCompressor compression;
+    private long remainingBytes;
     private Flow.@Nullable Subscription subscription;
-    private boolean isAsked;
-    private boolean isOver;
+    private boolean isRequested;
+    private boolean isTerminated;
 
     /**
-     * @param length of the body; -1 if nobody knows
-     * @param sendsBody false if the peer gets only the head
-     * @param compression null if pieces go out as they are
+     * Creates the subscriber.
+     *
+     * @param length the body length in bytes, or -1 if unknown
+     * @param sendsBody false if only the message head is sent
+     * @param compression the compressor, or null to send chunks uncompressed
      */
     OutgoingBody(
             Channel channel,
-            Owner owner,
+            Callback callback,
             long length,
             boolean sendsBody,
-            @Nullable Compression compression) {
+            @Nullable GzipCompressor compression) {
         this.channel = channel;
-        this.owner = owner;
-        this.left = length;
+        this.callback = callback;
+        this.remainingBytes = length;
         this.sendsBody = sendsBody;
         this.compression = compression;
     }
 
-    /** Tells the one who makes the body of an answer that nobody will read it. */
+    /** Cancels the body stream of a response that will not be sent. */
     static void discard(HttpResponse response) {
-        response.stream().ifPresent(body -> body.subscribe(new Discarding()));
+        response.stream().ifPresent(body -> body.subscribe(new CancelingSubscriber()));
     }
 
-    /** The peer has room again, perhaps. */
-    void proceed() {
-        if (subscription != null && !isAsked && !isOver && channel.isWritable()) {
-            isAsked = true;
+    /** Requests the next chunk if the channel is writable and none is outstanding. */
+    void requestIfWritable() {
+        if (subscription != null && !isRequested && !isTerminated && channel.isWritable()) {
+            isRequested = true;
             subscription.request(1);
         }
     }
 
-    /** Nobody reads it any more. */
+    /** Cancels the subscription and ignores further chunks. */
     void cancel() {
-        isOver = true;
+        isTerminated = true;
         if (subscription != null) {
             subscription.cancel();
         }
     }
 
     @Override
-    public void onSubscribe(Flow.Subscription begun) {
-        inLoop(
+    public void onSubscribe(Flow.Subscription newSubscription) {
+        runOnEventLoop(
                 () -> {
-                    subscription = begun;
-                    if (isOver) {
-                        begun.cancel();
+                    subscription = newSubscription;
+                    if (isTerminated) {
+                        newSubscription.cancel();
                     } else if (sendsBody) {
-                        proceed();
+                        requestIfWritable();
                     } else {
                         cancel();
-                        owner.onEnd(LastHttpContent.EMPTY_LAST_CONTENT);
+                        callback.onBodyEnd(LastHttpContent.EMPTY_LAST_CONTENT);
                     }
                 });
     }
 
     @Override
-    public void onNext(ByteBuffer piece) {
-        inLoop(() -> write(piece));
+    public void onNext(ByteBuffer chunk) {
+        runOnEventLoop(() -> write(chunk));
     }
 
     @Override
-    public void onError(Throwable why) {
-        inLoop(() -> fail(why));
+    public void onError(Throwable cause) {
+        runOnEventLoop(() -> fail(cause));
     }
 
     @Override
     public void onComplete() {
-        inLoop(
+        runOnEventLoop(
                 () -> {
-                    if (left > 0) {
-                        fail(new IOException(left + " bytes are missing"));
-                    } else if (!isOver) {
-                        isOver = true;
-                        owner.onEnd(last());
+                    if (remainingBytes > 0) {
+                        fail(
+                                new IOException(
+                                        "Body ended "
+                                                + remainingBytes
+                                                + " bytes short of its Content-Length"));
+                    } else if (!isTerminated) {
+                        isTerminated = true;
+                        callback.onBodyEnd(lastContent());
                     }
                 });
     }
 
-    private LastHttpContent last() {
+    private LastHttpContent lastContent() {
         return compression == null
                 ? LastHttpContent.EMPTY_LAST_CONTENT
                 : new DefaultLastHttpContent(Unpooled.wrappedBuffer(compression.finish()));
     }
 
-    private void write(ByteBuffer piece) {
-        isAsked = false;
-        if (isOver) {
+    private void write(ByteBuffer chunk) {
+        isRequested = false;
+        if (isTerminated) {
             return;
         }
-        int bytes = piece.remaining();
-        if (left >= 0 && bytes > left) {
+        int bytes = chunk.remaining();
+        if (remainingBytes >= 0 && bytes > remainingBytes) {
             cancel();
-            owner.onBroken(new IOException("more bytes than promised"));
+            callback.onBodyError(new IOException("Body exceeds its Content-Length"));
             return;
         }
-        left = left < 0 ? left : left - bytes;
+        remainingBytes = remainingBytes < 0 ? remainingBytes : remainingBytes - bytes;
         if (bytes > 0) {
             ByteBuf content =
                     compression == null
-                            ? Unpooled.wrappedBuffer(piece)
-                            : Unpooled.wrappedBuffer(compression.add(piece));
-            writeSlices(channel, content, owner);
+                            ? Unpooled.wrappedBuffer(chunk)
+                            : Unpooled.wrappedBuffer(compression.compressChunk(chunk));
+            writeSlices(channel, content, callback);
             channel.flush();
         }
-        proceed();
-        owner.onProgress();
+        requestIfWritable();
+        callback.onProgress();
     }
 
     /** Writes and releases the content, without flushing. */
-    static void writeSlices(Channel channel, ByteBuf content, Owner owner) {
+    static void writeSlices(Channel channel, ByteBuf content, Callback callback) {
         while (content.isReadable()) {
             int bytes = Math.min(content.readableBytes(), SLICE_BYTES);
             channel.write(new DefaultHttpContent(content.readRetainedSlice(bytes)))
                     .addListener(
                             done -> {
                                 if (done.isSuccess()) {
-                                    owner.onWritten(bytes);
+                                    callback.onWritten(bytes);
                                 }
                             });
         }
         content.release();
     }
 
-    private void fail(Throwable why) {
-        if (!isOver) {
-            isOver = true;
-            owner.onBroken(why);
+    private void fail(Throwable cause) {
+        if (!isTerminated) {
+            isTerminated = true;
+            callback.onBodyError(cause);
         }
     }
 
-    private void inLoop(Runnable task) {
+    private void runOnEventLoop(Runnable task) {
         if (channel.eventLoop().inEventLoop()) {
             task.run();
         } else {
@@ -184,17 +192,17 @@ final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
         }
     }
 
-    private static final class Discarding implements Flow.Subscriber<ByteBuffer> {
+    private static final class CancelingSubscriber implements Flow.Subscriber<ByteBuffer> {
         @Override
-        public void onSubscribe(Flow.Subscription begun) {
-            begun.cancel();
+        public void onSubscribe(Flow.Subscription newSubscription) {
+            newSubscription.cancel();
         }
 
         @Override
-        public void onNext(ByteBuffer piece) {}
+        public void onNext(ByteBuffer chunk) {}
 
         @Override
-        public void onError(Throwable why) {}
+        public void onError(Throwable cause) {}
 
         @Override
         public void onComplete() {}

@@ -4,15 +4,15 @@ import io.netty.buffer.ByteBuf;
 
 import java.util.Arrays;
 
-/** The body of the request that is coming in; grows with what has arrived. On the loop. */
+/** Aggregates a request body in an array that grows as data arrives. Confined to the event loop. */
 final class RequestBody {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     private final BodyBudget budget;
     private final RequestMemory memory;
     private final long maxCapacity;
     private boolean trusted;
-    private byte[] bytes = NOTHING;
+    private byte[] bytes = EMPTY;
     private int length;
     private int reserved;
 
@@ -26,32 +26,34 @@ final class RequestBody {
         return length;
     }
 
-    /** Appends what came. Returns false if the listener's budget does not allow that now. */
+    /** Appends a chunk. Returns false if the listener's memory budget is exhausted. */
     boolean append(ByteBuf content) {
-        int more = content.readableBytes();
-        if (more == 0) {
+        int chunkLength = content.readableBytes();
+        if (chunkLength == 0) {
             return true;
         }
-        if (length + more > bytes.length && !grow(length + more)) {
+        if (length + chunkLength > bytes.length && !grow(length + chunkLength)) {
             return false;
         }
-        content.readBytes(bytes, length, more);
-        length += more;
+        content.readBytes(bytes, length, chunkLength);
+        length += chunkLength;
         return true;
     }
 
-    /** The whole body. It counts until {@link #drop}. */
+    /**
+     * Removes and returns the body. It counts against the budget until {@link #release} is called.
+     */
     byte[] take() {
-        byte[] whole = length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
-        bytes = NOTHING;
+        byte[] body = length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
+        bytes = EMPTY;
         length = 0;
-        return whole;
+        return body;
     }
 
-    void drop() {
-        budget.giveBack(reserved, trusted);
+    void release() {
+        budget.release(reserved, trusted);
         reserved = 0;
-        bytes = NOTHING;
+        bytes = EMPTY;
         length = 0;
     }
 
@@ -64,12 +66,12 @@ final class RequestBody {
         if (reserved == 0) {
             trusted = memory.isTrusted();
         }
-        if (!budget.take(reserved, capacity, trusted)) {
+        if (!budget.tryReserve(reserved, capacity, trusted)) {
             return false;
         }
         // Charged twice, because growing and decoding both copy the body.
         if (!memory.reserve(2L * (capacity - reserved))) {
-            budget.giveBack(capacity - reserved, trusted);
+            budget.release(capacity - reserved, trusted);
             return false;
         }
         reserved = capacity;

@@ -21,32 +21,34 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A request whose head was read, and whether it can be answered at all.
+ * A parsed request line and headers, with their validation.
  *
- * @param target empty if it is malformed
- * @param authority the host that is meant; empty if that is not clear
+ * @param target the request target; empty if malformed
+ * @param authority the requested host; empty if missing, invalid or ambiguous
  */
-record RequestHead(HttpRequest head, Optional<Target> target, Optional<Authority> authority) {
-    private static final byte[] NOTHING = {};
+record RequestHead(
+        HttpRequest head, Optional<RequestTarget> target, Optional<Authority> authority) {
+    private static final byte[] EMPTY = {};
 
-    /** What Netty adds to the headers of HTTP/2 begins so. */
-    private static final String INTERNAL = "x-http2-";
+    /** The prefix of the headers that Netty adds to HTTP/2 requests. */
+    private static final String INTERNAL_HEADER_PREFIX = "x-http2-";
 
     static RequestHead of(HttpRequest head) {
-        Optional<Target> target = Target.parse(head.uri());
-        return new RequestHead(head, target, target.flatMap(valid -> authority(head, valid)));
+        Optional<RequestTarget> target = RequestTarget.parse(head.uri());
+        return new RequestHead(
+                head, target, target.flatMap(parsedTarget -> authority(head, parsedTarget)));
     }
 
-    /** Stands for a request of which the head did not come whole. */
-    static RequestHead unknown() {
+    /** Returns a placeholder for a request whose head was not received completely. */
+    static RequestHead placeholder() {
         return of(new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/"));
     }
 
     /**
-     * RFC 9112 section 3.2: exactly one, which HTTP/1.0 did not know yet; that of an absolute URI
-     * wins.
+     * Determines the host (RFC 9112 section 3.2). Exactly one {@code Host} header is required,
+     * though HTTP/1.0 may omit it. The authority of an absolute URI takes precedence.
      */
-    private static Optional<Authority> authority(HttpRequest head, Target target) {
+    private static Optional<Authority> authority(HttpRequest head, RequestTarget target) {
         List<String> hosts = head.headers().getAll(HttpHeaderNames.HOST);
         if (hosts.isEmpty() && head.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
             return Optional.of(Authority.NONE);
@@ -57,8 +59,8 @@ record RequestHead(HttpRequest head, Optional<Target> target, Optional<Authority
         return Authority.parse(target.authority().isEmpty() ? hosts.get(0) : target.authority());
     }
 
-    /** The reason for which no route is asked, besides that there may be none. */
-    Optional<HttpResponseStatus> refusal(int headersMax) {
+    /** Returns the error status if the request must be rejected before routing. */
+    Optional<HttpResponseStatus> rejection(int headersMax) {
         if (head.protocolVersion().majorVersion() != 1) {
             return Optional.of(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED);
         }
@@ -68,32 +70,32 @@ record RequestHead(HttpRequest head, Optional<Target> target, Optional<Authority
         if (head.headers().size() > headersMax) {
             return Optional.of(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE);
         }
-        if (target.isEmpty() || authority.isEmpty() || isAmbiguous()) {
+        if (target.isEmpty() || authority.isEmpty() || hasAmbiguousLength()) {
             return Optional.of(HttpResponseStatus.BAD_REQUEST);
         }
-        boolean expects = head.headers().contains(HttpHeaderNames.EXPECT);
-        return expects && !HttpUtil.is100ContinueExpected(head)
+        boolean hasExpectHeader = head.headers().contains(HttpHeaderNames.EXPECT);
+        return hasExpectHeader && !HttpUtil.is100ContinueExpected(head)
                 ? Optional.of(HttpResponseStatus.EXPECTATION_FAILED)
                 : Optional.empty();
     }
 
-    /** RFC 9112 section 6: a body whose end two parties might see at different places. */
-    private boolean isAmbiguous() {
+    /** Returns whether two parsers could disagree on where the body ends (RFC 9112 section 6). */
+    private boolean hasAmbiguousLength() {
         HttpHeaders headers = head.headers();
         List<String> encodings = headers.getAll(HttpHeaderNames.TRANSFER_ENCODING);
-        boolean odd =
+        boolean hasUnsupportedEncoding =
                 !encodings.isEmpty()
                         && !(encodings.size() == 1
                                 && encodings.get(0).equalsIgnoreCase("chunked")
                                 && head.protocolVersion().equals(HttpVersion.HTTP_1_1));
-        return odd || headers.getAll(HttpHeaderNames.CONTENT_LENGTH).size() > 1;
+        return hasUnsupportedEncoding || headers.getAll(HttpHeaderNames.CONTENT_LENGTH).size() > 1;
     }
 
     boolean hasBody() {
         return HttpUtil.isTransferEncodingChunked(head) || contentLength() > 0;
     }
 
-    /** 0 if it is not told. */
+    /** Returns the {@code Content-Length}, or 0 if absent. */
     long contentLength() {
         return HttpUtil.getContentLength(head, 0L);
     }
@@ -106,16 +108,16 @@ record RequestHead(HttpRequest head, Optional<Target> target, Optional<Authority
         return HttpUtil.is100ContinueExpected(head);
     }
 
-    /** Whether a body may come in chunks, so that its length need not be known. */
-    boolean knowsChunks() {
+    /** Returns whether the client supports chunked transfer encoding. */
+    boolean supportsChunked() {
         return head.protocolVersion().equals(HttpVersion.HTTP_1_1);
     }
 
-    boolean takesGzip() {
-        return Compression.isAccepted(head.headers().getAll(HttpHeaderNames.ACCEPT_ENCODING));
+    boolean acceptsGzip() {
+        return GzipCompressor.isAccepted(head.headers().getAll(HttpHeaderNames.ACCEPT_ENCODING));
     }
 
-    boolean wantsUpgrade() {
+    boolean isUpgradeRequest() {
         return head.headers().contains(HttpHeaderNames.UPGRADE)
                 && head.headers()
                         .containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE, true);
@@ -126,41 +128,44 @@ record RequestHead(HttpRequest head, Optional<Target> target, Optional<Authority
     }
 
     String path() {
-        return target.map(Target::path).orElse("");
+        return target.map(RequestTarget::path).orElse("");
     }
 
-    /** What an upgrade sees: all as it came. */
+    /** Builds the request for an upgrade, preserving the method. */
     io.patchbay.api.http.HttpRequest forUpgrade(
-            ConnectionInfo peer, Forwarding forwarding, HttpExchange exchange) {
-        return request(head.method().name(), peer, forwarding, exchange);
+            ConnectionInfo peer, ForwardedHeaders forwardedHeaders, HttpExchange exchange) {
+        return request(head.method().name(), peer, forwardedHeaders, exchange);
     }
 
-    /** What a route sees: it answers {@code HEAD} as {@code GET}. */
+    /** Builds the request for a route, presenting {@code HEAD} as {@code GET}. */
     io.patchbay.api.http.HttpRequest forRoute(
-            ConnectionInfo peer, Forwarding forwarding, HttpExchange exchange) {
-        return request(isHead() ? "GET" : head.method().name(), peer, forwarding, exchange);
+            ConnectionInfo peer, ForwardedHeaders forwardedHeaders, HttpExchange exchange) {
+        return request(isHead() ? "GET" : head.method().name(), peer, forwardedHeaders, exchange);
     }
 
     private io.patchbay.api.http.HttpRequest request(
-            String method, ConnectionInfo peer, Forwarding forwarding, HttpExchange exchange) {
-        Target valid = target.orElseThrow();
-        boolean isProxied = forwarding.believes(peer);
-        var client = new Forwarding.Client(peer, authority.orElseThrow());
+            String method,
+            ConnectionInfo peer,
+            ForwardedHeaders forwardedHeaders,
+            HttpExchange exchange) {
+        RequestTarget parsedTarget = target.orElseThrow();
+        boolean isProxied = forwardedHeaders.isTrusted(peer);
+        var client = new ForwardedHeaders.Client(peer, authority.orElseThrow());
         if (isProxied) {
-            client = forwarding.client(peer, client.authority(), head.headers());
+            client = forwardedHeaders.resolveClient(peer, client.authority(), head.headers());
         }
         return new io.patchbay.api.http.HttpRequest(
                 method,
-                uri(client, valid),
-                valid.path(),
-                valid.query(),
-                headers(forwarding, isProxied),
-                NOTHING,
+                uri(client, parsedTarget),
+                parsedTarget.path(),
+                parsedTarget.query(),
+                headers(forwardedHeaders, isProxied),
+                EMPTY,
                 client.connection(),
                 exchange);
     }
 
-    private static TargetUri uri(Forwarding.Client client, Target target) {
+    private static TargetUri uri(ForwardedHeaders.Client client, RequestTarget target) {
         String scheme = client.connection().secure() ? "https" : "http";
         int port = client.authority().port();
         return new TargetUri(
@@ -171,22 +176,25 @@ record RequestHead(HttpRequest head, Optional<Target> target, Optional<Authority
                 target.rawQuery());
     }
 
-    private Map<String, List<String>> headers(Forwarding forwarding, boolean isProxied) {
+    private Map<String, List<String>> headers(
+            ForwardedHeaders forwardedHeaders, boolean isProxied) {
         var headers = new LinkedHashMap<String, List<String>>();
         for (Map.Entry<String, String> header : head.headers()) {
             String name = header.getKey().toLowerCase(Locale.ROOT);
-            boolean isHidden = name.startsWith(INTERNAL) || forwarding.hides(name, isProxied);
+            boolean isHidden =
+                    name.startsWith(INTERNAL_HEADER_PREFIX)
+                            || forwardedHeaders.shouldStrip(name, isProxied);
             if (!isHidden) {
-                headers.computeIfAbsent(name, absent -> new ArrayList<>(1)).add(header.getValue());
+                headers.computeIfAbsent(name, key -> new ArrayList<>(1)).add(header.getValue());
             }
         }
         if (!head.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
             // RFC 9110 section 7.8: HTTP/1.0 has no upgrades.
             headers.remove("upgrade");
         }
-        target.map(Target::authority)
-                .filter(named -> !named.isEmpty())
-                .ifPresent(named -> headers.put("host", List.of(named)));
+        target.map(RequestTarget::authority)
+                .filter(targetHost -> !targetHost.isEmpty())
+                .ifPresent(targetHost -> headers.put("host", List.of(targetHost)));
         return headers;
     }
 }

@@ -34,7 +34,7 @@ final class RequestMemory {
         this.headBytes =
                 REQUEST_BYTES
                         + 2 * sizeOf(head.head())
-                        + DecodeBudget.sizeOf(head.target().map(Target::query).orElse(null));
+                        + DecodeBudget.sizeOf(head.target().map(RequestTarget::query).orElse(null));
         reserve(headBytes);
     }
 

@@ -17,67 +17,69 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** The rules for what an answer looks like on its way. */
+/** Validates route responses and converts them to Netty messages. */
 final class ResponseHead {
-    /** What a listener decides, not a route. */
-    private static final Set<String> OWN_HEADERS =
+    /** Headers that the listener sets and a route cannot override. */
+    private static final Set<String> RESERVED_HEADERS =
             Set.of("connection", "content-length", "date", "keep-alive", "transfer-encoding");
 
     private ResponseHead() {}
 
     /**
-     * A whole answer.
+     * Builds a response with a complete body.
      *
-     * @param usual headers that it has if the route does not say otherwise
-     * @throws IllegalArgumentException if a route gave what HTTP does not allow
+     * @param defaultHeaders the headers to add unless the route sets them
+     * @throws IllegalArgumentException if the status or a header is invalid
      */
-    static DefaultFullHttpResponse whole(
+    static DefaultFullHttpResponse full(
             RequestHead request,
             HttpResponse response,
-            Map<String, String> usual,
+            Map<String, String> defaultHeaders,
             boolean keepAlive) {
         boolean sendsBody = !request.isHead() && mayHaveBody(response.status());
         ByteBuf body =
                 sendsBody && response.body().length > 0
                         ? Unpooled.wrappedBuffer(response.body())
                         : Unpooled.EMPTY_BUFFER;
-        var answer = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status(response), body);
-        HttpHeaders headers = answer.headers();
-        fill(headers, request, response, usual, keepAlive);
+        var message = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status(response), body);
+        HttpHeaders headers = message.headers();
+        addHeaders(headers, request, response, defaultHeaders, keepAlive);
         if (mayHaveBody(response.status())) {
             headers.set(HttpHeaderNames.CONTENT_LENGTH, response.body().length);
         }
-        return answer;
+        return message;
     }
 
     /**
-     * The head of an answer whose body is a stream. Its length, if the route knows it, is checked
-     * by {@link OutgoingBody}; else the body goes in chunks, or ends with the connection.
+     * Builds the head of a streamed response. {@link OutgoingBody} enforces a declared length.
+     * Without one, the body is chunked or delimited by closing the connection.
      *
-     * @param usual headers that it has if the route does not say otherwise
-     * @throws IllegalArgumentException if a route gave what HTTP does not allow
+     * @param defaultHeaders the headers to add unless the route sets them
+     * @throws IllegalArgumentException if the status or a header is invalid
      */
     static DefaultHttpResponse streamed(
             RequestHead request,
             HttpResponse response,
-            Map<String, String> usual,
+            Map<String, String> defaultHeaders,
             boolean keepAlive) {
-        var answer = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status(response));
-        HttpHeaders headers = answer.headers();
-        fill(headers, request, response, usual, keepAlive);
+        var message = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status(response));
+        HttpHeaders headers = message.headers();
+        addHeaders(headers, request, response, defaultHeaders, keepAlive);
         long length = length(response);
         if (length >= 0) {
             headers.set(HttpHeaderNames.CONTENT_LENGTH, length);
-        } else if (mayHaveBody(response.status()) && !request.isHead() && request.knowsChunks()) {
+        } else if (mayHaveBody(response.status())
+                && !request.isHead()
+                && request.supportsChunked()) {
             headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         }
-        return answer;
+        return message;
     }
 
     /**
-     * How long the body of a stream is; -1 if the route does not say it.
+     * Returns the declared {@code Content-Length}, or -1 if absent.
      *
-     * @throws IllegalArgumentException if it says nonsense
+     * @throws IllegalArgumentException if the header is invalid
      */
     static long length(HttpResponse response) {
         for (var header : response.headers().entrySet()) {
@@ -85,7 +87,7 @@ final class ResponseHead {
                 List<String> values = header.getValue();
                 long length = values.size() == 1 ? Long.parseLong(values.get(0)) : -1;
                 if (length < 0) {
-                    throw new IllegalArgumentException("no content-length: " + values);
+                    throw new IllegalArgumentException("Invalid Content-Length: " + values);
                 }
                 return length;
             }
@@ -99,26 +101,27 @@ final class ResponseHead {
 
     private static HttpResponseStatus status(HttpResponse response) {
         if (response.status() < 200 || response.status() > 599) {
-            throw new IllegalArgumentException("no final HTTP status: " + response.status());
+            throw new IllegalArgumentException(
+                    "HTTP status must be from 200 to 599: " + response.status());
         }
         return HttpResponseStatus.valueOf(response.status());
     }
 
-    private static void fill(
+    private static void addHeaders(
             HttpHeaders headers,
             RequestHead request,
             HttpResponse response,
-            Map<String, String> usual,
+            Map<String, String> defaultHeaders,
             boolean keepAlive) {
         response.headers()
                 .forEach(
                         (name, values) -> {
-                            if (!OWN_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+                            if (!RESERVED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
                                 headers.add(name, values);
                             }
                         });
         headers.set(HttpHeaderNames.DATE, DateHeader.now());
-        usual.forEach(
+        defaultHeaders.forEach(
                 (name, value) -> {
                     if (!headers.contains(name)) {
                         headers.set(name, value);

@@ -6,17 +6,19 @@ import io.patchbay.api.transport.ConnectionInfo;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The cookies of a request that are meant for the router. */
+/** Extracts the request cookies whose names have the router's prefix. */
 public final class RouterCookies {
-    private static final int MOST = 10;
+    private static final int MAX_COOKIES = 10;
 
     private RouterCookies() {}
 
-    /** By name; see {@link ConnectionInfo#cookies}. */
+    /**
+     * Returns an immutable map of at most ten cookies by name; see {@link ConnectionInfo#cookies}.
+     */
     public static Map<String, String> of(HttpRequest request) {
         return request.cookies().entrySet().stream()
-                .filter(cookie -> cookie.getKey().startsWith(ConnectionInfo.COOKIES))
-                .limit(MOST)
+                .filter(cookie -> cookie.getKey().startsWith(ConnectionInfo.COOKIE_PREFIX))
+                .limit(MAX_COOKIES)
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 }

@@ -18,13 +18,13 @@ import io.patchbay.transport.netty.ChannelMemory;
 
 import java.util.List;
 
-/** Netty's decoder where whatever two parties could read in two ways is an error. */
+/** A request decoder that rejects ambiguous syntax, to prevent request smuggling. */
 final class StrictRequestDecoder extends HttpRequestDecoder {
     private static final int DELETE = 0x7f;
     private static final ByteProcessor NO_CONTROL =
             value -> value < 0 || (value >= ' ' && value != DELETE);
 
-    private final Runnable bytesArrived;
+    private final Runnable onBytesRead;
     private final int headersMax;
 
     /** The header or trailer fields decoded since the last complete part of a message. */
@@ -35,12 +35,12 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
     /** An upper bound for the line buffer of the superclass, which never shrinks. */
     private long lineBufferBytes;
 
-    /** Whether what comes next is a part of a head, and whether its first line is read. */
+    /** Whether the next bytes belong to a request line or headers. */
     private boolean isInHead = true;
 
-    private boolean hasFirstLine;
+    private boolean hasRequestLine;
 
-    StrictRequestDecoder(HttpLimits limits, Runnable bytesArrived) {
+    StrictRequestDecoder(HttpLimits limits, Runnable onBytesRead) {
         super(
                 new HttpDecoderConfig()
                         .setMaxInitialLineLength(limits.urlBytes())
@@ -50,13 +50,13 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
                         .setUseRfc9112TransferEncoding(true)
                         .setValidateHeaders(true)
                         .setInitialBufferSize(256));
-        this.bytesArrived = bytesArrived;
+        this.onBytesRead = onBytesRead;
         this.headersMax = limits.headersMax();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) throws Exception {
-        bytesArrived.run();
+        onBytesRead.run();
         super.channelRead(ctx, msg);
         if (!ctx.isRemoved()) {
             ChannelMemory.of(ctx.channel())
@@ -80,14 +80,14 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)
             throws Exception {
-        if (isInHead && (isFolded(in) || hasControlInFirstLine(in))) {
+        if (isInHead && (hasFoldedHeader(in) || hasControlInRequestLine(in))) {
             in.skipBytes(in.readableBytes());
-            var refused = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
-            refused.setDecoderResult(
+            var rejected = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
+            rejected.setDecoderResult(
                     DecoderResult.failure(
                             new IllegalArgumentException(
-                                    "a folded header or a control character")));
-            out.add(refused);
+                                    "Folded header or control character in the request line")));
+            out.add(rejected);
             return;
         }
         int before = out.size();
@@ -102,41 +102,44 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
             pendingFields = 0;
             pendingBytes = 0;
             isInHead = out.get(out.size() - 1) instanceof LastHttpContent;
-            hasFirstLine = false;
+            hasRequestLine = false;
         }
     }
 
     @Override
-    protected HttpMessage createMessage(String[] firstLine) throws Exception {
-        hasFirstLine = true;
-        return super.createMessage(firstLine);
+    protected HttpMessage createMessage(String[] requestLine) throws Exception {
+        hasRequestLine = true;
+        return super.createMessage(requestLine);
     }
 
-    /** RFC 9112 section 5.2: others take such a line for a header of its own. */
-    private boolean isFolded(ByteBuf in) {
-        int at = in.readerIndex();
-        boolean isHeader = hasFirstLine;
-        while (at < in.writerIndex()) {
-            byte first = in.getByte(at);
+    /**
+     * Detects obsolete line folding, which other parsers may read as a separate header (RFC 9112
+     * section 5.2).
+     */
+    private boolean hasFoldedHeader(ByteBuf in) {
+        int position = in.readerIndex();
+        boolean isHeader = hasRequestLine;
+        while (position < in.writerIndex()) {
+            byte first = in.getByte(position);
             if (isHeader && (first == ' ' || first == '\t')) {
                 return true;
             }
             if (isHeader && (first == '\r' || first == '\n')) {
                 return false;
             }
-            int end = in.indexOf(at, in.writerIndex(), (byte) '\n');
+            int end = in.indexOf(position, in.writerIndex(), (byte) '\n');
             if (end < 0) {
                 return false;
             }
-            at = end + 1;
+            position = end + 1;
             isHeader = true;
         }
         return false;
     }
 
-    /** RFC 9112 section 3: only some take them for the spaces between the parts of the line. */
-    private boolean hasControlInFirstLine(ByteBuf in) {
-        int begin = hasFirstLine ? -1 : in.forEachByte(ByteProcessor.FIND_NON_CRLF);
+    /** Detects control characters, which some parsers treat as separators (RFC 9112 section 3). */
+    private boolean hasControlInRequestLine(ByteBuf in) {
+        int begin = hasRequestLine ? -1 : in.forEachByte(ByteProcessor.FIND_NON_CRLF);
         int control = begin < 0 ? -1 : in.forEachByte(begin, in.writerIndex() - begin, NO_CONTROL);
         if (control < 0 || in.getByte(control) == '\n') {
             return false;
@@ -145,9 +148,9 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
         return in.getByte(control) != '\r' || (next < in.writerIndex() && in.getByte(next) != '\n');
     }
 
-    /** RFC 9112 section 6.3: may be an attempt at request smuggling, ought to be an error. */
+    /** Rejects the message as a possible request smuggling attempt (RFC 9112 section 6.3). */
     @Override
     protected void handleTransferEncodingChunkedWithContentLength(HttpMessage message) {
-        throw new IllegalArgumentException("both content-length and transfer-encoding");
+        throw new IllegalArgumentException("Request has both Content-Length and Transfer-Encoding");
     }
 }

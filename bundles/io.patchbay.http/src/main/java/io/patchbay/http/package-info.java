@@ -1,7 +1,7 @@
 /**
- * HTTP listeners and the routes that bundles add to them.
+ * HTTP listeners on which bundles mount routes and upgrades, and an HTTP client.
  *
- * <p>For bundles that answer over HTTP.
+ * <p>Exported for bundles that serve or send HTTP requests.
  */
 @Export
 @Version("1.0.0")

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.http.BodyWriter;
-import io.patchbay.api.http.HttpIntake;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.RequestHandling;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,16 +33,16 @@ import java.util.concurrent.TimeUnit;
 
 @Timeout(90)
 class HttpClientTest {
-    private static final int BIG = 8 * 1024 * 1024;
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final int LARGE_BODY_BYTES = 8 * 1024 * 1024;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final ListenerKit kit = new ListenerKit();
-    private final HttpClient client = new HttpClient(kit.loops());
+    private final ListenerFixture fixture = new ListenerFixture();
+    private final HttpClient client = new HttpClient(fixture.loops());
 
     @AfterEach
     void close() {
         client.close();
-        kit.close();
+        fixture.close();
     }
 
     private static ClientRequest request(String method, int port, String path, String body) {
@@ -53,8 +53,8 @@ class HttpClientTest {
                 bytes(body),
                 Optional.empty(),
                 0,
-                LONG,
-                LONG);
+                TIMEOUT,
+                TIMEOUT);
     }
 
     private static ClientRequest upload(int port, Flow.Publisher<ByteBuffer> body, long length) {
@@ -65,26 +65,27 @@ class HttpClientTest {
                 new byte[0],
                 Optional.of(body),
                 length,
-                LONG,
-                LONG);
+                TIMEOUT,
+                TIMEOUT);
     }
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static HttpResponse done(CompletableFuture<HttpResponse> answer) throws Exception {
-        return answer.get(60, TimeUnit.SECONDS);
+    private static HttpResponse awaitResponse(CompletableFuture<HttpResponse> response)
+            throws Exception {
+        return response.get(60, TimeUnit.SECONDS);
     }
 
-    /** The whole body of an answer. */
-    private static String read(HttpResponse answer) throws Exception {
-        var whole = new Whole();
-        answer.stream().orElseThrow().subscribe(whole);
-        return whole.text.get(60, TimeUnit.SECONDS);
+    /** Reads the entire response body. */
+    private static String read(HttpResponse response) throws Exception {
+        var collector = new BodyCollector();
+        response.stream().orElseThrow().subscribe(collector);
+        return collector.text.get(60, TimeUnit.SECONDS);
     }
 
-    private static final class Whole implements Flow.Subscriber<ByteBuffer> {
+    private static final class BodyCollector implements Flow.Subscriber<ByteBuffer> {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private final CompletableFuture<String> text = new CompletableFuture<>();
 
@@ -94,13 +95,13 @@ class HttpClientTest {
         }
 
         @Override
-        public void onNext(ByteBuffer piece) {
-            bytes.write(piece.array(), piece.position(), piece.remaining());
+        public void onNext(ByteBuffer chunk) {
+            bytes.write(chunk.array(), chunk.position(), chunk.remaining());
         }
 
         @Override
-        public void onError(Throwable why) {
-            text.completeExceptionally(why);
+        public void onError(Throwable cause) {
+            text.completeExceptionally(cause);
         }
 
         @Override
@@ -110,140 +111,158 @@ class HttpClientTest {
     }
 
     @Test
-    void oneConnectionServesOneRequestAfterTheOther() throws Exception {
-        kit.mountEcho("/echo");
+    void reusesConnectionForSequentialRequests() throws Exception {
+        fixture.mountEcho("/echo");
 
         for (String method : List.of("GET", "POST", "HEAD", "PUT")) {
             String body = method.startsWith("P") ? "hello" : "";
-            HttpResponse answer =
-                    done(client.send(request(method, kit.port(), "/echo?a=b%20c", body)));
+            HttpResponse response =
+                    awaitResponse(
+                            client.send(request(method, fixture.port(), "/echo?a=b%20c", body)));
 
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.headers()).containsEntry("content-type", List.of("text/plain"));
-            assertThat(read(answer))
+            assertThat(response.status()).isEqualTo(200);
+            assertThat(response.headers()).containsEntry("content-type", List.of("text/plain"));
+            assertThat(read(response))
                     .isEqualTo(method.equals("HEAD") ? "" : method + " /echo {a=[b c]} " + body);
-            assertThat(new Figures(kit.listener()).get("patchbay_http_connections")).isEqualTo(1);
+            assertThat(new MetricSnapshot(fixture.listener()).get("patchbay_http_connections"))
+                    .isEqualTo(1);
         }
     }
 
     @Test
-    void bodiesStreamBothWaysAtOnce() throws Exception {
-        kit.mountIntake(
+    void streamsBodiesInBothDirectionsConcurrently() throws Exception {
+        fixture.mountWithHandling(
                 "/s",
                 head ->
-                        HttpIntake.streamed(
+                        RequestHandling.streamed(
                                         request ->
                                                 CompletableFuture.completedStage(
                                                         HttpResponse.streamed(
                                                                 200, request.exchange().body())))
-                                .withBodyLimit(BIG));
-        var body = new BodyWriter(BIG);
+                                .withBodyLimit(LARGE_BODY_BYTES));
+        var body = new BodyWriter(LARGE_BODY_BYTES);
         body.write(bytes("begun"));
 
-        HttpResponse answer = done(client.send(upload(kit.port(), body, -1)));
-        body.write(new byte[BIG - 5]);
+        HttpResponse response = awaitResponse(client.send(upload(fixture.port(), body, -1)));
+        body.write(new byte[LARGE_BODY_BYTES - 5]);
         body.end();
 
-        assertThat(read(answer)).startsWith("begun").hasSize(BIG);
+        assertThat(read(response)).startsWith("begun").hasSize(LARGE_BODY_BYTES);
     }
 
-    /** Servers refuse what is too large before they have it, and do not hear the client out. */
+    /** Servers may reject an oversized request without reading its body. */
     @Test
-    void anAnswerCountsThatComesBeforeTheRequestHasEnded() throws Exception {
-        try (var server = new Scripted("HTTP/1.1 413 Too Large\r\ncontent-length: 3\r\n\r\nbig")) {
-            var body = new BodyWriter(BIG);
-            body.write(new byte[BIG]);
+    void acceptsResponseBeforeRequestIsComplete() throws Exception {
+        try (var server =
+                new ScriptedServer("HTTP/1.1 413 Too Large\r\ncontent-length: 3\r\n\r\nbig")) {
+            var body = new BodyWriter(LARGE_BODY_BYTES);
+            body.write(new byte[LARGE_BODY_BYTES]);
 
-            HttpResponse answer = done(client.send(upload(server.port(), body, 2L * BIG)));
+            HttpResponse response =
+                    awaitResponse(client.send(upload(server.port(), body, 2L * LARGE_BODY_BYTES)));
 
-            assertThat(answer.status()).isEqualTo(413);
-            assertThat(read(answer)).isEqualTo("big");
+            assertThat(response.status()).isEqualTo(413);
+            assertThat(read(response)).isEqualTo("big");
             await().until(() -> !body.write(new byte[1]));
         }
     }
 
     @Test
-    void aServerThatLeavesIsToldFromOneThatIsDone() throws Exception {
-        try (var server = new Scripted("HTTP/1.1 200 OK\r\n\r\nall")) {
-            assertThat(read(done(client.send(request("GET", server.port(), "/", "")))))
+    void distinguishesTruncatedFromCloseDelimitedResponse() throws Exception {
+        try (var server = new ScriptedServer("HTTP/1.1 200 OK\r\n\r\nall")) {
+            assertThat(read(awaitResponse(client.send(request("GET", server.port(), "/", "")))))
                     .isEqualTo("all");
         }
-        try (var server = new Scripted("HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nhalf")) {
-            HttpResponse answer = done(client.send(request("GET", server.port(), "/", "")));
-            assertThatThrownBy(() -> read(answer)).hasCauseInstanceOf(IOException.class);
+        try (var server = new ScriptedServer("HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\nhalf")) {
+            HttpResponse response =
+                    awaitResponse(client.send(request("GET", server.port(), "/", "")));
+            assertThatThrownBy(() -> read(response)).hasCauseInstanceOf(IOException.class);
         }
-        for (String answer : List.of("", "HTTP/1.1 200 OK\r\nx: ", "SSH-2.0-OpenSSH\r\n\r\n")) {
-            try (var server = new Scripted(answer)) {
-                assertThatThrownBy(() -> done(client.send(request("GET", server.port(), "/", ""))))
+        for (String response : List.of("", "HTTP/1.1 200 OK\r\nx: ", "SSH-2.0-OpenSSH\r\n\r\n")) {
+            try (var server = new ScriptedServer(response)) {
+                assertThatThrownBy(
+                                () ->
+                                        awaitResponse(
+                                                client.send(
+                                                        request("GET", server.port(), "/", ""))))
                         .isInstanceOf(ExecutionException.class)
                         .hasCauseInstanceOf(IOException.class);
             }
         }
     }
 
-    /** The next request would get it as its own. */
+    /** Otherwise the next request would receive the unsolicited response. */
     @Test
-    void anAnswerThatNobodyHasAskedForEndsTheConnection() throws Exception {
-        String answer = "HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\n";
-        try (var server = new Scripted(answer + "one" + answer + "bad")) {
-            assertThat(read(done(client.send(request("GET", server.port(), "/", "")))))
+    void closesConnectionOnUnsolicitedResponse() throws Exception {
+        String response = "HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\n";
+        try (var server = new ScriptedServer(response + "one" + response + "bad")) {
+            assertThat(read(awaitResponse(client.send(request("GET", server.port(), "/", "")))))
                     .isEqualTo("one");
-            assertThat(read(done(client.send(request("GET", server.port(), "/", "")))))
+            assertThat(read(awaitResponse(client.send(request("GET", server.port(), "/", "")))))
                     .isEqualTo("one");
         }
     }
 
     @Test
-    void whoeverTakesTooLongIsGivenUp() throws Exception {
-        kit.mount("/never", request -> new CompletableFuture<>());
-        ClientRequest patient = request("GET", kit.port(), "/never", "");
-        var hasty =
+    void abortsRequestOnTimeoutOrCancellation() throws Exception {
+        fixture.mount("/never", request -> new CompletableFuture<>());
+        ClientRequest longTimeout = request("GET", fixture.port(), "/never", "");
+        var shortTimeout =
                 new ClientRequest(
                         "GET",
-                        patient.uri(),
+                        longTimeout.uri(),
                         Map.of(),
                         new byte[0],
                         Optional.empty(),
                         0,
-                        LONG,
+                        TIMEOUT,
                         Duration.ofMillis(50));
 
-        assertThatThrownBy(() -> done(client.send(hasty)))
+        assertThatThrownBy(() -> awaitResponse(client.send(shortTimeout)))
                 .hasCauseInstanceOf(HttpTimeoutException.class);
-        CompletableFuture<HttpResponse> canceled = client.send(patient);
-        await().until(() -> new Figures(kit.listener()).get("patchbay_http_connections") == 1);
+        CompletableFuture<HttpResponse> canceled = client.send(longTimeout);
+        await().until(
+                        () ->
+                                new MetricSnapshot(fixture.listener())
+                                                .get("patchbay_http_connections")
+                                        == 1);
         canceled.cancel(true);
 
-        await().until(() -> new Figures(kit.listener()).get("patchbay_http_connections") == 0);
+        await().until(
+                        () ->
+                                new MetricSnapshot(fixture.listener())
+                                                .get("patchbay_http_connections")
+                                        == 0);
     }
 
     @Test
-    void whatHttpDoesNotAllowIsNotSent() {
-        ClientRequest good = request("GET", 1, "/", "");
-        var split =
+    void rejectsHeaderInjection() {
+        ClientRequest valid = request("GET", 1, "/", "");
+        var withInjectedHeader =
                 new ClientRequest(
                         "GET",
-                        good.uri(),
+                        valid.uri(),
                         Map.of("x-a", List.of("b\r\nx-c: d")),
                         new byte[0],
                         Optional.empty(),
                         0,
-                        LONG,
-                        LONG);
+                        TIMEOUT,
+                        TIMEOUT);
 
-        assertThatThrownBy(() -> client.send(split)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> client.send(withInjectedHeader))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** A server that says the same to everybody once it has a head, and leaves. */
-    private static final class Scripted implements AutoCloseable {
+    /** A server that reads a request head, sends a fixed response and closes the connection. */
+    private static final class ScriptedServer implements AutoCloseable {
         private final ServerSocket socket =
                 new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
 
-        Scripted(String answer) throws IOException {
-            Thread.ofVirtual().start(() -> serve(answer));
+        ScriptedServer(String response) throws IOException {
+            Thread.ofVirtual().start(() -> serve(response));
         }
 
-        private void serve(String answer) {
+        private void serve(String response) {
             while (!socket.isClosed()) {
                 try (Socket client = socket.accept()) {
                     InputStream in = client.getInputStream();
@@ -251,9 +270,9 @@ class HttpClientTest {
                     while (head.indexOf("\r\n\r\n") < 0) {
                         head.append((char) in.read());
                     }
-                    client.getOutputStream().write(bytes(answer));
+                    client.getOutputStream().write(bytes(response));
                 } catch (IOException e) {
-                    // that one has left, or the test is over
+                    // The client disconnected or the test has finished.
                 }
             }
         }

@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.util.Random;
 
-/** Requests with random damage: each connection ends, and nothing fails inside. */
+/** Checks that randomly mutated requests cause neither hanging connections nor internal errors. */
 @Timeout(60)
 class HttpFuzzTest {
     private static final int SCRIPTS = 1_500;
@@ -30,63 +30,69 @@ class HttpFuzzTest {
                     + "HEAD /echo HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
 
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-    private final ListenerKit kit =
-            new ListenerKit("request.timeout.ms", 300, "idle.timeout.ms", 300);
+    private final ListenerFixture fixture =
+            new ListenerFixture("request.timeout.ms", 300, "idle.timeout.ms", 300);
 
     @BeforeEach
-    void listen() {
+    void captureLogs() {
         log.start();
         root().addAppender(log);
     }
 
     @AfterEach
-    void stopListening() {
+    void tearDown() {
         root().detachAppender(log);
-        kit.close();
+        fixture.close();
     }
 
     @Test
-    void damageHarmsNobodyElse() throws IOException {
-        kit.mountEcho("/echo");
+    void malformedRequestsDoNotAffectOtherClients() throws IOException {
+        fixture.mountEcho("/echo");
         for (int seed = 0; seed < SCRIPTS; seed++) {
-            attack(damage(new Random(seed)), seed % 10 == 0);
+            sendScript(mutate(new Random(seed)), seed % 10 == 0);
             if (seed % 50 == 0) {
-                assertThat(kit.exchange("GET /echo HTTP/1.0\r\n\r\n")).contains(" 200 OK");
+                assertThat(fixture.exchange("GET /echo HTTP/1.0\r\n\r\n")).contains(" 200 OK");
             }
         }
         System.gc();
-        assertThat(kit.exchange("GET /echo HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
+        assertThat(fixture.exchange("GET /echo HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
         // Connections that were only just closed may still hold what they had received.
-        await().until(() -> new Figures(kit.listener()).get("patchbay_http_bodies_bytes") == 0);
+        await().until(
+                        () ->
+                                new MetricSnapshot(fixture.listener())
+                                                .get("patchbay_http_bodies_bytes")
+                                        == 0);
         assertThat(log.list).filteredOn(event -> event.getLevel() == Level.ERROR).isEmpty();
     }
 
     /**
-     * @param patient whether to see what comes of it, even if that takes the router's patience
+     * Sends the script on a new connection.
+     *
+     * @param awaitResponse whether to wait for the response, even if that takes a server timeout
      */
-    private void attack(String script, boolean patient) throws IOException {
-        try (RawHttp client = kit.connect()) {
+    private void sendScript(String script, boolean awaitResponse) throws IOException {
+        try (RawHttpClient client = fixture.connect()) {
             client.send(script);
-            if (patient) {
+            if (awaitResponse) {
                 assertThat(client.readToEnd()).startsWith("HTTP/1.1 ");
             }
         } catch (SocketException reset) {
-            // It had enough already.
+            // The server has already closed the connection.
         }
     }
 
-    private static String damage(Random random) {
-        var damaged = new StringBuilder(SCRIPT);
+    private static String mutate(Random random) {
+        var mutated = new StringBuilder(SCRIPT);
         for (int i = 1 + random.nextInt(4); i > 0; i--) {
-            int at = random.nextInt(damaged.length());
+            int position = random.nextInt(mutated.length());
             switch (random.nextInt(4)) {
-                case 0 -> damaged.setCharAt(at, (char) random.nextInt(256));
-                case 1 -> damaged.deleteCharAt(at);
-                case 2 -> damaged.insert(at, "\r\n");
-                default -> damaged.insert(at, damaged.substring(at / 2, at));
+                case 0 -> mutated.setCharAt(position, (char) random.nextInt(256));
+                case 1 -> mutated.deleteCharAt(position);
+                case 2 -> mutated.insert(position, "\r\n");
+                default -> mutated.insert(position, mutated.substring(position / 2, position));
             }
         }
-        return damaged.toString();
+        return mutated.toString();
     }
 
     private static Logger root() {

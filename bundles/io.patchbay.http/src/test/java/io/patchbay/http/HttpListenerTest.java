@@ -9,7 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
-import io.patchbay.transport.netty.ShutDown;
+import io.patchbay.transport.netty.ShutdownEvent;
 import io.patchbay.wamp.WampError;
 
 import org.assertj.core.api.Assertions;
@@ -32,212 +32,214 @@ import java.util.concurrent.TimeUnit;
 class HttpListenerTest {
     private static final String GET = "GET /echo HTTP/1.1\r\nhost: x\r\n\r\n";
 
-    private ListenerKit kit = new ListenerKit();
+    private ListenerFixture fixture = new ListenerFixture();
 
     @AfterEach
     void close() {
-        kit.close();
+        fixture.close();
     }
 
     @Test
-    void isOpenWhileARouteIsMounted() throws IOException {
-        assertThat(kit.listener().addresses()).isEmpty();
-        assertThat(kit.listener().waitingFor()).isEmpty();
+    void listensOnlyWhileRouteIsMounted() throws IOException {
+        assertThat(fixture.listener().addresses()).isEmpty();
+        assertThat(fixture.listener().waitingFor()).isEmpty();
 
-        HttpRoute first = kit.mountEcho("/first");
-        HttpRoute second = kit.mountEcho("/second");
-        int port = kit.port();
-        kit.listener().unbindRoute(first);
-        assertThat(kit.exchange("GET /first HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 404 ");
-        kit.listener().unbindRoute(second);
+        HttpRoute first = fixture.mountEcho("/first");
+        HttpRoute second = fixture.mountEcho("/second");
+        int port = fixture.port();
+        fixture.listener().unbindRoute(first);
+        assertThat(fixture.exchange("GET /first HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 404 ");
+        fixture.listener().unbindRoute(second);
 
-        assertThat(kit.listener().addresses()).isEmpty();
+        assertThat(fixture.listener().addresses()).isEmpty();
         assertRefused(port);
     }
 
     @Test
-    void takesOnlyRoutesThatAskForIt() {
-        HttpRoute route = kit.mountEcho("/mine");
-        kit.listener().unbindRoute(route);
+    void mountsOnlyRoutesThatTargetThisListener() {
+        HttpRoute route = fixture.mountEcho("/mine");
+        fixture.listener().unbindRoute(route);
 
-        kit.listener().bindRoute(route, Map.of(HttpRoute.LISTENER, "admin"));
-        kit.listener().bindRoute(route, Map.of());
-        assertThat(kit.listener().addresses()).isEmpty();
+        fixture.listener().bindRoute(route, Map.of(HttpRoute.LISTENER, "admin"));
+        fixture.listener().bindRoute(route, Map.of());
+        assertThat(fixture.listener().addresses()).isEmpty();
 
-        kit.listener().bindRoute(route, Map.of(HttpRoute.LISTENER, new String[] {"a", "public"}));
-        assertThat(kit.listener().addresses()).hasSize(1);
-        kit.listener().unbindRoute(route);
-        kit.listener().bindRoute(route, Map.of(HttpRoute.LISTENER, List.of("public")));
-        assertThat(kit.listener().addresses()).hasSize(1);
+        fixture.listener()
+                .bindRoute(route, Map.of(HttpRoute.LISTENER, new String[] {"a", "public"}));
+        assertThat(fixture.listener().addresses()).hasSize(1);
+        fixture.listener().unbindRoute(route);
+        fixture.listener().bindRoute(route, Map.of(HttpRoute.LISTENER, List.of("public")));
+        assertThat(fixture.listener().addresses()).hasSize(1);
     }
 
     @Test
-    void ofTwoRoutesWithOnePathTheSecondTakesOver() throws IOException {
+    void fallsBackToSecondRouteWithSamePath() throws IOException {
         HttpRoute first =
-                kit.mount("/x", r -> CompletableFuture.completedStage(HttpResponse.of(201)));
-        kit.mount("/x", r -> CompletableFuture.completedStage(HttpResponse.of(202)));
+                fixture.mount("/x", r -> CompletableFuture.completedStage(HttpResponse.of(201)));
+        fixture.mount("/x", r -> CompletableFuture.completedStage(HttpResponse.of(202)));
 
-        assertThat(kit.exchange("GET /x HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 201 ");
-        kit.listener().unbindRoute(first);
+        assertThat(fixture.exchange("GET /x HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 201 ");
+        fixture.listener().unbindRoute(first);
 
-        assertThat(kit.exchange("GET /x HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 202 ");
+        assertThat(fixture.exchange("GET /x HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 202 ");
     }
 
     @Test
-    void theLongestMountWins() throws IOException {
-        kit.mount("/*", r -> CompletableFuture.completedStage(HttpResponse.of(201)));
-        kit.mount("/a/*", r -> CompletableFuture.completedStage(HttpResponse.of(202)));
-        kit.mount("/a/b", r -> CompletableFuture.completedStage(HttpResponse.of(203)));
+    void selectsLongestMatchingPath() throws IOException {
+        fixture.mount("/*", r -> CompletableFuture.completedStage(HttpResponse.of(201)));
+        fixture.mount("/a/*", r -> CompletableFuture.completedStage(HttpResponse.of(202)));
+        fixture.mount("/a/b", r -> CompletableFuture.completedStage(HttpResponse.of(203)));
 
-        assertThat(kit.exchange("GET /ab HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 201 ");
-        assertThat(kit.exchange("GET /a/c HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 202 ");
-        assertThat(kit.exchange("GET /a/b HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 203 ");
+        assertThat(fixture.exchange("GET /ab HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 201 ");
+        assertThat(fixture.exchange("GET /a/c HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 202 ");
+        assertThat(fixture.exchange("GET /a/b HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 203 ");
     }
 
     @Test
-    void movesWhenItsConfigurationSaysSo() throws IOException {
-        kit.mountEcho("/echo");
-        int before = kit.port();
+    void rebindsWhenPortChanges() throws IOException {
+        fixture.mountEcho("/echo");
+        int originalPort = fixture.port();
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send(GET).readResponse();
-            kit.listener().modified(ListenerKit.properties("port", freePort()));
+            fixture.listener().modified(ListenerFixture.properties("port", freePort()));
 
-            assertThat(kit.port()).isNotEqualTo(before);
+            assertThat(fixture.port()).isNotEqualTo(originalPort);
             assertThat(client.readToEnd()).isEmpty();
         }
-        assertRefused(before);
-        assertThat(kit.exchange("GET /echo HTTP/1.0\r\n\r\n")).contains("200 OK");
+        assertRefused(originalPort);
+        assertThat(fixture.exchange("GET /echo HTTP/1.0\r\n\r\n")).contains("200 OK");
     }
 
     @Test
-    void limitsChangeWithoutAMove() throws IOException {
-        kit.mountEcho("/echo");
-        int before = kit.port();
+    void updatesLimitsWithoutRebinding() throws IOException {
+        fixture.mountEcho("/echo");
+        int originalPort = fixture.port();
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send(GET).readResponse();
-            kit.listener().modified(ListenerKit.properties("url.limit.bytes", "128"));
+            fixture.listener().modified(ListenerFixture.properties("url.limit.bytes", "128"));
 
-            assertThat(kit.port()).isEqualTo(before);
+            assertThat(fixture.port()).isEqualTo(originalPort);
             assertThat(client.send(GET).readResponse()).startsWith("HTTP/1.1 200 ");
         }
-        assertThat(kit.exchange("GET /" + "a".repeat(200) + " HTTP/1.0\r\n\r\n"))
+        assertThat(fixture.exchange("GET /" + "a".repeat(200) + " HTTP/1.0\r\n\r\n"))
                 .startsWith("HTTP/1.1 414 ");
     }
 
     @Test
-    void whoMayComeInChangesWithoutAMove() throws IOException {
-        kit.mountEcho("/echo");
-        int before = kit.port();
+    void updatesConnectionLimitAndProxiesWithoutRebinding() throws IOException {
+        fixture.mountEcho("/echo");
+        int originalPort = fixture.port();
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send(GET).readResponse();
-            kit.listener()
+            fixture.listener()
                     .modified(
-                            ListenerKit.properties(
+                            ListenerFixture.properties(
                                     "connections.max", "1", "proxy.trusted", "10.0.0.0/8"));
 
-            assertThat(kit.port()).isEqualTo(before);
+            assertThat(fixture.port()).isEqualTo(originalPort);
             assertThat(client.send(GET).readResponse()).startsWith("HTTP/1.1 200 ");
-            assertThat(kit.exchange("GET /echo HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 503 ");
+            assertThat(fixture.exchange("GET /echo HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 503 ");
         }
     }
 
     @Test
-    void aBadChangeChangesNothing() throws IOException {
-        kit.mountEcho("/echo");
-        int before = kit.port();
+    void keepsConfigurationAfterInvalidUpdate() throws IOException {
+        fixture.mountEcho("/echo");
+        int originalPort = fixture.port();
 
-        try (RawHttp client = kit.connect();
-                ServerSocket taken = new ServerSocket(0)) {
+        try (RawHttpClient client = fixture.connect();
+                ServerSocket occupied = new ServerSocket(0)) {
             client.send(GET).readResponse();
-            kit.listener().modified(ListenerKit.properties("port", "eighty"));
-            kit.listener().modified(ListenerKit.properties("idle.timeout.ms", "0"));
-            kit.listener().modified(ListenerKit.properties("host", "no.such.host.invalid"));
-            kit.listener().modified(ListenerKit.properties("port", taken.getLocalPort()));
+            fixture.listener().modified(ListenerFixture.properties("port", "eighty"));
+            fixture.listener().modified(ListenerFixture.properties("idle.timeout.ms", "0"));
+            fixture.listener().modified(ListenerFixture.properties("host", "no.such.host.invalid"));
+            fixture.listener()
+                    .modified(ListenerFixture.properties("port", occupied.getLocalPort()));
 
-            assertThat(kit.port()).isEqualTo(before);
+            assertThat(fixture.port()).isEqualTo(originalPort);
             assertThat(client.send(GET).readResponse()).startsWith("HTTP/1.1 200 ");
         }
-        assertThat(kit.listener().waitingFor()).isEmpty();
+        assertThat(fixture.listener().waitingFor()).isEmpty();
     }
 
     @Test
-    void samePortWithOtherSettingsIsTakenOver() throws IOException {
-        kit.mountEcho("/echo");
+    void rebindsSamePortWhenSocketSettingsChange() throws IOException {
+        fixture.mountEcho("/echo");
         int free = freePort();
-        kit.listener().modified(ListenerKit.properties("port", free));
+        fixture.listener().modified(ListenerFixture.properties("port", free));
 
-        kit.listener().modified(ListenerKit.properties("port", free, "backlog", 7));
+        fixture.listener().modified(ListenerFixture.properties("port", free, "backlog", 7));
 
-        assertThat(kit.port()).isEqualTo(free);
-        assertThat(kit.exchange("GET /echo HTTP/1.0\r\n\r\n")).contains("200 OK");
-        kit.listener()
+        assertThat(fixture.port()).isEqualTo(free);
+        assertThat(fixture.exchange("GET /echo HTTP/1.0\r\n\r\n")).contains("200 OK");
+        fixture.listener()
                 .modified(
-                        ListenerKit.properties(
+                        ListenerFixture.properties(
                                 "port",
                                 free,
                                 "tls.certificate.file",
                                 "/none",
                                 "tls.key.file",
                                 "/n"));
-        assertThat(kit.port()).isEqualTo(free);
-        assertThat(kit.exchange("GET /echo HTTP/1.0\r\n\r\n")).contains("200 OK");
+        assertThat(fixture.port()).isEqualTo(free);
+        assertThat(fixture.exchange("GET /echo HTTP/1.0\r\n\r\n")).contains("200 OK");
     }
 
     @Test
-    void aBadFirstConfigurationIsToldAndCanBeMended() {
-        kit.close();
-        kit = new ListenerKit("port", "99999");
-        kit.mountEcho("/echo");
+    void reportsInvalidInitialConfigurationAndRecovers() {
+        fixture.close();
+        fixture = new ListenerFixture("port", "99999");
+        fixture.mountEcho("/echo");
 
-        assertThat(kit.listener().addresses()).isEmpty();
-        assertThat(kit.listener().waitingFor())
+        assertThat(fixture.listener().addresses()).isEmpty();
+        assertThat(fixture.listener().waitingFor())
                 .hasValueSatisfying(
                         text ->
                                 assertThat(text)
                                         .contains("io.patchbay.http-public.cfg: port = 99999")
                                         .contains("from -1 to 65535"));
-        kit.listener().modified(ListenerKit.properties());
+        fixture.listener().modified(ListenerFixture.properties());
 
-        assertThat(kit.listener().addresses()).hasSize(1);
-        assertThat(kit.listener().waitingFor()).isEmpty();
+        assertThat(fixture.listener().addresses()).hasSize(1);
+        assertThat(fixture.listener().waitingFor()).isEmpty();
     }
 
     @Test
-    void stoppedItAnswersThoseWhoAreThere() throws IOException {
-        HttpRoute route = kit.mountEcho("/echo");
-        int port = kit.port();
+    void servesExistingConnectionsAfterStopAccepting() throws IOException {
+        HttpRoute route = fixture.mountEcho("/echo");
+        int port = fixture.port();
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send(GET).readResponse();
-            kit.listener().stopAccepting();
+            fixture.listener().stopAccepting();
 
             assertRefused(port);
-            assertThat(kit.listener().addresses()).isEmpty();
+            assertThat(fixture.listener().addresses()).isEmpty();
             assertThat(client.send(GET).readResponse()).startsWith("HTTP/1.1 200 ");
-            kit.listener().unbindRoute(route);
+            fixture.listener().unbindRoute(route);
             assertThat(client.readToEnd()).isEmpty();
         }
     }
 
     @Test
-    void closingLetsARequestFinish() throws Exception {
+    void completesInFlightRequestOnClose() throws Exception {
         var promise = new CompletableFuture<HttpResponse>();
-        var asked = new CompletableFuture<Void>();
-        kit.mount(
+        var received = new CompletableFuture<Void>();
+        fixture.mount(
                 "/slow",
                 request -> {
-                    asked.complete(null);
+                    received.complete(null);
                     return promise;
                 });
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send("GET /slow HTTP/1.1\r\nhost: x\r\n\r\n");
-            asked.get(10, TimeUnit.SECONDS);
-            var closing = CompletableFuture.runAsync(kit.listener()::deactivate);
-            await().until(() -> kit.listener().addresses().isEmpty());
+            received.get(10, TimeUnit.SECONDS);
+            var closing = CompletableFuture.runAsync(fixture.listener()::deactivate);
+            await().until(() -> fixture.listener().addresses().isEmpty());
             promise.complete(HttpResponse.of(200, "text/plain", "done"));
 
             assertThat(client.readToEnd()).contains("connection: close").endsWith("done");
@@ -246,11 +248,11 @@ class HttpListenerTest {
     }
 
     @Test
-    void connectionsCanBeTakenOver() throws Exception {
-        var upgrade = new Shout();
-        kit.listener().bindUpgrade(upgrade, ListenerKit.PUBLIC);
+    void upgradesConnection() throws Exception {
+        var upgrade = new UppercaseUpgrade();
+        fixture.listener().bindUpgrade(upgrade, ListenerFixture.PUBLIC);
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send(
                     "GET /shout HTTP/1.1\r\nhost: x\r\nupgrade: shout\r\n"
                             + "connection: keep-alive, Upgrade\r\n\r\nearly");
@@ -266,31 +268,31 @@ class HttpListenerTest {
                     .filteredOn(name -> !name.matches("(ChannelMemory|NioTransport).*"))
                     .hasSize(2);
 
-            kit.listener().unbindUpgrade(upgrade);
+            fixture.listener().unbindUpgrade(upgrade);
             assertThat(client.readToEnd()).isEqualTo("BYE");
         }
-        assertThat(kit.listener().addresses()).isEmpty();
+        assertThat(fixture.listener().addresses()).isEmpty();
     }
 
     @Test
-    void anUpgradeMayRefuse() throws IOException {
-        kit.listener().bindUpgrade(new Shout(), ListenerKit.PUBLIC);
+    void sendsResponseOfRejectedUpgrade() throws IOException {
+        fixture.listener().bindUpgrade(new UppercaseUpgrade(), ListenerFixture.PUBLIC);
 
-        String answer = kit.exchange("GET /shout HTTP/1.0\r\n\r\n");
+        String response = fixture.exchange("GET /shout HTTP/1.0\r\n\r\n");
 
-        assertThat(answer).startsWith("HTTP/1.1 426 ");
+        assertThat(response).startsWith("HTTP/1.1 426 ");
     }
 
     @Test
-    void countsWhatItDoes() throws IOException {
-        kit.mountEcho("/echo");
+    void reportsMetrics() throws IOException {
+        fixture.mountEcho("/echo");
 
-        kit.exchange("GET /echo HTTP/1.0\r\n\r\n");
-        kit.exchange("GET /none HTTP/1.0\r\n\r\n");
+        fixture.exchange("GET /echo HTTP/1.0\r\n\r\n");
+        fixture.exchange("GET /none HTTP/1.0\r\n\r\n");
 
-        var figures = new Figures(kit.listener());
-        assertThat(figures.get("patchbay_http_responses_total")).isEqualTo(2);
-        assertThat(figures.get("patchbay_http_connections")).isNotNaN();
+        var metrics = new MetricSnapshot(fixture.listener());
+        assertThat(metrics.get("patchbay_http_responses_total")).isEqualTo(2);
+        assertThat(metrics.get("patchbay_http_connections")).isNotNaN();
     }
 
     private static int freePort() throws IOException {
@@ -299,7 +301,7 @@ class HttpListenerTest {
         }
     }
 
-    /** For a moment another process may have the port. */
+    /** Retries, because another process may briefly use the port. */
     private static void assertRefused(int port) {
         await().untilAsserted(
                         () ->
@@ -308,8 +310,8 @@ class HttpListenerTest {
                                         .isInstanceOf(ConnectException.class));
     }
 
-    /** A protocol that says in capitals what it hears. */
-    private static final class Shout implements HttpUpgrade {
+    /** An upgrade to a protocol that echoes its input in uppercase. */
+    private static final class UppercaseUpgrade implements HttpUpgrade {
         private final BlockingQueue<List<String>> pipelines = new LinkedBlockingQueue<>();
 
         @Override
@@ -318,17 +320,17 @@ class HttpListenerTest {
         }
 
         @Override
-        public Answer answer(HttpRequest request) {
+        public Result handle(HttpRequest request) {
             return request.headers().containsKey("upgrade")
-                    ? new Accepted(Map.of("upgrade", "shout"), new Voice(pipelines))
-                    : new Refused(HttpResponse.of(426));
+                    ? new Accepted(Map.of("upgrade", "shout"), new UppercaseHandler(pipelines))
+                    : new Rejected(HttpResponse.of(426));
         }
     }
 
-    private static final class Voice extends ChannelInboundHandlerAdapter {
+    private static final class UppercaseHandler extends ChannelInboundHandlerAdapter {
         private final BlockingQueue<List<String>> pipelines;
 
-        Voice(BlockingQueue<List<String>> pipelines) {
+        UppercaseHandler(BlockingQueue<List<String>> pipelines) {
             this.pipelines = pipelines;
         }
 
@@ -348,7 +350,7 @@ class HttpListenerTest {
 
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof ShutDown shutDown) {
+            if (event instanceof ShutdownEvent shutDown) {
                 assertThat(shutDown.reason()).isEqualTo(WampError.SYSTEM_SHUTDOWN);
                 ctx.writeAndFlush(
                         ctx.alloc()

@@ -24,25 +24,25 @@ import java.util.concurrent.TimeUnit;
 class HttpProtocolTest {
     private static final String CLOSE = "host: x\r\nconnection: close\r\n\r\n";
 
-    private ListenerKit kit = new ListenerKit();
+    private ListenerFixture fixture = new ListenerFixture();
 
     @AfterEach
     void close() {
-        kit.close();
+        fixture.close();
     }
 
     private void configure(Object... settings) {
-        kit.close();
-        kit = new ListenerKit(settings);
+        fixture.close();
+        fixture = new ListenerFixture(settings);
     }
 
     @Test
-    void aRouteAnswers() throws IOException {
-        kit.mountEcho("/echo");
+    void sendsRouteResponse() throws IOException {
+        fixture.mountEcho("/echo");
 
-        String answer = kit.exchange("GET /echo?a=1&b=2&a=3%20x HTTP/1.1\r\n" + CLOSE);
+        String response = fixture.exchange("GET /echo?a=1&b=2&a=3%20x HTTP/1.1\r\n" + CLOSE);
 
-        assertThat(answer)
+        assertThat(response)
                 .startsWith("HTTP/1.1 200 OK\r\n")
                 .contains("content-type: text/plain\r\n", "content-length: ", "date: ")
                 .contains("x-content-type-options: nosniff\r\n", "connection: close\r\n")
@@ -50,22 +50,22 @@ class HttpProtocolTest {
     }
 
     @Test
-    void aRequestReachesTheRouteWhole() throws Exception {
-        var seen = new CompletableFuture<HttpRequest>();
-        kit.mount(
+    void passesCompleteRequestToRoute() throws Exception {
+        var received = new CompletableFuture<HttpRequest>();
+        fixture.mount(
                 "/deep/*",
                 request -> {
-                    seen.complete(request);
+                    received.complete(request);
                     return CompletableFuture.completedStage(HttpResponse.of(204));
                 });
 
-        String answer =
-                kit.exchange(
+        String response =
+                fixture.exchange(
                         "POST /deep/a%2Bb/c HTTP/1.1\r\nX-Twice: 1\r\nx-TWICE: 2\r\n"
                                 + "content-length: 5\r\nhost: x\r\nconnection: close\r\n\r\nhello");
 
-        HttpRequest request = seen.get(10, TimeUnit.SECONDS);
-        assertThat(answer).startsWith("HTTP/1.1 204 ").doesNotContain("content-length");
+        HttpRequest request = received.get(10, TimeUnit.SECONDS);
+        assertThat(response).startsWith("HTTP/1.1 204 ").doesNotContain("content-length");
         assertThat(request.method()).isEqualTo("POST");
         assertThat(request.path()).isEqualTo("/deep/a+b/c");
         assertThat(request.headers()).containsEntry("x-twice", List.of("1", "2"));
@@ -74,10 +74,10 @@ class HttpProtocolTest {
     }
 
     @Test
-    void headIsGetWithoutTheBody() throws IOException {
-        kit.mountEcho("/echo");
+    void handlesHeadAsGetWithoutBody() throws IOException {
+        fixture.mountEcho("/echo");
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             String head = client.send("HEAD /echo HTTP/1.1\r\nhost: x\r\n\r\n").readHead();
             String get = client.send("GET /echo HTTP/1.1\r\n" + CLOSE).readToEnd();
 
@@ -87,10 +87,10 @@ class HttpProtocolTest {
     }
 
     @Test
-    void aConnectionServesOneRequestAfterAnother() throws IOException {
-        kit.mountEcho("/echo");
+    void servesSequentialRequestsOnOneConnection() throws IOException {
+        fixture.mountEcho("/echo");
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             for (int i = 0; i < 100; i++) {
                 client.send(
                         "POST /echo HTTP/1.1\r\nhost: x\r\ncontent-length: 3\r\n\r\n" + (100 + i));
@@ -101,18 +101,18 @@ class HttpProtocolTest {
     }
 
     @Test
-    void pipelinedRequestsAreAnsweredInOrderThoughRoutesAreNot() throws Exception {
+    void preservesResponseOrderForPipelinedRequests() throws Exception {
         var promises = new LinkedBlockingQueue<CompletableFuture<HttpResponse>>();
-        kit.mount(
+        fixture.mount(
                 "/later",
                 request -> {
                     var promise = new CompletableFuture<HttpResponse>();
                     promises.add(promise);
                     return promise;
                 });
-        kit.mountEcho("/now");
+        fixture.mountEcho("/now");
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send(
                     "GET /later HTTP/1.1\r\nhost: x\r\n\r\nGET /now?2 HTTP/1.1\r\nhost: x\r\n\r\n"
                             + "GET /now?3 HTTP/1.1\r\nhost: x\r\n\r\n");
@@ -126,11 +126,11 @@ class HttpProtocolTest {
     }
 
     @Test
-    void manyPipelinedRequestsOverflowNoStack() throws IOException {
-        kit.mountEcho("/e");
+    void handlesManyPipelinedRequestsWithoutStackOverflow() throws IOException {
+        fixture.mountEcho("/e");
         int requests = 5_000;
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             Thread.ofVirtual()
                     .start(
                             () -> {
@@ -148,10 +148,10 @@ class HttpProtocolTest {
     }
 
     @Test
-    void aRequestMayComeByteByByte() throws IOException {
-        kit.mountEcho("/echo");
+    void acceptsRequestSentByteByByte() throws IOException {
+        fixture.mountEcho("/echo");
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             String request =
                     "POST /echo HTTP/1.1\r\ntransfer-encoding: chunked\r\n"
                             + "host: x\r\n\r\n3\r\nabc\r\n2\r\nde\r\n0\r\n\r\n";
@@ -164,10 +164,10 @@ class HttpProtocolTest {
     }
 
     @Test
-    void continueIsSaidToThoseWhoWait() throws IOException {
-        kit.mountEcho("/echo");
+    void sends100ContinueWhenExpected() throws IOException {
+        fixture.mountEcho("/echo");
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send(
                     "POST /echo HTTP/1.1\r\nhost: x\r\nexpect: 100-continue\r\n"
                             + "content-length: 2\r\n\r\n");
@@ -204,20 +204,20 @@ class HttpProtocolTest {
         "GET /echo FTP/1.1, 400",
         "G@T /echo HTTP/1.1, 400",
     })
-    void firstLinesThatAreRefused(String line, int status) throws IOException {
-        kit.mountEcho("/echo");
+    void rejectsInvalidRequestLines(String line, int status) throws IOException {
+        fixture.mountEcho("/echo");
 
-        assertThat(kit.exchange(line + "\r\n" + CLOSE)).startsWith("HTTP/1.1 " + status + " ");
+        assertThat(fixture.exchange(line + "\r\n" + CLOSE)).startsWith("HTTP/1.1 " + status + " ");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\u000b", "\f", "\r", "\t", "\0", "\u007f"})
-    void controlCharactersAreNoSpaces(String control) throws IOException {
-        kit.mountEcho("/echo");
+    void rejectsControlCharactersInRequestLine(String control) throws IOException {
+        fixture.mountEcho("/echo");
 
         for (String line :
                 List.of("GET /echo" + control + "HTTP/1.1", "GET" + control + "/echo HTTP/1.1")) {
-            assertThat(kit.exchange(line + "\r\n" + CLOSE)).startsWith("HTTP/1.1 400 ");
+            assertThat(fixture.exchange(line + "\r\n" + CLOSE)).startsWith("HTTP/1.1 400 ");
         }
     }
 
@@ -251,31 +251,31 @@ class HttpProtocolTest {
                 "host: x\r\nname: y\0z\r\n",
                 "host: x\r\n: y\r\n",
             })
-    void headersThatAreRefused(String headers) throws IOException {
-        kit.mountEcho("/echo");
+    void rejectsInvalidHeaders(String headers) throws IOException {
+        fixture.mountEcho("/echo");
 
-        String answer = kit.exchange("POST /echo HTTP/1.1\r\n" + headers + "\r\n");
+        String response = fixture.exchange("POST /echo HTTP/1.1\r\n" + headers + "\r\n");
 
-        assertThat(answer).startsWith("HTTP/1.1 400 ").contains("connection: close");
+        assertThat(response).startsWith("HTTP/1.1 400 ").contains("connection: close");
     }
 
     @Test
-    void aBadChunkIsRefused() throws IOException {
-        kit.mountEcho("/echo");
+    void rejectsMalformedChunk() throws IOException {
+        fixture.mountEcho("/echo");
 
-        String answer =
-                kit.exchange(
+        String response =
+                fixture.exchange(
                         "POST /echo HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\n"
                                 + "zz\r\nabc\r\n0\r\n\r\n");
 
-        assertThat(answer).startsWith("HTTP/1.1 400 ");
+        assertThat(response).startsWith("HTTP/1.1 400 ");
     }
 
     @Test
-    void aFoldedHeaderIsRefusedHoweverItComes() throws IOException {
-        kit.mountEcho("/echo");
+    void rejectsFoldedHeaderSplitAcrossReads() throws IOException {
+        fixture.mountEcho("/echo");
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send("POST /echo HTTP/1.1\r\nhost: x\r\ncontent-length: 4\r\n\r\n\n  \n");
             assertThat(client.readResponse()).endsWith("POST /echo {} \n  \n");
             String folded = "GET /echo HTTP/1.1\r\nhost: x\r\na: b\r\n ";
@@ -288,17 +288,17 @@ class HttpProtocolTest {
     }
 
     @Test
-    void longLinesHeadersAndBodiesAreRefused() throws IOException {
+    void rejectsOversizedRequestLineHeadersAndBody() throws IOException {
         configure("url.limit.bytes", 200, "header.limit.bytes", 300, "body.limit.bytes", "10");
-        kit.mountEcho("/echo");
+        fixture.mountEcho("/echo");
         String post = "POST /echo HTTP/1.1\r\nhost: x\r\n";
 
-        String url = kit.exchange("GET /" + "a".repeat(300) + " HTTP/1.1\r\n" + CLOSE);
+        String url = fixture.exchange("GET /" + "a".repeat(300) + " HTTP/1.1\r\n" + CLOSE);
         String header =
-                kit.exchange("GET /echo HTTP/1.1\r\na: " + "a".repeat(400) + "\r\n" + CLOSE);
-        String body = kit.exchange(post + "content-length: 11\r\n\r\nhello world");
+                fixture.exchange("GET /echo HTTP/1.1\r\na: " + "a".repeat(400) + "\r\n" + CLOSE);
+        String body = fixture.exchange(post + "content-length: 11\r\n\r\nhello world");
         String chunks =
-                kit.exchange(
+                fixture.exchange(
                         post
                                 + "transfer-encoding: chunked\r\n\r\n"
                                 + "8\r\n12345678\r\n8\r\n12345678\r\n0\r\n\r\n");
@@ -310,13 +310,13 @@ class HttpProtocolTest {
     }
 
     @Test
-    void bodiesTogetherHaveALimitToo() throws Exception {
+    void enforcesSharedBodyMemoryLimit() throws Exception {
         configure("bodies.limit.bytes", 1000);
-        kit.mountEcho("/echo");
+        fixture.mountEcho("/echo");
         String post = "POST /echo HTTP/1.1\r\nhost: x\r\ncontent-length: 800\r\n\r\n";
 
-        try (RawHttp first = kit.connect();
-                RawHttp second = kit.connect()) {
+        try (RawHttpClient first = fixture.connect();
+                RawHttpClient second = fixture.connect()) {
             first.send(post + "a".repeat(799));
             await().until(() -> metric("patchbay_http_bodies_bytes") >= 799);
             second.send(post + "b".repeat(800));
@@ -328,10 +328,10 @@ class HttpProtocolTest {
     }
 
     @Test
-    void unknownPathsKeepTheConnectionUnlessABodyComes() throws IOException {
-        kit.mountEcho("/echo");
+    void keepsConnectionAfter404UnlessBodyIsLarge() throws IOException {
+        fixture.mountEcho("/echo");
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send("GET /none HTTP/1.1\r\nhost: x\r\n\r\n");
             assertThat(client.readResponse()).startsWith("HTTP/1.1 404 ");
             client.send("GET /echo HTTP/1.1\r\nhost: x\r\n\r\n");
@@ -342,22 +342,22 @@ class HttpProtocolTest {
     }
 
     @Test
-    void oldClientsAreServed() throws IOException {
-        kit.mountEcho("/echo");
+    void acceptsHttp10AndAbsoluteForm() throws IOException {
+        fixture.mountEcho("/echo");
 
-        assertThat(kit.exchange("GET /echo HTTP/1.0\r\n\r\n")).contains("GET /echo {} ");
-        assertThat(kit.exchange("GET http://other/echo HTTP/1.1\r\n" + CLOSE))
+        assertThat(fixture.exchange("GET /echo HTTP/1.0\r\n\r\n")).contains("GET /echo {} ");
+        assertThat(fixture.exchange("GET http://other/echo HTTP/1.1\r\n" + CLOSE))
                 .contains("GET /echo {} ");
     }
 
     @Test
-    void slowRequestsAreGivenUp() throws IOException {
+    void timesOutSlowRequests() throws IOException {
         configure("request.timeout.ms", 100);
-        kit.mountEcho("/echo");
+        fixture.mountEcho("/echo");
 
-        try (RawHttp silent = kit.connect();
-                RawHttp inHead = kit.connect();
-                RawHttp inBody = kit.connect()) {
+        try (RawHttpClient silent = fixture.connect();
+                RawHttpClient inHead = fixture.connect();
+                RawHttpClient inBody = fixture.connect()) {
             inHead.send("GET /echo HT");
             inBody.send("POST /echo HTTP/1.1\r\nhost: x\r\ncontent-length: 10\r\n\r\n123");
 
@@ -369,11 +369,11 @@ class HttpProtocolTest {
     }
 
     @Test
-    void idleConnectionsAreClosed() throws IOException {
+    void closesIdleConnections() throws IOException {
         configure("idle.timeout.ms", 100);
-        kit.mountEcho("/echo");
+        fixture.mountEcho("/echo");
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send("GET /echo HTTP/1.1\r\nhost: x\r\n\r\n");
 
             assertThat(client.readResponse()).startsWith("HTTP/1.1 200 ");
@@ -382,83 +382,85 @@ class HttpProtocolTest {
     }
 
     @Test
-    void aRouteThatNeverAnswersIsGivenUp() throws Exception {
+    void respondsWith503WhenRouteTimesOut() throws Exception {
         configure("answer.timeout.ms", 100);
         var promise = new CompletableFuture<HttpResponse>();
-        kit.mount("/never", request -> promise);
+        fixture.mount("/never", request -> promise);
 
-        String answer = kit.exchange("GET /never HTTP/1.1\r\nhost: x\r\n\r\n");
+        String response = fixture.exchange("GET /never HTTP/1.1\r\nhost: x\r\n\r\n");
         promise.complete(HttpResponse.of(200));
 
-        assertThat(answer).startsWith("HTTP/1.1 503 ").contains("connection: close");
+        assertThat(response).startsWith("HTTP/1.1 503 ").contains("connection: close");
     }
 
     @Test
-    void aRouteThatFailsTellsNothing() throws IOException {
-        kit.mount(
+    void respondsWith500WithoutDetailsWhenRouteFails() throws IOException {
+        fixture.mount(
                 "/throws",
                 request -> {
                     throw new IllegalStateException("secret");
                 });
-        kit.mount(
+        fixture.mount(
                 "/fails", r -> CompletableFuture.failedStage(new IllegalStateException("secret")));
-        kit.mount("/null", r -> CompletableFuture.completedStage(null));
-        kit.mount("/odd", r -> CompletableFuture.completedStage(HttpResponse.of(99)));
-        kit.mount(
+        fixture.mount("/null", r -> CompletableFuture.completedStage(null));
+        fixture.mount("/odd", r -> CompletableFuture.completedStage(HttpResponse.of(99)));
+        fixture.mount(
                 "/split",
-                r -> CompletableFuture.completedStage(HttpResponse.of(200).with("a", "b\r\nc: d")));
+                r ->
+                        CompletableFuture.completedStage(
+                                HttpResponse.of(200).withHeader("a", "b\r\nc: d")));
 
         for (String path : List.of("/throws", "/fails", "/null", "/odd", "/split")) {
-            String answer = kit.exchange("GET " + path + " HTTP/1.1\r\n" + CLOSE);
+            String response = fixture.exchange("GET " + path + " HTTP/1.1\r\n" + CLOSE);
 
-            assertThat(answer).as(path).startsWith("HTTP/1.1 500 ").doesNotContain("secret");
+            assertThat(response).as(path).startsWith("HTTP/1.1 500 ").doesNotContain("secret");
         }
     }
 
     @Test
-    void aPeerThatDoesNotReadIsNotReadFrom() throws Exception {
+    void pausesReadingWhileClientDoesNotRead() throws Exception {
         configure("answer.timeout.ms", 60_000);
-        var asked = new LinkedBlockingQueue<String>();
+        var handledPaths = new LinkedBlockingQueue<String>();
         byte[] big = new byte[256 * 1024];
-        kit.mount(
+        fixture.mount(
                 "/big",
                 request -> {
-                    asked.add(request.path());
+                    handledPaths.add(request.path());
                     return CompletableFuture.completedStage(HttpResponse.of(200, big));
                 });
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send("GET /big HTTP/1.1\r\nhost: x\r\n\r\n".repeat(200));
-            await().during(300, TimeUnit.MILLISECONDS).until(() -> asked.size() < 150);
+            await().during(300, TimeUnit.MILLISECONDS).until(() -> handledPaths.size() < 150);
 
             for (int i = 0; i < 200; i++) {
                 client.readResponse();
             }
-            assertThat(asked).hasSize(200);
+            assertThat(handledPaths).hasSize(200);
         }
     }
 
     @Test
-    void tooManyConnectionsAreToldSo() throws IOException {
+    void respondsWith503OverConnectionLimit() throws IOException {
         configure("connections.max", 1);
-        kit.mountEcho("/echo");
+        fixture.mountEcho("/echo");
 
-        try (RawHttp first = kit.connect()) {
+        try (RawHttpClient first = fixture.connect()) {
             first.send("GET /echo HTTP/1.1\r\nhost: x\r\n\r\n");
             assertThat(first.readResponse()).startsWith("HTTP/1.1 200 ");
 
-            assertThat(kit.exchange("GET /echo HTTP/1.1\r\nhost: x\r\n\r\n"))
+            assertThat(fixture.exchange("GET /echo HTTP/1.1\r\nhost: x\r\n\r\n"))
                     .startsWith("HTTP/1.1 503 ");
         }
     }
 
     private static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
-        T taken = queue.poll(10, TimeUnit.SECONDS);
-        assertThat(taken).isNotNull();
-        return taken;
+        T element = queue.poll(10, TimeUnit.SECONDS);
+        assertThat(element).isNotNull();
+        return element;
     }
 
     private double metric(String name) {
-        return new Figures(kit.listener()).get(name);
+        return new MetricSnapshot(fixture.listener()).get(name);
     }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.http.BodyWriter;
-import io.patchbay.api.http.HttpIntake;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.RequestHandling;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,21 +25,21 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Bodies that come and go piece by piece. */
+/** Tests streamed request and response bodies. */
 @Timeout(90)
 class HttpStreamTest {
     private static final String GET = "GET /s HTTP/1.1\r\nhost: x\r\n\r\n";
-    private static final int BIG = 8 * 1024 * 1024;
-    private static final int PIECE = 64 * 1024;
+    private static final int LARGE_BODY_BYTES = 8 * 1024 * 1024;
+    private static final int CHUNK_BYTES = 64 * 1024;
 
-    private final ListenerKit kit = new ListenerKit();
+    private final ListenerFixture fixture = new ListenerFixture();
 
     @AfterEach
     void close() {
-        kit.close();
+        fixture.close();
     }
 
-    private static CompletionStage<HttpResponse> done(HttpResponse response) {
+    private static CompletionStage<HttpResponse> completed(HttpResponse response) {
         return CompletableFuture.completedStage(response);
     }
 
@@ -48,12 +48,12 @@ class HttpStreamTest {
     }
 
     @Test
-    void piecesArriveAsTheyAreWritten() throws IOException {
+    void sendsChunksAsTheyAreWritten() throws IOException {
         var body = new BodyWriter(100);
-        kit.mount("/s", request -> done(HttpResponse.streamed(200, body)));
-        kit.mountEcho("/echo");
+        fixture.mount("/s", request -> completed(HttpResponse.streamed(200, body)));
+        fixture.mountEcho("/echo");
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             assertThat(client.send(GET).readHead())
                     .startsWith("HTTP/1.1 200 ")
                     .contains("transfer-encoding: chunked");
@@ -70,37 +70,38 @@ class HttpStreamTest {
     }
 
     @Test
-    void aClientThatDoesNotReadStopsTheWriter() throws IOException {
-        var body = new BodyWriter(PIECE);
-        kit.mount("/s", request -> done(HttpResponse.streamed(200, body)));
-        var pieces = new AtomicInteger();
+    void appliesBackPressureWhenClientDoesNotRead() throws IOException {
+        var body = new BodyWriter(CHUNK_BYTES);
+        fixture.mount("/s", request -> completed(HttpResponse.streamed(200, body)));
+        var chunks = new AtomicInteger();
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send("GET /s HTTP/1.0\r\n\r\n").readHead();
-            // What the operating system takes has an end, and then the writer has no room.
+            // Once the socket buffers are full, the writer rejects further chunks.
             await().during(1, TimeUnit.SECONDS)
                     .atMost(60, TimeUnit.SECONDS)
-                    .until(() -> !writes(body, pieces));
+                    .until(() -> !tryWrite(body, chunks));
             body.end();
 
-            assertThat(client.readToEnd()).hasSize(pieces.get() * PIECE);
+            assertThat(client.readToEnd()).hasSize(chunks.get() * CHUNK_BYTES);
         }
     }
 
     @Test
     void progressWithinALargeResponseIsReported() throws Exception {
         int length = 48 << 20;
-        var asked = new CompletableFuture<HttpRequest>();
-        kit.mount(
+        var received = new CompletableFuture<HttpRequest>();
+        fixture.mount(
                 "/s",
                 request -> {
-                    asked.complete(request);
-                    return done(HttpResponse.of(200, "application/octet-stream", new byte[length]));
+                    received.complete(request);
+                    return completed(
+                            HttpResponse.of(200, "application/octet-stream", new byte[length]));
                 });
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send("GET /s HTTP/1.0\r\n\r\n").readHead();
-            var exchange = asked.get().exchange();
+            var exchange = received.get().exchange();
             client.read(100_000);
             await().until(() -> exchange.writtenBytes() > 0);
             assertThat(exchange.writtenBytes()).isLessThan(length);
@@ -109,99 +110,106 @@ class HttpStreamTest {
         }
     }
 
-    private static boolean writes(BodyWriter body, AtomicInteger pieces) {
-        boolean isWritten = body.write(new byte[PIECE]);
+    private static boolean tryWrite(BodyWriter body, AtomicInteger chunks) {
+        boolean isWritten = body.write(new byte[CHUNK_BYTES]);
         if (isWritten) {
-            pieces.incrementAndGet();
+            chunks.incrementAndGet();
         }
         return isWritten;
     }
 
     @Test
-    void aClientThatLeavesIsNoticed() throws Exception {
-        var answering = new CompletableFuture<HttpRequest>();
-        var left = new CompletableFuture<Void>();
-        kit.mount(
+    void runsAbortCallbackOnDisconnect() throws Exception {
+        var received = new CompletableFuture<HttpRequest>();
+        var aborted = new CompletableFuture<Void>();
+        fixture.mount(
                 "/s",
                 request -> {
-                    request.exchange().onGone(() -> left.complete(null));
-                    answering.complete(request);
+                    request.exchange().onAbort(() -> aborted.complete(null));
+                    received.complete(request);
                     return new CompletableFuture<>();
                 });
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send(GET);
-            answering.get(30, TimeUnit.SECONDS);
-            assertThat(left).isNotDone();
+            received.get(30, TimeUnit.SECONDS);
+            assertThat(aborted).isNotDone();
         }
 
-        left.get(30, TimeUnit.SECONDS);
-        var late = new CompletableFuture<Void>();
-        answering.get().exchange().onGone(() -> late.complete(null));
-        late.get(30, TimeUnit.SECONDS);
+        aborted.get(30, TimeUnit.SECONDS);
+        var lateCallback = new CompletableFuture<Void>();
+        received.get().exchange().onAbort(() -> lateCallback.complete(null));
+        lateCallback.get(30, TimeUnit.SECONDS);
     }
 
     @Test
-    void aClientThatLeavesEndsTheStream() throws Exception {
+    void cancelsResponseStreamOnDisconnect() throws Exception {
         var body = new BodyWriter(100);
-        var left = new CompletableFuture<Void>();
-        kit.mount(
+        var aborted = new CompletableFuture<Void>();
+        fixture.mount(
                 "/s",
                 request -> {
-                    request.exchange().onGone(() -> left.complete(null));
-                    return done(HttpResponse.streamed(200, body));
+                    request.exchange().onAbort(() -> aborted.complete(null));
+                    return completed(HttpResponse.streamed(200, body));
                 });
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send(GET).readHead();
         }
 
-        left.get(30, TimeUnit.SECONDS);
+        aborted.get(30, TimeUnit.SECONDS);
         await().until(() -> !body.write(bytes("x")));
     }
 
     @Test
-    void whoHasItsAnswerIsNotGone() throws IOException {
-        var left = new CompletableFuture<Void>();
-        var seen = new CompletableFuture<HttpRequest>();
-        kit.mount(
+    void skipsAbortCallbackAfterCompleteResponse() throws IOException {
+        var aborted = new CompletableFuture<Void>();
+        var received = new CompletableFuture<HttpRequest>();
+        fixture.mount(
                 "/s",
                 request -> {
-                    request.exchange().onGone(() -> left.complete(null));
-                    seen.complete(request);
-                    return done(HttpResponse.of(204));
+                    request.exchange().onAbort(() -> aborted.complete(null));
+                    received.complete(request);
+                    return completed(HttpResponse.of(204));
                 });
 
-        assertThat(kit.exchange("GET /s HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 204 ");
+        assertThat(fixture.exchange("GET /s HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 204 ");
 
-        seen.join().exchange().onGone(() -> left.complete(null));
-        await().until(() -> new Figures(kit.listener()).get("patchbay_http_connections") == 0);
-        assertThat(left).isNotDone();
+        received.join().exchange().onAbort(() -> aborted.complete(null));
+        await().until(
+                        () ->
+                                new MetricSnapshot(fixture.listener())
+                                                .get("patchbay_http_connections")
+                                        == 0);
+        assertThat(aborted).isNotDone();
     }
 
-    /** What a proxy does: neither side is held whole, nor bound by the limits of the listener. */
+    /** As in a proxy, neither body is aggregated or subject to the listener's body limits. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aBodyCanBeReadWhileItComes(boolean withLength) throws Exception {
-        kit.mountIntake(
+    void streamsRequestBodyAsItArrives(boolean withLength) throws Exception {
+        fixture.mountWithHandling(
                 "/s",
                 head ->
-                        HttpIntake.streamed(
-                                        r -> done(HttpResponse.streamed(200, r.exchange().body())))
-                                .withBodyLimit(BIG));
-        byte[] bytes = new byte[BIG];
+                        RequestHandling.streamed(
+                                        r ->
+                                                completed(
+                                                        HttpResponse.streamed(
+                                                                200, r.exchange().body())))
+                                .withBodyLimit(LARGE_BODY_BYTES));
+        byte[] bytes = new byte[LARGE_BODY_BYTES];
         new Random(1).nextBytes(bytes);
         String sent = new String(bytes, StandardCharsets.ISO_8859_1);
         String body =
                 withLength
-                        ? "content-length: " + BIG + "\r\n\r\n" + sent
+                        ? "content-length: " + LARGE_BODY_BYTES + "\r\n\r\n" + sent
                         : "transfer-encoding: chunked\r\n\r\n"
-                                + Integer.toHexString(BIG)
+                                + Integer.toHexString(LARGE_BODY_BYTES)
                                 + "\r\n"
                                 + sent
                                 + "\r\n0\r\n\r\n";
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             var sending =
                     CompletableFuture.runAsync(
                             () -> {
@@ -215,16 +223,18 @@ class HttpStreamTest {
 
             assertThat(client.readChunks()).isEqualTo(bytes);
             sending.get(60, TimeUnit.SECONDS);
-            assertThat(new Figures(kit.listener()).get("patchbay_http_bodies_bytes")).isZero();
+            assertThat(new MetricSnapshot(fixture.listener()).get("patchbay_http_bodies_bytes"))
+                    .isZero();
         }
     }
 
     @Test
-    void aRouteMayRefuseWithoutReading() throws IOException {
-        kit.mountIntake("/s", head -> HttpIntake.streamed(request -> done(HttpResponse.of(401))));
+    void allowsRouteToRejectWithoutReadingBody() throws IOException {
+        fixture.mountWithHandling(
+                "/s", head -> RequestHandling.streamed(request -> completed(HttpResponse.of(401))));
         String post = "POST /s HTTP/1.1\r\nhost: x\r\ncontent-length: ";
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             assertThat(client.send(post + "5\r\n\r\n").readHead()).startsWith("HTTP/1.1 401 ");
             assertThat(client.send("hello" + post + "0\r\n\r\n").readHead())
                     .startsWith("HTTP/1.1 401 ");
@@ -234,20 +244,22 @@ class HttpStreamTest {
         }
     }
 
-    /** A proxy whose request breaks off could only say that its upstream is to blame. */
+    /** A proxy route would otherwise report the malformed request as an upstream failure. */
     @Test
-    void aBodyThatIsWrongIsRefusedWhateverItsReaderSays() throws Exception {
-        kit.mountIntake(
+    void rejectsMalformedBodyRegardlessOfRouteResponse() throws Exception {
+        fixture.mountWithHandling(
                 "/s",
                 head ->
-                        HttpIntake.streamed(
+                        RequestHandling.streamed(
                                 request -> {
-                                    var answer = new CompletableFuture<HttpResponse>();
-                                    request.exchange().body().subscribe(new Whole(answer));
-                                    return answer.exceptionally(failure -> HttpResponse.of(502));
+                                    var response = new CompletableFuture<HttpResponse>();
+                                    request.exchange()
+                                            .body()
+                                            .subscribe(new EchoSubscriber(response));
+                                    return response.exceptionally(failure -> HttpResponse.of(502));
                                 }));
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send("POST /s HTTP/1.1\r\nhost: x\r\ntransfer-encoding: chunked\r\n\r\n");
             client.send("2\r\nab\r\n").send("xyz\r\n");
 
@@ -256,37 +268,37 @@ class HttpStreamTest {
     }
 
     @Test
-    void aClientThatWaitsIsInvitedWhenItsBodyIsRead() throws Exception {
-        var asked = new CompletableFuture<HttpRequest>();
-        var answer = new CompletableFuture<HttpResponse>();
-        kit.mountIntake(
+    void sends100ContinueWhenBodyIsRequested() throws Exception {
+        var received = new CompletableFuture<HttpRequest>();
+        var response = new CompletableFuture<HttpResponse>();
+        fixture.mountWithHandling(
                 "/s",
                 head ->
-                        HttpIntake.streamed(
+                        RequestHandling.streamed(
                                 request -> {
-                                    asked.complete(request);
-                                    return answer;
+                                    received.complete(request);
+                                    return response;
                                 }));
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             client.send(
                     "POST /s HTTP/1.1\r\nhost: x\r\nexpect: 100-continue\r\n"
                             + "content-length: 2\r\n\r\n");
-            var whole = new Whole(answer);
-            asked.get(30, TimeUnit.SECONDS).exchange().body().subscribe(whole);
+            var subscriber = new EchoSubscriber(response);
+            received.get(30, TimeUnit.SECONDS).exchange().body().subscribe(subscriber);
 
             assertThat(client.readHead()).startsWith("HTTP/1.1 100 ");
             assertThat(client.send("hi").readResponse()).endsWith("hi");
         }
     }
 
-    /** Answers with what it has read. */
-    private static final class Whole implements Flow.Subscriber<ByteBuffer> {
+    /** A subscriber that responds with the body it received. */
+    private static final class EchoSubscriber implements Flow.Subscriber<ByteBuffer> {
         private final StringBuilder text = new StringBuilder();
-        private final CompletableFuture<HttpResponse> answer;
+        private final CompletableFuture<HttpResponse> response;
 
-        Whole(CompletableFuture<HttpResponse> answer) {
-            this.answer = answer;
+        EchoSubscriber(CompletableFuture<HttpResponse> response) {
+            this.response = response;
         }
 
         @Override
@@ -295,100 +307,114 @@ class HttpStreamTest {
         }
 
         @Override
-        public void onNext(ByteBuffer piece) {
-            text.append(StandardCharsets.UTF_8.decode(piece));
+        public void onNext(ByteBuffer chunk) {
+            text.append(StandardCharsets.UTF_8.decode(chunk));
         }
 
         @Override
-        public void onError(Throwable why) {
-            answer.completeExceptionally(why);
+        public void onError(Throwable cause) {
+            response.completeExceptionally(cause);
         }
 
         @Override
         public void onComplete() {
-            answer.complete(HttpResponse.of(200, "text/plain", text.toString()));
+            response.complete(HttpResponse.of(200, "text/plain", text.toString()));
         }
     }
 
     @Test
-    void aRouteSetsItsOwnLimits() throws IOException {
-        kit.mountIntake(
+    void appliesRouteSpecificBodyLimits() throws IOException {
+        fixture.mountWithHandling(
                 "/whole",
                 head ->
-                        HttpIntake.whole(r -> done(HttpResponse.of(200, r.body())))
+                        RequestHandling.aggregated(r -> completed(HttpResponse.of(200, r.body())))
                                 .withBodyLimit(3_000_000));
-        kit.mountIntake(
+        fixture.mountWithHandling(
                 "/small",
                 head ->
-                        HttpIntake.streamed(
-                                        r -> done(HttpResponse.streamed(200, r.exchange().body())))
+                        RequestHandling.streamed(
+                                        r ->
+                                                completed(
+                                                        HttpResponse.streamed(
+                                                                200, r.exchange().body())))
                                 .withBodyLimit(2));
         String post = " HTTP/1.1\r\nhost: x\r\nconnection: close\r\n";
 
-        String whole =
-                kit.exchange(
+        String aggregated =
+                fixture.exchange(
                         "POST /whole"
                                 + post
                                 + "content-length: 2000000\r\n\r\n"
                                 + "a".repeat(2_000_000));
-        String told = kit.exchange("POST /small" + post + "content-length: 3\r\n\r\nabc");
-        String found =
-                kit.exchange(
+        String withLength = fixture.exchange("POST /small" + post + "content-length: 3\r\n\r\nabc");
+        String chunked =
+                fixture.exchange(
                         "POST /small"
                                 + post
                                 + "transfer-encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\n\r\n");
 
-        assertThat(whole).startsWith("HTTP/1.1 200 ").endsWith("aaa").hasSizeGreaterThan(2_000_000);
-        assertThat(told).startsWith("HTTP/1.1 413 ");
-        assertThat(found).doesNotContain("abc").doesNotContain("0\r\n\r\n");
+        assertThat(aggregated)
+                .startsWith("HTTP/1.1 200 ")
+                .endsWith("aaa")
+                .hasSizeGreaterThan(2_000_000);
+        assertThat(withLength).startsWith("HTTP/1.1 413 ");
+        assertThat(chunked).doesNotContain("abc").doesNotContain("0\r\n\r\n");
     }
 
     @Test
-    void aStreamThatFailsDoesNotLookWhole() throws IOException {
-        kit.mount(
+    void omitsFinalChunkWhenStreamFails() throws IOException {
+        fixture.mount(
                 "/s",
                 request -> {
                     var body = new BodyWriter(100);
                     body.write(bytes("half"));
                     body.fail(new IOException("secret"));
-                    return done(HttpResponse.streamed(200, body));
+                    return completed(HttpResponse.streamed(200, body));
                 });
 
-        String answer = kit.exchange(GET);
+        String response = fixture.exchange(GET);
 
-        assertThat(answer).endsWith("4\r\nhalf\r\n").doesNotContain("secret");
-        assertThat(new Figures(kit.listener()).get("patchbay_http_broken_responses_total"))
+        assertThat(response).endsWith("4\r\nhalf\r\n").doesNotContain("secret");
+        assertThat(
+                        new MetricSnapshot(fixture.listener())
+                                .get("patchbay_http_broken_responses_total"))
                 .isEqualTo(1);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
-    void aPromisedLengthIsKept(int promised) throws IOException {
-        kit.mount(
+    void abortsResponseOnContentLengthMismatch(int declaredLength) throws IOException {
+        fixture.mount(
                 "/s",
                 request -> {
                     var body = new BodyWriter(100);
                     body.write(bytes("four"));
                     body.end();
-                    return done(
+                    return completed(
                             HttpResponse.streamed(200, body)
-                                    .with("content-length", String.valueOf(promised)));
+                                    .withHeader("content-length", String.valueOf(declaredLength)));
                 });
 
-        String answer = kit.exchange(GET);
+        String response = fixture.exchange(GET);
 
-        assertThat(answer)
-                .contains("content-length: " + promised + "\r\n")
+        assertThat(response)
+                .contains("content-length: " + declaredLength + "\r\n")
                 .doesNotContain("chunked");
-        assertThat(answer.substring(answer.indexOf("\r\n\r\n") + 4)).hasSizeLessThan(promised);
+        assertThat(response.substring(response.indexOf("\r\n\r\n") + 4))
+                .hasSizeLessThan(declaredLength);
     }
 
     @Test
-    void headCancelsTheStream() throws IOException {
+    void cancelsResponseStreamForHeadRequest() throws IOException {
         var body = new BodyWriter(100);
-        kit.mount("/s", r -> done(HttpResponse.streamed(200, body).with("content-length", "1000")));
+        fixture.mount(
+                "/s",
+                r ->
+                        completed(
+                                HttpResponse.streamed(200, body)
+                                        .withHeader("content-length", "1000")));
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             String head = client.send("HEAD /s HTTP/1.1\r\nhost: x\r\n\r\n").readHead();
             String next = client.send("HEAD /none HTTP/1.1\r\nhost: x\r\n\r\n").readHead();
 

@@ -14,26 +14,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
-/** What a route gets to know of a request. */
+/** Tests the target, cookies and query parameters passed to a route. */
 @Timeout(60)
 class HttpTargetTest {
-    private final ListenerKit kit = new ListenerKit();
-    private final CompletableFuture<HttpRequest> seen = new CompletableFuture<>();
+    private final ListenerFixture fixture = new ListenerFixture();
+    private final CompletableFuture<HttpRequest> received = new CompletableFuture<>();
 
     @AfterEach
     void close() {
-        kit.close();
+        fixture.close();
     }
 
     private HttpRequest send(String request) throws IOException {
-        kit.mount(
+        fixture.mount(
                 "/*",
-                got -> {
-                    seen.complete(got);
+                incoming -> {
+                    received.complete(incoming);
                     return CompletableFuture.completedStage(HttpResponse.of(204));
                 });
-        assertThat(kit.exchange(request)).startsWith("HTTP/1.1 204 ");
-        return seen.join();
+        assertThat(fixture.exchange(request)).startsWith("HTTP/1.1 204 ");
+        return received.join();
     }
 
     @ParameterizedTest
@@ -45,7 +45,8 @@ class HttpTargetTest {
         "ignored, http://other:81/x, http://other:81/x",
         "ignored, http://other?q, http://other/?q",
     })
-    void theTargetIsAsItCame(String host, String line, String target) throws IOException {
+    void reconstructsTargetUriWithRawPathAndQuery(String host, String line, String target)
+            throws IOException {
         HttpRequest request =
                 send(
                         "GET "
@@ -59,7 +60,7 @@ class HttpTargetTest {
     }
 
     @Test
-    void cookiesHaveNames() throws IOException {
+    void parsesCookiesByName() throws IOException {
         HttpRequest request =
                 send("GET / HTTP/1.0\r\ncookie: a=1; b=\"2\"; a=3\r\ncookie: c=x=y;d;=e\r\n\r\n");
 
@@ -71,7 +72,7 @@ class HttpTargetTest {
     }
 
     @Test
-    void parametersKeepTheirSeparators() throws IOException {
+    void preservesSemicolonsAndEncodedSeparatorsInQuery() throws IOException {
         HttpRequest request = send("GET /?a=1;b=2&c=%26+%2B HTTP/1.0\r\n\r\n");
 
         assertThat(request.query()).containsOnlyKeys("a", "c").hasToString("{a=[1;b=2], c=[& +]}");

@@ -3,7 +3,7 @@ package io.patchbay.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.testkit.TestIdentity;
+import io.patchbay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,27 +26,27 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Which certificate a client sees. */
+/** Tests server certificate selection and reloading. */
 @Timeout(120)
 class HttpTlsTest {
-    @TempDir static Path folder;
-    private static TestIdentity first;
-    private static TestIdentity other;
+    @TempDir static Path directory;
+    private static TestCertificate first;
+    private static TestCertificate other;
 
     @BeforeAll
     static void createIdentities() throws Exception {
-        first = TestIdentity.create(folder, "first", "one.example.com");
-        other = TestIdentity.create(folder, "other", "*.example.org");
+        first = TestCertificate.create(directory, "first", "one.example.com");
+        other = TestCertificate.create(directory, "other", "*.example.org");
     }
 
-    /** The common name of the certificate that a client gets who asks for that host. */
-    private static String shown(ListenerKit kit, String host) throws Exception {
+    /** Returns the common name of the certificate presented for the given SNI host. */
+    private static String serverCommonName(ListenerFixture fixture, String host) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {new Everybody()}, new SecureRandom());
+        context.init(null, new TrustManager[] {new TrustAllCertificates()}, new SecureRandom());
         try (SSLSocket socket =
                 (SSLSocket)
                         context.getSocketFactory()
-                                .createSocket(InetAddress.getLoopbackAddress(), kit.port())) {
+                                .createSocket(InetAddress.getLoopbackAddress(), fixture.port())) {
             var parameters = socket.getSSLParameters();
             parameters.setServerNames(host.isEmpty() ? List.of() : List.of(new SNIHostName(host)));
             socket.setSSLParameters(parameters);
@@ -57,75 +57,80 @@ class HttpTlsTest {
     }
 
     @Test
-    void eachHostHasItsCertificate() throws Exception {
-        try (var kit =
-                new ListenerKit(
+    void selectsCertificateBySni() throws Exception {
+        try (var fixture =
+                new ListenerFixture(
                         "tls.certificate.file",
                         first.certificate() + ", " + other.certificate(),
                         "tls.key.file",
                         first.key() + "," + other.key())) {
-            kit.mountEcho("/echo");
+            fixture.mountEcho("/echo");
 
-            assertThat(shown(kit, "one.example.com")).isEqualTo("first");
-            assertThat(shown(kit, "a.example.org")).isEqualTo("other");
-            assertThat(shown(kit, "A.EXAMPLE.ORG")).isEqualTo("other");
-            assertThat(shown(kit, "a.b.example.org")).isEqualTo("first");
-            assertThat(shown(kit, "else.example.com")).isEqualTo("first");
-            assertThat(shown(kit, "")).isEqualTo("first");
+            assertThat(serverCommonName(fixture, "one.example.com")).isEqualTo("first");
+            assertThat(serverCommonName(fixture, "a.example.org")).isEqualTo("other");
+            assertThat(serverCommonName(fixture, "A.EXAMPLE.ORG")).isEqualTo("other");
+            assertThat(serverCommonName(fixture, "a.b.example.org")).isEqualTo("first");
+            assertThat(serverCommonName(fixture, "else.example.com")).isEqualTo("first");
+            assertThat(serverCommonName(fixture, "")).isEqualTo("first");
         }
     }
 
     @Test
-    void newFilesAreUsedWithoutARestart() throws Exception {
-        Path certificate = folder.resolve("live.crt");
-        Path key = folder.resolve("live.key");
+    void reloadsCertificateWithoutRestart() throws Exception {
+        Path certificate = directory.resolve("live.crt");
+        Path key = directory.resolve("live.key");
         Files.copy(first.certificate(), certificate);
         Files.copy(first.key(), key);
-        try (var kit =
-                new ListenerKit(
+        try (var fixture =
+                new ListenerFixture(
                         "tls.certificate.file",
                         certificate.toString(),
                         "tls.key.file",
                         key.toString())) {
-            kit.mountEcho("/echo");
-            int port = kit.port();
-            assertThat(shown(kit, "")).isEqualTo("first");
+            fixture.mountEcho("/echo");
+            int port = fixture.port();
+            assertThat(serverCommonName(fixture, "")).isEqualTo("first");
 
             replace(other.certificate(), certificate);
-            assertThat(shown(kit, "")).as("a certificate without its key").isEqualTo("first");
+            assertThat(serverCommonName(fixture, ""))
+                    .as("a certificate without its key")
+                    .isEqualTo("first");
             replace(other.key(), key);
 
-            await().atMost(Duration.ofSeconds(60)).until(() -> shown(kit, "").equals("other"));
-            assertThat(kit.port()).isEqualTo(port);
-            assertThat(new Figures(kit.listener()).get("patchbay_http_certificate_expiry_seconds"))
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> serverCommonName(fixture, "").equals("other"));
+            assertThat(fixture.port()).isEqualTo(port);
+            assertThat(
+                            new MetricSnapshot(fixture.listener())
+                                    .get("patchbay_http_certificate_expiry_seconds"))
                     .isPositive();
         }
     }
 
-    private static void replace(Path by, Path file) throws IOException {
-        Files.copy(by, file, StandardCopyOption.REPLACE_EXISTING);
+    private static void replace(Path source, Path file) throws IOException {
+        Files.copy(source, file, StandardCopyOption.REPLACE_EXISTING);
     }
 
     @Test
-    void filesThatDoNotFitAreTold() throws Exception {
-        try (var kit =
-                new ListenerKit(
+    void reportsMismatchedKeyAndCertificate() throws Exception {
+        try (var fixture =
+                new ListenerFixture(
                         "tls.certificate.file",
                         first.certificate().toString(),
                         "tls.key.file",
                         other.key().toString())) {
-            kit.mountEcho("/echo");
+            fixture.mountEcho("/echo");
 
-            assertThat(kit.listener().waitingFor())
+            assertThat(fixture.listener().waitingFor())
                     .hasValueSatisfying(
                             text ->
                                     assertThat(text)
                                             .contains("tls.key.file = " + other.key())
-                                            .contains("another certificate"));
+                                            .contains("does not match the certificate"));
         }
     }
 
-    private static final class Everybody implements X509TrustManager {
+    private static final class TrustAllCertificates implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {}
 

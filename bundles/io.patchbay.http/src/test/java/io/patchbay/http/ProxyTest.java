@@ -18,34 +18,35 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** Who the client is behind a proxy. */
+/** Tests client address resolution behind proxies. */
 @Timeout(60)
 class ProxyTest {
-    private static final String END = " HTTP/1.1\r\nhost: inner:1\r\nconnection: close\r\n";
+    private static final String REQUEST_SUFFIX =
+            " HTTP/1.1\r\nhost: inner:1\r\nconnection: close\r\n";
 
-    private final BlockingQueue<HttpRequest> seen = new LinkedBlockingQueue<>();
-    private ListenerKit kit = new ListenerKit();
+    private final BlockingQueue<HttpRequest> received = new LinkedBlockingQueue<>();
+    private ListenerFixture fixture = new ListenerFixture();
 
     @AfterEach
     void close() {
-        kit.close();
+        fixture.close();
     }
 
     private void configure(Object... settings) {
-        kit.close();
-        kit = new ListenerKit(settings);
-        kit.mount(
+        fixture.close();
+        fixture = new ListenerFixture(settings);
+        fixture.mount(
                 "/*",
                 request -> {
-                    seen.add(request);
+                    received.add(request);
                     return CompletableFuture.completedStage(HttpResponse.of(204));
                 });
     }
 
-    private HttpRequest send(String before, String headers) throws IOException {
-        assertThat(kit.exchange(before + "GET /x" + END + headers + "\r\n"))
+    private HttpRequest send(String proxyHeader, String headers) throws IOException {
+        assertThat(fixture.exchange(proxyHeader + "GET /x" + REQUEST_SUFFIX + headers + "\r\n"))
                 .startsWith("HTTP/1.1 204 ");
-        return seen.remove();
+        return received.remove();
     }
 
     private static String address(HttpRequest request) {
@@ -66,7 +67,8 @@ class ProxyTest {
                 "x-forwarded-host: a/b | 127.0.0.1 | http://inner:1/x",
                 "forwarded: for=6.6.6.6 | 127.0.0.1 | http://inner:1/x",
             })
-    void aTrustedProxyTellsIt(String header, String client, String target) throws IOException {
+    void usesXForwardedHeadersFromTrustedProxy(String header, String client, String target)
+            throws IOException {
         configure("proxy.trusted", "127.0.0.1, 10.0.0.0/8");
 
         HttpRequest request = send("", header + "\r\n");
@@ -84,7 +86,7 @@ class ProxyTest {
                 "For=\"[2001:db8::1]:47\", for=10.1.1.1 | 2001:db8:0:0:0:0:0:1 | http://inner:1/x",
                 "for=6.6.6.6;host=evil, for=1.2.3.4;host=good | 1.2.3.4 | http://good/x",
             })
-    void theStandardHeaderIfItIsChosen(String value, String client, String target)
+    void usesForwardedHeaderWhenConfigured(String value, String client, String target)
             throws IOException {
         configure("proxy.trusted", "127.0.0.1, 10.0.0.0/8", "proxy.headers", "forwarded");
 
@@ -96,7 +98,7 @@ class ProxyTest {
 
     @ParameterizedTest
     @CsvSource({"x-forwarded, x-forwarded-for", "forwarded, forwarded"})
-    void onlyWhatWasChosenGoesFurther(String kind, String header) throws IOException {
+    void passesOnlyConfiguredHeaderFamilyToRoute(String kind, String header) throws IOException {
         configure("proxy.trusted", "127.0.0.1", "proxy.headers", kind);
 
         HttpRequest request =
@@ -106,7 +108,7 @@ class ProxyTest {
     }
 
     @Test
-    void nobodyElseIsBelieved() throws IOException {
+    void ignoresForwardingHeadersFromUntrustedPeer() throws IOException {
         configure("proxy.trusted", "10.0.0.0/8");
 
         HttpRequest request =
@@ -117,38 +119,42 @@ class ProxyTest {
     }
 
     @Test
-    void theProxyProtocolTellsIt() throws IOException {
+    void readsClientAddressFromProxyProtocol() throws IOException {
         configure("proxy.trusted", "127.0.0.1", "proxy.protocol", "true");
-        String second =
-                "\r\n\r\n\0\r\nQUIT\n" // always
+        String version2Header =
+                "\r\n\r\n\0\r\nQUIT\n" // signature
                         + "!\21\0\14" // version 2, TCP over IPv4, 12 bytes
-                        + "\1\2\3\4\177\0\0\1\0P\0Q"; // 1.2.3.4 asks 127.0.0.1
+                        + "\1\2\3\4\177\0\0\1\0P\0Q"; // from 1.2.3.4 to 127.0.0.1
 
         assertThat(address(send("PROXY TCP4 1.2.3.4 5.6.7.8 80 81\r\n", ""))).isEqualTo("1.2.3.4");
-        assertThat(address(send(second, ""))).isEqualTo("1.2.3.4");
+        assertThat(address(send(version2Header, ""))).isEqualTo("1.2.3.4");
         assertThat(address(send("PROXY UNKNOWN\r\n", ""))).isEqualTo("127.0.0.1");
-        assertThat(kit.exchange("GET /x" + END + "\r\n")).isEmpty();
-        assertThat(seen).isEmpty();
+        assertThat(fixture.exchange("GET /x" + REQUEST_SUFFIX + "\r\n")).isEmpty();
+        assertThat(received).isEmpty();
     }
 
     @Test
-    void whoComesPastTheProxiesIsNotServed() throws IOException {
+    void closesUntrustedConnectionWithProxyProtocol() throws IOException {
         configure("proxy.trusted", "10.0.0.0/8", "proxy.protocol", "true");
 
-        try (RawHttp client = kit.connect()) {
+        try (RawHttpClient client = fixture.connect()) {
             assertThat(client.readToEnd()).isEmpty();
         } catch (IOException reset) {
-            // That is an answer too.
+            // A reset also counts as a rejection.
         }
 
-        await().until(() -> new Figures(kit.listener()).get("patchbay_http_strangers_total") == 1);
+        await().until(
+                        () ->
+                                new MetricSnapshot(fixture.listener())
+                                                .get("patchbay_http_strangers_total")
+                                        == 1);
     }
 
     @Test
-    void theProxyProtocolNeedsProxies() {
+    void proxyProtocolRequiresTrustedProxies() {
         configure("proxy.protocol", "true");
 
-        assertThat(kit.listener().waitingFor())
+        assertThat(fixture.listener().waitingFor())
                 .hasValueSatisfying(
                         text -> assertThat(text).contains("proxy.trusted = : expected"));
     }

@@ -15,20 +15,21 @@ import java.util.stream.IntStream;
 
 class RouterCookiesTest {
     private static Map<String, String> cookies(String... headers) {
-        Map<String, List<String>> all =
+        Map<String, List<String>> headerMap =
                 headers.length == 0 ? Map.of() : Map.of("cookie", Arrays.asList(headers));
         return RouterCookies.of(
-                new HttpRequest("GET", "/ws", Map.of(), all, new byte[0], TestClient.local()));
+                new HttpRequest(
+                        "GET", "/ws", Map.of(), headerMap, new byte[0], TestClient.local()));
     }
 
     @Test
-    void onlyThoseAreKeptThatAreMeantForTheRouter() {
+    void keepsOnlyCookiesWithRouterPrefix() {
         assertThat(cookies("a=b; bondy_ticket_com.acme=x.y-z_; session=secret"))
                 .containsExactly(Map.entry("bondy_ticket_com.acme", "x.y-z_"));
     }
 
     @Test
-    void theyMayComeInSeveralHeadersAndInQuotes() {
+    void parsesMultipleHeadersAndQuotedValues() {
         assertThat(cookies("bondy_a=1", "bondy_b=\"2\";bondy_c="))
                 .containsOnly(
                         Map.entry("bondy_a", "1"),
@@ -37,23 +38,23 @@ class RouterCookiesTest {
     }
 
     @Test
-    void ofOneNameTheFirstCounts() {
+    void usesFirstValueOfDuplicateCookie() {
         assertThat(cookies("bondy_a=1; bondy_a=2")).containsExactly(Map.entry("bondy_a", "1"));
     }
 
     @Test
-    void whatIsNoCookieIsLeftOut() {
+    void ignoresMalformedCookies() {
         assertThat(cookies()).isEmpty();
         assertThat(cookies("", ";;", "bondy_", "=bondy_", "bondy_a")).isEmpty();
     }
 
     @Test
-    void noClientHasAnyNumberOfThemKept() {
-        String many =
+    void limitsNumberOfCookies() {
+        String header =
                 IntStream.range(0, 100)
                         .mapToObj(i -> "bondy_" + i + "=x")
                         .collect(Collectors.joining(";"));
 
-        assertThat(cookies(many)).hasSize(10);
+        assertThat(cookies(header)).hasSize(10);
     }
 }

@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes whole documents. Data binding would do the same, at the price of a tenth of the
- * router's start-up. Any thread.
+ * Reads and writes complete JSON documents. Uses Jackson's streaming API, because data binding
+ * would cost a tenth of the router's startup time. Thread-safe.
  */
 public final class Json {
     private static final JsonFactory JSON =
@@ -45,8 +45,8 @@ public final class Json {
                                     .build())
                     .build();
 
-    /** How the parser tells another place in the document. */
-    private static final Pattern PLACE =
+    /** Matches a source location embedded in a Jackson error message. */
+    private static final Pattern SOURCE_LOCATION =
             Pattern.compile("\\[Source: .*?line: (\\d+), column: (\\d+)]");
 
     private Json() {}
@@ -56,24 +56,31 @@ public final class Json {
      * names and limits the number of objects to about one eighth of the maximum heap size. The
      * caller limits the encoded length.
      *
-     * @throws InvalidJson if the document is malformed or exceeds the limit
+     * @throws InvalidJsonException if the document is malformed or exceeds the limit
      */
-    public static @Nullable Object readUntrusted(byte[] json) throws InvalidJson {
+    public static @Nullable Object readUntrusted(byte[] json) throws InvalidJsonException {
         // A factory retains thousands of member names of any length, so each document gets a copy.
         return read(LIMITED_JSON.copy(), json);
     }
 
-    /** Reads a document; a member that comes twice is an error. */
-    public static @Nullable Object read(byte[] json) throws InvalidJson {
+    /**
+     * Parses a document into insertion-ordered maps, lists, strings, booleans, {@code null} and
+     * numbers ({@code Integer}, {@code Long}, {@code BigInteger} or {@code Double}).
+     *
+     * @throws InvalidJsonException if the document is empty or malformed, or has duplicate keys or
+     *     trailing content
+     */
+    public static @Nullable Object read(byte[] json) throws InvalidJsonException {
         return read(JSON, json);
     }
 
-    private static @Nullable Object read(JsonFactory factory, byte[] json) throws InvalidJson {
+    private static @Nullable Object read(JsonFactory factory, byte[] json)
+            throws InvalidJsonException {
         try (JsonParser parser = factory.createParser(json)) {
             if (parser.nextToken() == null) {
                 throw invalid(parser.currentTokenLocation(), "the document is empty");
             }
-            Object root = value(parser);
+            Object root = readValue(parser);
             if (parser.nextToken() != null) {
                 throw invalid(parser.currentTokenLocation(), "nothing may follow the document");
             }
@@ -85,17 +92,23 @@ public final class Json {
         }
     }
 
-    private static InvalidJson invalid(@Nullable JsonLocation at, String what) {
-        String where =
-                at == null ? "" : "line " + at.getLineNr() + ", column " + at.getColumnNr() + ": ";
-        String why = PLACE.matcher(what).replaceAll("line $1, column $2");
-        return new InvalidJson(where + "expected JSON, " + why);
+    private static InvalidJsonException invalid(@Nullable JsonLocation location, String message) {
+        String prefix =
+                location == null
+                        ? ""
+                        : "line "
+                                + location.getLineNr()
+                                + ", column "
+                                + location.getColumnNr()
+                                + ": ";
+        String reason = SOURCE_LOCATION.matcher(message).replaceAll("line $1, column $2");
+        return new InvalidJsonException(prefix + "expected JSON, " + reason);
     }
 
-    private static @Nullable Object value(JsonParser parser) throws IOException {
+    private static @Nullable Object readValue(JsonParser parser) throws IOException {
         return switch (parser.currentToken()) {
-            case START_OBJECT -> object(parser);
-            case START_ARRAY -> array(parser);
+            case START_OBJECT -> readObject(parser);
+            case START_ARRAY -> readArray(parser);
             case VALUE_STRING -> parser.getText();
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
@@ -104,41 +117,42 @@ public final class Json {
         };
     }
 
-    @SuppressWarnings("NullAway") // JSON has null
-    private static Object object(JsonParser parser) throws IOException {
+    @SuppressWarnings("NullAway") // JSON values may be null.
+    private static Object readObject(JsonParser parser) throws IOException {
         var object = new LinkedHashMap<String, Object>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String key = parser.currentName();
             parser.nextToken();
-            object.put(key, value(parser));
+            object.put(key, readValue(parser));
         }
         return object;
     }
 
-    @SuppressWarnings("NullAway") // JSON has null
-    private static Object array(JsonParser parser) throws IOException {
+    @SuppressWarnings("NullAway") // JSON values may be null.
+    private static Object readArray(JsonParser parser) throws IOException {
         var array = new ArrayList<Object>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
-            array.add(value(parser));
+            array.add(readValue(parser));
         }
         return array;
     }
 
     /**
-     * Writes members in the order that their map has, binary as WAMP does it in JSON, and what else
-     * JSON has no name for as a string.
+     * Serializes a value as UTF-8 JSON, with fields in map iteration order. Byte arrays follow the
+     * WAMP convention of a NUL character followed by Base64. Unsupported types are written as
+     * strings.
      */
     public static byte[] write(@Nullable Object value) {
         var bytes = new ByteArrayOutputStream();
         try (JsonGenerator generator = JSON.createGenerator(bytes)) {
             write(value, generator);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // memory takes everything
+            throw new UncheckedIOException(e); // Not expected when writing to memory.
         }
         return bytes.toByteArray();
     }
 
-    /** The same bytes for the same contents: members come by their names. */
+    /** Serializes a value with sorted keys, so that equal values produce identical bytes. */
     public static byte[] canonical(@Nullable Object value) {
         return write(sorted(value));
     }

@@ -1,15 +1,15 @@
 package io.patchbay.json;
 
-/** Tells where in a document a value is, as RFC 6901 writes it. The document itself is "". */
+/** Builds JSON Pointers (RFC 6901). The pointer to the document root is the empty string. */
 public final class JsonPointer {
     private JsonPointer() {}
 
-    /** The member of that name in the object that is there. */
+    /** Appends an escaped field name to the pointer of an object. */
     public static String member(String object, String name) {
         return object + "/" + name.replace("~", "~0").replace("/", "~1");
     }
 
-    /** An item of the list that is there, counted from 0. */
+    /** Appends a zero-based index to the pointer of an array. */
     public static String item(String list, int index) {
         return list + "/" + index;
     }

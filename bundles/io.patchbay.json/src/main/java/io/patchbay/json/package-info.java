@@ -1,6 +1,6 @@
 /**
- * JSON as maps, lists, strings, numbers, booleans and nulls. For bundles that read or write a
- * document now and then; WAMP messages have serializers.
+ * JSON as maps, lists, strings, numbers, booleans and nulls, for occasional use. WAMP messages use
+ * the serializers instead.
  */
 @NullMarked
 @Export

@@ -15,7 +15,7 @@ import java.util.List;
 
 class JsonTest {
     @Test
-    void whatIsWrittenIsReadAgain() throws Exception {
+    void roundTripsDocument() throws Exception {
         var document = new LinkedHashMap<String, Object>();
         document.put("z", List.of(1, -2L, 0.5, "ü\"\n", true, List.of()));
         document.put("a", null);
@@ -32,7 +32,7 @@ class JsonTest {
     }
 
     @Test
-    void theSameContentsHaveTheSameCanonicalForm() {
+    void canonicalFormSortsKeys() {
         var inner = new LinkedHashMap<String, Object>();
         inner.put("b", 2);
         inner.put("a", Arrays.asList(1, null));
@@ -41,7 +41,7 @@ class JsonTest {
     }
 
     @Test
-    void binaryIsWrittenAsWampDoesIt() {
+    void writesBinaryWithWampConvention() {
         assertThat(text(Json.write(new byte[] {1, 2}))).isEqualTo("\"\\u0000AQI=\"");
     }
 
@@ -57,13 +57,13 @@ class JsonTest {
                 "[1, 2|(start marker at line 1, column 1)",
                 "nonsense|line 1, column"
             })
-    void whatIsNoJsonIsToldWithItsPlace(String json, String told) {
+    void reportsLocationOfInvalidJson(String json, String expectedMessage) {
         byte[] bytes = json.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
 
         assertThatThrownBy(() -> Json.read(bytes))
-                .isInstanceOf(InvalidJson.class)
+                .isInstanceOf(InvalidJsonException.class)
                 .hasMessageContaining("expected JSON")
-                .hasMessageContaining(told);
+                .hasMessageContaining(expectedMessage);
     }
 
     private static String text(byte[] json) {
@@ -71,10 +71,10 @@ class JsonTest {
     }
 
     @Test
-    void limitsTheValuesOfUntrustedDocumentsOnly() throws InvalidJson {
+    void limitsTheValuesOfUntrustedDocumentsOnly() throws InvalidJsonException {
         int count = (int) (Runtime.getRuntime().maxMemory() / 512);
         byte[] json = ("[" + "0,".repeat(count) + "0]").getBytes(StandardCharsets.UTF_8);
-        assertThatThrownBy(() -> Json.readUntrusted(json)).isInstanceOf(InvalidJson.class);
+        assertThatThrownBy(() -> Json.readUntrusted(json)).isInstanceOf(InvalidJsonException.class);
         assertThat(((List<?>) Json.read(json)).size()).isEqualTo(count + 1);
     }
 }

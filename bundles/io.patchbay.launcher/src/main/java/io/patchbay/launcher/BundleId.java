@@ -4,12 +4,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Maven coordinates as OSGi features spell them: {@code
- * group:artifact[:type[:classifier]]:version}.
+ * Maven coordinates in OSGi feature notation: {@code group:artifact[:type[:classifier]]:version}.
  */
 record BundleId(String group, String artifact, Optional<String> classifier, String version) {
 
-    /** Empty if the text is no such id, or names something other than a jar. */
+    /** Parses an ID. Returns empty if it is malformed or its type is not {@code jar}. */
     static Optional<BundleId> parse(String text) {
         String[] parts = text.split(":", -1);
         for (String part : parts) {
@@ -31,8 +30,8 @@ record BundleId(String group, String artifact, Optional<String> classifier, Stri
                 : Optional.empty();
     }
 
-    /** Where the jar lies in a folder of Maven's layout. */
-    Path in(Path repository) {
+    /** Returns the path of the jar in a Maven repository layout. */
+    Path pathIn(Path repository) {
         String name = artifact + "-" + version + classifier.map(c -> "-" + c).orElse("") + ".jar";
         return repository
                 .resolve(group.replace('.', '/'))
@@ -41,7 +40,7 @@ record BundleId(String group, String artifact, Optional<String> classifier, Stri
                 .resolve(name);
     }
 
-    /** Two ids that differ only in version cannot both be installed. */
+    /** Returns the ID without its version. Only one version of each may be installed. */
     String withoutVersion() {
         return group + ":" + artifact + classifier.map(c -> ":jar:" + c).orElse("");
     }

@@ -17,63 +17,67 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
 /**
- * Tells the operator which jars of {@code deploy/} are no bundles: FileInstall passes over them in
- * silence. A file is judged when it was the same in two looks, once for each state of it.
+ * Logs jars in {@code deploy/} that are not bundles, which FileInstall ignores silently. Each
+ * version of a file is validated once, after it was unchanged in two consecutive polls.
  */
 final class DeployReport {
     private static final Logger LOG = LoggerFactory.getLogger(DeployReport.class);
 
     private final Path deploy;
-    private final Map<Path, Stamp> judged = new HashMap<>();
-    private Map<Path, Stamp> before = Map.of();
+    private final Map<Path, FileStamp> validated = new HashMap<>();
+    private Map<Path, FileStamp> previous = Map.of();
 
     DeployReport(Path deploy) {
         this.deploy = deploy;
     }
 
-    /** What changes when a file does. */
-    private record Stamp(long size, FileTime modified) {}
+    /** The attributes used to detect a file change. */
+    private record FileStamp(long size, FileTime modified) {}
 
-    void look() {
-        Map<Path, Stamp> now = stamps();
-        now.forEach(
+    void refresh() {
+        Map<Path, FileStamp> current = stamps();
+        current.forEach(
                 (jar, stamp) -> {
-                    if (stamp.equals(before.get(jar)) && !stamp.equals(judged.put(jar, stamp))) {
-                        judge(jar);
+                    if (stamp.equals(previous.get(jar))
+                            && !stamp.equals(validated.put(jar, stamp))) {
+                        validate(jar);
                     }
                 });
-        judged.keySet().retainAll(now.keySet());
-        before = now;
+        validated.keySet().retainAll(current.keySet());
+        previous = current;
     }
 
-    private static void judge(Path jar) {
-        String fault = faultOf(jar);
-        if (!fault.isEmpty()) {
-            LOG.error("{} is no bundle: {}", jar.getFileName(), fault);
+    private static void validate(Path jar) {
+        String error = validationError(jar);
+        if (!error.isEmpty()) {
+            LOG.error("{} is not a bundle: {}", jar.getFileName(), error);
         }
     }
 
-    private static String faultOf(Path jar) {
+    private static String validationError(Path jar) {
         try (var file = new JarFile(jar.toFile())) {
             Manifest manifest = file.getManifest();
-            boolean named =
+            boolean hasSymbolicName =
                     manifest != null
                             && manifest.getMainAttributes().getValue(BUNDLE_SYMBOLICNAME) != null;
-            return named ? "" : "META-INF/MANIFEST.MF has no Bundle-SymbolicName";
+            return hasSymbolicName ? "" : "META-INF/MANIFEST.MF has no Bundle-SymbolicName";
         } catch (IOException e) {
             return Files.exists(jar) ? "it cannot be read as a jar: " + e.getMessage() : "";
         }
     }
 
-    private Map<Path, Stamp> stamps() {
-        var stamps = new HashMap<Path, Stamp>();
+    private Map<Path, FileStamp> stamps() {
+        var stamps = new HashMap<Path, FileStamp>();
         try (Stream<Path> files = Files.list(deploy)) {
             List<Path> jars = files.filter(file -> file.toString().endsWith(".jar")).toList();
             for (Path jar : jars) {
-                stamps.put(jar, new Stamp(Files.size(jar), Files.getLastModifiedTime(jar)));
+                stamps.put(jar, new FileStamp(Files.size(jar), Files.getLastModifiedTime(jar)));
             }
         } catch (IOException e) {
-            LOG.debug("a file went while being looked at", e);
+            LOG.debug(
+                    "Failed to scan the deploy directory; a file may have been removed"
+                            + " concurrently",
+                    e);
         }
         return stamps;
     }

@@ -2,9 +2,9 @@ package io.patchbay.launcher;
 
 import java.util.List;
 
-/** A group of bundles that belong together. */
+/** A named group of bundles that are installed together. */
 record Feature(String name, List<Entry> bundles) {
 
-    /** One bundle, and the start level at which the framework starts it. */
+    /** A bundle and its start level. */
     record Entry(BundleId id, int startLevel) {}
 }

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Reads a feature file of the OSGi Feature Service specification (chapter 159), as far as the
- * launcher follows it: bundles and their {@code start-level}. Whatever else would change what is
- * started is refused rather than passed over.
+ * Parses the supported subset of an OSGi Feature Service file (chapter 159): bundles and their
+ * {@code start-level}. Metadata is ignored; any other key is rejected, because it would affect what
+ * is started.
  */
 final class FeatureFile {
     static final int DEFAULT_START_LEVEL = 20;
@@ -25,7 +25,7 @@ final class FeatureFile {
 
     private static final JsonFactory JSON =
             JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
-    private static final Set<String> DESCRIPTIVE =
+    private static final Set<String> METADATA_KEYS =
             Set.of(
                     "feature-resource-version",
                     "id",
@@ -48,16 +48,16 @@ final class FeatureFile {
     static Feature read(Path file) {
         var reader = new FeatureFile(file);
         try (JsonParser json = JSON.createParser(Files.newInputStream(file))) {
-            reader.feature(json);
+            reader.parseFeature(json);
         } catch (NoSuchFileException e) {
-            throw new StartFailure(file + ": no such feature file", e);
+            throw new StartupException(file + ": no such feature file", e);
         } catch (JsonParseException e) {
-            throw new StartFailure(
-                    "%s: line %d: no valid JSON: %s"
+            throw new StartupException(
+                    "%s: line %d: invalid JSON: %s"
                             .formatted(file, e.getLocation().getLineNr(), e.getOriginalMessage()),
                     e);
         } catch (IOException e) {
-            throw new StartFailure("%s: cannot be read: %s".formatted(file, e), e);
+            throw new StartupException("%s: cannot be read: %s".formatted(file, e), e);
         }
         return new Feature(nameOf(file), List.copyOf(reader.bundles));
     }
@@ -66,77 +66,78 @@ final class FeatureFile {
         return String.valueOf(file.getFileName()).replaceFirst("\\.json$", "");
     }
 
-    private void feature(JsonParser json) throws IOException {
+    private void parseFeature(JsonParser json) throws IOException {
         expect(json, json.nextToken(), JsonToken.START_OBJECT, "feature", "an object");
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String key = json.currentName();
             if (key.equals("bundles")) {
                 expect(json, json.nextToken(), JsonToken.START_ARRAY, key, "a list");
-                bundles(json);
-            } else if (DESCRIPTIVE.contains(key)) {
+                parseBundles(json);
+            } else if (METADATA_KEYS.contains(key)) {
                 json.nextToken();
                 json.skipChildren();
             } else {
-                throw unknown(key, "bundles, " + String.join(", ", DESCRIPTIVE));
+                throw unknownKey(key, "bundles, " + String.join(", ", METADATA_KEYS));
             }
         }
     }
 
-    private void bundles(JsonParser json) throws IOException {
+    private void parseBundles(JsonParser json) throws IOException {
         while (json.nextToken() != JsonToken.END_ARRAY) {
             String key = "bundles[" + bundles.size() + "]";
             expect(json, json.currentToken(), JsonToken.START_OBJECT, key, "an object");
-            bundles.add(bundle(json, key));
+            bundles.add(parseBundle(json, key));
         }
     }
 
-    private Feature.Entry bundle(JsonParser json, String key) throws IOException {
+    private Feature.Entry parseBundle(JsonParser json, String key) throws IOException {
         BundleId id = null;
         int startLevel = DEFAULT_START_LEVEL;
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
             JsonToken value = json.nextToken();
             switch (name) {
-                case "id" -> id = id(json, value, key + ".id");
-                case "start-level" -> startLevel = startLevel(json, value, key + "." + name);
-                default -> throw unknown(key + "." + name, "id, start-level");
+                case "id" -> id = parseId(json, value, key + ".id");
+                case "start-level" -> startLevel = parseStartLevel(json, value, key + "." + name);
+                default -> throw unknownKey(key + "." + name, "id, start-level");
             }
         }
         if (id == null) {
-            throw StartFailure.invalid(file, key + ".id", "(missing)", "group:artifact:version");
+            throw StartupException.invalid(
+                    file, key + ".id", "(missing)", "group:artifact:version");
         }
         return new Feature.Entry(id, startLevel);
     }
 
-    private BundleId id(JsonParser json, JsonToken token, String key) throws IOException {
+    private BundleId parseId(JsonParser json, JsonToken token, String key) throws IOException {
         String expectation = "group:artifact:version or group:artifact:jar:classifier:version";
         expect(json, token, JsonToken.VALUE_STRING, key, expectation);
         String text = json.getText();
         return BundleId.parse(text)
-                .orElseThrow(() -> StartFailure.invalid(file, key, text, expectation));
+                .orElseThrow(() -> StartupException.invalid(file, key, text, expectation));
     }
 
-    private int startLevel(JsonParser json, JsonToken token, String key) throws IOException {
-        String expectation = "a whole number from 1 to " + HIGHEST_START_LEVEL;
+    private int parseStartLevel(JsonParser json, JsonToken token, String key) throws IOException {
+        String expectation = "an integer from 1 to " + HIGHEST_START_LEVEL;
         expect(json, token, JsonToken.VALUE_NUMBER_INT, key, expectation);
         long level = json.getLongValue();
         if (level < 1 || level > HIGHEST_START_LEVEL) {
-            throw StartFailure.invalid(file, key, level, expectation);
+            throw StartupException.invalid(file, key, level, expectation);
         }
         return (int) level;
     }
 
     private void expect(
-            JsonParser json, JsonToken found, JsonToken wanted, String key, String expectation)
+            JsonParser json, JsonToken actual, JsonToken expected, String key, String expectation)
             throws IOException {
-        if (found != wanted) {
-            String value = found == null ? "(nothing)" : json.getText();
-            throw StartFailure.invalid(file, key, value, expectation);
+        if (actual != expected) {
+            String value = actual == null ? "(nothing)" : json.getText();
+            throw StartupException.invalid(file, key, value, expectation);
         }
     }
 
-    private StartFailure unknown(String key, String known) {
-        return new StartFailure(
-                "%s: %s: unknown key, the launcher knows %s".formatted(file, key, known));
+    private StartupException unknownKey(String key, String supportedKeys) {
+        return new StartupException(
+                "%s: %s: unknown key; supported keys are %s".formatted(file, key, supportedKeys));
     }
 }

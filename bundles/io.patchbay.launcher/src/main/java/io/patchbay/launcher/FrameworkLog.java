@@ -7,13 +7,13 @@ import org.osgi.framework.ServiceReference;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Takes what the framework says about itself to the log of the router. */
+/** Forwards Felix framework log messages to SLF4J. */
 final class FrameworkLog extends Logger {
     private static final org.slf4j.Logger LOG =
             LoggerFactory.getLogger("org.apache.felix.framework");
 
     @Override
-    @SuppressWarnings("rawtypes") // as Felix declares it
+    @SuppressWarnings("rawtypes") // Felix declares a raw type
     protected void doLog(
             @Nullable Bundle bundle,
             @Nullable ServiceReference service,

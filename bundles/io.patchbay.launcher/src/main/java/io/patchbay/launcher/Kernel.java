@@ -23,66 +23,68 @@ import java.util.Map;
 import java.util.logging.LogRecord;
 
 /**
- * The framework with the bundles that the features name. Jars of {@code deploy/} are not among
- * them: FileInstall, one of the bundles, brings them in, at start as well as later.
+ * The OSGi framework with the bundles listed in the features. Jars in {@code deploy/} are installed
+ * by the FileInstall bundle instead, both at startup and later.
  */
 final class Kernel {
     private static final Logger LOG = LoggerFactory.getLogger(Kernel.class);
     private static final java.util.logging.Logger FILE_INSTALL =
             java.util.logging.Logger.getLogger("fileinstall");
     private static final long STOP_TIMEOUT_MS = 10_000;
-    private static final Duration LATE = Duration.ofSeconds(3);
-    private static final Duration POLL = Duration.ofMillis(20);
-    private static final Duration LATE_POLL = Duration.ofMillis(100);
+    private static final Duration NOT_READY_WARNING_DELAY = Duration.ofSeconds(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Framework framework;
-    private final Watch watch;
+    private final BundleMonitor monitor;
 
     private Kernel(Framework framework, Path deploy, Duration watchInterval) {
         this.framework = framework;
-        this.watch = new Watch(framework.getBundleContext(), deploy, watchInterval);
+        this.monitor = new BundleMonitor(framework.getBundleContext(), deploy, watchInterval);
     }
 
-    /** Installs the bundles and starts none of them. */
-    static Kernel install(Layout layout, Settings settings) {
-        Map<Path, Integer> bundles = bundles(layout, settings);
+    /** Creates the framework and installs the bundles without running them. */
+    static Kernel install(DirectoryLayout layout, LauncherSettings settings) {
+        Map<Path, Integer> bundles = featureBundles(layout, settings);
         try {
             var properties = new HashMap<>(properties(layout, settings));
             properties.putAll(settings.framework());
             Framework framework = newFramework(properties);
-            framework.init(Kernel::report);
-            FILE_INSTALL.setFilter(Kernel::isNews);
+            framework.init(Kernel::logFrameworkEvent);
+            FILE_INSTALL.setFilter(Kernel::shouldLog);
             var kernel = new Kernel(framework, layout.deploy(), settings.watchInterval());
             for (var bundle : bundles.entrySet()) {
                 kernel.install(bundle.getKey(), bundle.getValue());
             }
             return kernel;
         } catch (BundleException e) {
-            throw new StartFailure("the framework does not start: " + e.getMessage(), e);
+            throw new StartupException(
+                    "failed to initialize the OSGi framework: " + e.getMessage(), e);
         }
     }
 
-    @SuppressWarnings({"rawtypes", "unchecked"}) // Felix declares a raw map, to take its logger
+    @SuppressWarnings({"rawtypes", "unchecked"}) // Felix takes its logger in a raw map
     private static Framework newFramework(Map<String, String> properties) {
         Map<String, Object> all = new HashMap<>(properties);
         all.put("felix.log.logger", new FrameworkLog());
         return new FrameworkFactory().newFramework((Map) all);
     }
 
-    private static Map<Path, Integer> bundles(Layout layout, Settings settings) {
+    private static Map<Path, Integer> featureBundles(
+            DirectoryLayout layout, LauncherSettings settings) {
         var versions = new HashMap<String, String>();
         var bundles = new LinkedHashMap<Path, Integer>();
         for (String name : settings.features()) {
             Path file = layout.features().resolve(name + ".json");
             for (Feature.Entry entry : FeatureFile.read(file).bundles()) {
                 BundleId id = entry.id();
-                String earlier = versions.putIfAbsent(id.withoutVersion(), id.version());
-                if (earlier != null && !earlier.equals(id.version())) {
-                    throw StartFailure.invalid(
+                String previousVersion = versions.putIfAbsent(id.withoutVersion(), id.version());
+                if (previousVersion != null && !previousVersion.equals(id.version())) {
+                    throw StartupException.invalid(
                             file,
                             "bundle",
                             id,
-                            "version " + earlier + ", as in an earlier feature");
+                            "version " + previousVersion + ", as in an earlier feature");
                 }
                 bundles.putIfAbsent(jar(file, id, layout), entry.startLevel());
             }
@@ -90,17 +92,18 @@ final class Kernel {
         return bundles;
     }
 
-    private static Path jar(Path feature, BundleId id, Layout layout) {
-        Path jar = id.in(layout.system());
+    private static Path jar(Path feature, BundleId id, DirectoryLayout layout) {
+        Path jar = id.pathIn(layout.system());
         if (!Files.isReadable(jar)) {
-            throw StartFailure.invalid(feature, "bundle", id, "a readable file " + jar);
+            throw StartupException.invalid(feature, "bundle", id, "a readable file " + jar);
         }
         return jar;
     }
 
-    private static Map<String, String> properties(Layout layout, Settings settings) {
+    private static Map<String, String> properties(
+            DirectoryLayout layout, LauncherSettings settings) {
         return Map.ofEntries(
-                // What runs follows from system/ and deploy/ alone; nothing is remembered.
+                // Clear the bundle cache, so that only system/ and deploy/ determine what runs.
                 entry(Constants.FRAMEWORK_STORAGE, layout.data().resolve("cache").toString()),
                 entry(
                         Constants.FRAMEWORK_STORAGE_CLEAN,
@@ -109,8 +112,8 @@ final class Kernel {
                         Constants.FRAMEWORK_BEGINNING_STARTLEVEL,
                         Integer.toString(FeatureFile.HIGHEST_START_LEVEL)),
                 entry(Constants.FRAMEWORK_SYSTEMPACKAGES_EXTRA, LoggingPackages.exports()),
-                // On a busy machine a component may take long to start; who waits for it must not
-                // give up and go without.
+                // Activation can be slow on a busy machine; dependent components must not time out
+                // waiting for it.
                 entry("ds.lock.timeout.milliseconds", "300000"),
                 entry("felix.fileinstall.dir", layout.etc() + "," + layout.deploy()),
                 entry("felix.fileinstall.filter", ".*\\.(jar|cfg|config)"),
@@ -120,7 +123,7 @@ final class Kernel {
                 entry("felix.fileinstall.tmpdir", layout.data().resolve("tmp").toString()),
                 entry("felix.fileinstall.log.default", "jul"),
                 entry("felix.fileinstall.log.level", "2"),
-                // A bundle that comes must not restart those that could, but need not, use it.
+                // A new bundle must not restart bundles that import its packages optionally.
                 entry("felix.fileinstall.optionalImportRefreshScope", "none"));
     }
 
@@ -132,39 +135,43 @@ final class Kernel {
         }
     }
 
-    /** Returns when all bundles have started, those of {@code deploy/} included. */
+    /**
+     * Starts the framework and blocks until all bundles, including those in {@code deploy/}, have
+     * started.
+     */
     void start() {
         try {
             framework.start();
         } catch (BundleException e) {
-            throw new StartFailure("the framework does not start: " + e.getMessage(), e);
+            throw new StartupException("failed to start the OSGi framework: " + e.getMessage(), e);
         }
-        watch.start();
+        monitor.start();
     }
 
     /**
-     * Adds the jars of {@code deploy/} without starting anything; returns how many bundles cannot
-     * run.
+     * Installs the given jars without starting anything and returns the number of unresolved
+     * bundles.
      */
     int check(List<Path> plugins) {
         for (Path plugin : plugins) {
             try {
                 context().installBundle(plugin.toUri().toString());
             } catch (BundleException e) {
-                throw new StartFailure("%s: no bundle: %s".formatted(plugin, e.getMessage()), e);
+                throw new StartupException(
+                        "%s: not a valid bundle: %s".formatted(plugin, e.getMessage()), e);
             }
         }
-        return new ResolveReport(context()).look();
+        return new ResolveReport(context()).refresh();
     }
 
-    int bundles() {
+    int bundleCount() {
         return context().getBundles().length;
     }
 
-    /** Gives peers a bounded time to finish, if there is a running router at all. */
+    /** Drains sessions for up to the timeout if the framework is active. */
     void drain(Duration timeout) throws InterruptedException {
         if (framework.getState() == Bundle.ACTIVE) {
-            new Drain(context(), timeout).run();
+            new ShutdownDrain(context(), timeout).run();
         }
     }
 
@@ -173,61 +180,67 @@ final class Kernel {
     }
 
     void stop() throws InterruptedException {
-        watch.stop();
+        monitor.stop();
         try {
             framework.stop();
         } catch (BundleException e) {
-            LOG.error("the framework does not stop", e);
+            LOG.error("Failed to stop the OSGi framework", e);
         }
         framework.waitForStop(STOP_TIMEOUT_MS);
     }
 
-    /** Returns when the framework has stopped, for whatever reason. */
+    /** Blocks until the framework has stopped. */
     void awaitStop() throws InterruptedException {
         framework.waitForStop(0);
     }
 
     /**
-     * Returns when the router is ready, and tells meanwhile what it waits for, if that takes long.
+     * Blocks until the router is ready, and logs the pending checks if that takes long.
      *
-     * @return false if the framework has stopped before
+     * @return {@code false} if the framework stopped first
      */
     boolean awaitReady() throws InterruptedException {
         long start = System.nanoTime();
-        List<String> told = List.of();
+        List<String> lastLogged = List.of();
         var readiness = new Readiness(context());
-        for (List<String> waiting = readiness.waitingFor();
-                !waiting.isEmpty();
-                waiting = readiness.waitingFor()) {
-            boolean late = System.nanoTime() - start > LATE.toNanos();
-            if (late && !waiting.equals(told)) {
-                LOG.warn("Patchbay is not ready: {}", String.join("; ", waiting));
-                told = waiting;
+        for (List<String> pending = readiness.waitingFor();
+                !pending.isEmpty();
+                pending = readiness.waitingFor()) {
+            boolean late = System.nanoTime() - start > NOT_READY_WARNING_DELAY.toNanos();
+            if (late && !pending.equals(lastLogged)) {
+                LOG.warn("Patchbay is not ready: {}", String.join("; ", pending));
+                lastLogged = pending;
             }
-            if (hasStopped(late ? LATE_POLL : POLL)) {
+            if (hasStopped(late ? SLOW_POLL_INTERVAL : POLL_INTERVAL)) {
                 return false;
             }
         }
-        // What is about to stop waits for nothing any more.
+        // A stopping framework has no pending checks either.
         return framework.getState() == Bundle.ACTIVE;
     }
 
-    private boolean hasStopped(Duration patience) throws InterruptedException {
-        return framework.waitForStop(patience.toMillis()).getType() != FrameworkEvent.WAIT_TIMEDOUT;
+    private boolean hasStopped(Duration timeout) throws InterruptedException {
+        return framework.waitForStop(timeout.toMillis()).getType() != FrameworkEvent.WAIT_TIMEDOUT;
     }
 
-    /** What does not resolve is told by {@link ResolveReport}, in fewer words. */
-    private static boolean isNews(LogRecord entry) {
+    /** Filters out resolution errors, which {@link ResolveReport} logs more concisely. */
+    private static boolean shouldLog(LogRecord entry) {
         return !(entry.getThrown() instanceof BundleException e
                 && e.getType() == BundleException.RESOLVE_ERROR);
     }
 
-    private static void report(FrameworkEvent event) {
+    private static void logFrameworkEvent(FrameworkEvent event) {
         switch (event.getType()) {
             case FrameworkEvent.ERROR ->
-                    LOG.error("{} failed", event.getBundle(), event.getThrowable());
+                    LOG.error(
+                            "Framework error in bundle {}",
+                            event.getBundle(),
+                            event.getThrowable());
             case FrameworkEvent.WARNING ->
-                    LOG.warn("{} warns", event.getBundle(), event.getThrowable());
+                    LOG.warn(
+                            "Framework warning in bundle {}",
+                            event.getBundle(),
+                            event.getThrowable());
             default -> LOG.debug("framework event {}", event);
         }
     }

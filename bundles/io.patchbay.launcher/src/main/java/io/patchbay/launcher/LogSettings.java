@@ -15,16 +15,16 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * {@code etc/logging.properties}. A value that makes no sense is complained of and passed over: a
- * router without the logging that was meant is better than none.
+ * The settings in {@code etc/logging.properties}. Invalid values are reported and ignored, so that
+ * they do not prevent startup.
  */
 final class LogSettings {
     private static final String LEVEL = "level";
-    private static final int MOST_FILES = 20;
-    private static final int LARGEST_FILE_MB = 99_999;
+    private static final int MAX_FILE_COUNT = 20;
+    private static final int MAX_FILE_SIZE_MB = 99_999;
 
     private final Path source;
-    private final List<String> complaints = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
     private final Map<String, Level> levels = new HashMap<>();
     private boolean json;
     private boolean file = true;
@@ -36,7 +36,7 @@ final class LogSettings {
         levels.put(Logger.ROOT_LOGGER_NAME, Level.INFO);
     }
 
-    /** A missing file means defaults. */
+    /** Reads the file, or returns the defaults if it does not exist. */
     static LogSettings read(Path source) {
         var settings = new LogSettings(source);
         if (Files.exists(source)) {
@@ -45,22 +45,22 @@ final class LogSettings {
         return settings;
     }
 
-    /** What is wrong with the file, a line each. */
-    List<String> complaints() {
-        return complaints;
+    /** Returns one message per configuration error. */
+    List<String> errors() {
+        return errors;
     }
 
-    /** By name of the logger; the root among them. */
+    /** Returns the levels by logger name, including the root logger. */
     Map<String, Level> levels() {
         return levels;
     }
 
-    /** Whether a line is a JSON object. */
+    /** Returns whether log lines are formatted as JSON. */
     boolean json() {
         return json;
     }
 
-    /** Whether a file is written besides the console. */
+    /** Returns whether to log to a file in addition to the console. */
     boolean file() {
         return file;
     }
@@ -69,7 +69,7 @@ final class LogSettings {
         return fileSizeMb;
     }
 
-    /** How many older files are kept. */
+    /** Returns the number of rotated files to retain. */
     int fileCount() {
         return fileCount;
     }
@@ -79,62 +79,63 @@ final class LogSettings {
         try (Reader reader = Files.newBufferedReader(source)) {
             properties.load(reader);
         } catch (IOException | IllegalArgumentException e) {
-            complaints.add("%s: cannot be read: %s".formatted(source, e));
+            errors.add("%s: cannot be read: %s".formatted(source, e));
         }
         properties.forEach((key, value) -> set(key.toString(), value.toString().strip()));
     }
 
     private void set(String key, String value) {
         switch (key) {
-            case LEVEL -> level(Logger.ROOT_LOGGER_NAME, key, value);
-            case "format" -> json = choice(key, value, "json", "text", json);
-            case "file" -> file = choice(key, value, "true", "false", file);
-            case "file.size.mb" -> fileSizeMb = number(key, value, LARGEST_FILE_MB, fileSizeMb);
-            case "file.count" -> fileCount = number(key, value, MOST_FILES, fileCount);
-            default -> other(key, value);
+            case LEVEL -> setLevel(Logger.ROOT_LOGGER_NAME, key, value);
+            case "format" -> json = parseChoice(key, value, "json", "text", json);
+            case "file" -> file = parseChoice(key, value, "true", "false", file);
+            case "file.size.mb" -> fileSizeMb = parseInt(key, value, MAX_FILE_SIZE_MB, fileSizeMb);
+            case "file.count" -> fileCount = parseInt(key, value, MAX_FILE_COUNT, fileCount);
+            default -> setLoggerLevel(key, value);
         }
     }
 
-    private void other(String key, String value) {
+    private void setLoggerLevel(String key, String value) {
         if (key.startsWith(LEVEL + ".")) {
-            level(key.substring(LEVEL.length() + 1), key, value);
+            setLevel(key.substring(LEVEL.length() + 1), key, value);
         } else {
-            complain(
+            addError(
                     key,
                     value,
                     "one of level, level.LOGGER, format, file, file.size.mb, file.count");
         }
     }
 
-    private void level(String logger, String key, String value) {
+    private void setLevel(String logger, String key, String value) {
         Level level = Level.toLevel(value, null);
         if (level == null) {
-            complain(key, value, "TRACE, DEBUG, INFO, WARN, ERROR or OFF");
+            addError(key, value, "TRACE, DEBUG, INFO, WARN, ERROR or OFF");
         } else {
             levels.put(logger, level);
         }
     }
 
-    private boolean choice(String key, String value, String yes, String no, boolean fallback) {
-        if (value.equals(yes) || value.equals(no)) {
-            return value.equals(yes);
+    private boolean parseChoice(
+            String key, String value, String trueValue, String falseValue, boolean fallback) {
+        if (value.equals(trueValue) || value.equals(falseValue)) {
+            return value.equals(trueValue);
         }
-        complain(key, value, yes + " or " + no);
+        addError(key, value, trueValue + " or " + falseValue);
         return fallback;
     }
 
-    private int number(String key, String value, int most, int fallback) {
+    private int parseInt(String key, String value, int max, int fallback) {
         if (value.matches("[0-9]{1,5}")) {
             int number = Integer.parseInt(value);
-            if (number >= 1 && number <= most) {
+            if (number >= 1 && number <= max) {
                 return number;
             }
         }
-        complain(key, value, "a whole number from 1 to " + most);
+        addError(key, value, "an integer from 1 to " + max);
         return fallback;
     }
 
-    private void complain(String key, String value, String expectation) {
-        complaints.add("%s: %s = %s: expected %s".formatted(source, key, value, expectation));
+    private void addError(String key, String value, String expectation) {
+        errors.add("%s: %s = %s: expected %s".formatted(source, key, value, expectation));
     }
 }

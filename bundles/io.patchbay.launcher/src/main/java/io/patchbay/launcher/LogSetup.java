@@ -18,18 +18,18 @@ import ch.qos.logback.core.util.FileSize;
 import java.nio.file.Path;
 
 /**
- * Sets up logging as {@code etc/logging.properties} says: the console, and a file that rolls over
- * by size; and another such file for the audit log. Logback finds this class by its service file
- * and asks nobody else then. An {@code etc/logback.xml} takes the place of all this; reading such a
- * file costs a fifth of the router's start-up, which is why none is there unless somebody needs it.
+ * Configures Logback from {@code etc/logging.properties}: the console, a size-rotated log file and
+ * a size-rotated audit file. Logback loads this class as a service and skips further configurators.
+ * An {@code etc/logback.xml} replaces this setup; none is shipped because parsing it takes a fifth
+ * of the startup time.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
-    /** Who changed what, as lines of JSON that the management API writes. */
-    private static final String AUDIT = "io.patchbay.audit";
+    /** The logger to which the management API writes audit records as JSON lines. */
+    private static final String AUDIT_LOGGER = "io.patchbay.audit";
 
-    private static final String CONSOLE =
+    private static final String CONSOLE_PATTERN =
             "%d{HH:mm:ss.SSS} %-5level [%thread] %logger{24} - %msg %kvp%n";
-    private static final String FILE =
+    private static final String FILE_PATTERN =
             "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger - %msg %kvp%n";
 
     @Override
@@ -43,42 +43,45 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     void configure(LoggerContext logging, Path base) {
         var settings = LogSettings.read(base.resolve("etc/logging.properties"));
-        settings.complaints().forEach(System.err::println);
+        settings.errors().forEach(System.err::println);
         settings.levels().forEach((name, level) -> logging.getLogger(name).setLevel(level));
         Logger root = logging.getLogger(Logger.ROOT_LOGGER_NAME);
-        root.addAppender(console(settings));
+        root.addAppender(consoleAppender(settings));
         if (settings.file()) {
-            Path folder = base.resolve("log");
-            root.addAppender(file(folder, "patchbay", encoder(settings, FILE), settings));
-            Logger audit = logging.getLogger(AUDIT);
-            audit.addAppender(file(folder, "audit", started(text("%msg%n")), settings));
+            Path directory = base.resolve("log");
+            root.addAppender(
+                    fileAppender(directory, "patchbay", encoder(settings, FILE_PATTERN), settings));
+            Logger audit = logging.getLogger(AUDIT_LOGGER);
+            audit.addAppender(
+                    fileAppender(directory, "audit", started(patternEncoder("%msg%n")), settings));
             audit.setAdditive(false);
         }
     }
 
-    private Appender<ILoggingEvent> console(LogSettings settings) {
+    private Appender<ILoggingEvent> consoleAppender(LogSettings settings) {
         var appender = new ConsoleAppender<ILoggingEvent>();
         appender.setContext(getContext());
         appender.setName("console");
-        appender.setEncoder(encoder(settings, CONSOLE));
+        appender.setEncoder(encoder(settings, CONSOLE_PATTERN));
         appender.start();
         return appender;
     }
 
-    private Appender<ILoggingEvent> file(
-            Path folder, String name, Encoder<ILoggingEvent> encoder, LogSettings settings) {
+    private Appender<ILoggingEvent> fileAppender(
+            Path directory, String name, Encoder<ILoggingEvent> encoder, LogSettings settings) {
         var appender = new RollingFileAppender<ILoggingEvent>();
         appender.setContext(getContext());
         appender.setName(name);
-        appender.setFile(folder.resolve(name + ".log").toString());
+        appender.setFile(directory.resolve(name + ".log").toString());
         appender.setEncoder(encoder);
-        appender.setTriggeringPolicy(size(settings));
-        appender.setRollingPolicy(files(appender, folder.resolve(name + ".%i.log.gz"), settings));
+        appender.setTriggeringPolicy(triggeringPolicy(settings));
+        appender.setRollingPolicy(
+                rollingPolicy(appender, directory.resolve(name + ".%i.log.gz"), settings));
         appender.start();
         return appender;
     }
 
-    private SizeBasedTriggeringPolicy<ILoggingEvent> size(LogSettings settings) {
+    private SizeBasedTriggeringPolicy<ILoggingEvent> triggeringPolicy(LogSettings settings) {
         var policy = new SizeBasedTriggeringPolicy<ILoggingEvent>();
         policy.setContext(getContext());
         policy.setMaxFileSize(new FileSize(settings.fileSizeMb() * FileSize.MB_COEFFICIENT));
@@ -86,7 +89,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return policy;
     }
 
-    private FixedWindowRollingPolicy files(
+    private FixedWindowRollingPolicy rollingPolicy(
             RollingFileAppender<ILoggingEvent> appender, Path pattern, LogSettings settings) {
         var policy = new FixedWindowRollingPolicy();
         policy.setContext(getContext());
@@ -98,7 +101,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     private Encoder<ILoggingEvent> encoder(LogSettings settings, String pattern) {
-        return started(settings.json() ? new JsonEncoder() : text(pattern));
+        return started(settings.json() ? new JsonEncoder() : patternEncoder(pattern));
     }
 
     private Encoder<ILoggingEvent> started(Encoder<ILoggingEvent> encoder) {
@@ -107,7 +110,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return encoder;
     }
 
-    private static PatternLayoutEncoder text(String pattern) {
+    private static PatternLayoutEncoder patternEncoder(String pattern) {
         var encoder = new PatternLayoutEncoder();
         encoder.setPattern(pattern);
         return encoder;

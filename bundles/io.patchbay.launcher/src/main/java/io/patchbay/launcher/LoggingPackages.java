@@ -9,22 +9,22 @@ import java.util.jar.Attributes;
 import java.util.stream.Stream;
 
 /**
- * SLF4J as the launcher has it, given to all bundles: logging then works from the first line, and
- * no bundle needs a service loader woven in.
+ * Exports the launcher's SLF4J packages from the system bundle, so that logging works immediately
+ * and no bundle needs service loader weaving.
  */
 final class LoggingPackages {
-    private static final List<String> NAMES =
+    private static final List<String> PACKAGES =
             List.of("org.slf4j", "org.slf4j.event", "org.slf4j.helpers", "org.slf4j.spi");
 
-    /** Bundles built against 1.7 run with 2.0, which kept its API. */
-    private static final String OLD_API = "1.7.36";
+    /** SLF4J 2.0 is API-compatible with bundles built against 1.7. */
+    private static final String LEGACY_API_VERSION = "1.7.36";
 
     private LoggingPackages() {}
 
-    /** The value of {@code org.osgi.framework.system.packages.extra}. */
+    /** Returns the value of {@code org.osgi.framework.system.packages.extra}. */
     static String exports() {
-        return Stream.of(version(), OLD_API)
-                .flatMap(version -> NAMES.stream().map(name -> export(name, version)))
+        return Stream.of(version(), LEGACY_API_VERSION)
+                .flatMap(version -> PACKAGES.stream().map(name -> export(name, version)))
                 .collect(joining(","));
     }
 
@@ -32,7 +32,7 @@ final class LoggingPackages {
         return "%s;version=\"%s\"".formatted(name, version);
     }
 
-    /** {@link Attributes.Name#IMPLEMENTATION_VERSION} of the jar. */
+    /** Returns the {@link Attributes.Name#IMPLEMENTATION_VERSION} of the SLF4J jar. */
     private static String version() {
         String version = LoggerFactory.class.getPackage().getImplementationVersion();
         return version == null ? "2.0" : version;

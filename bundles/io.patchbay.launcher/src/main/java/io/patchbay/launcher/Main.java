@@ -6,9 +6,9 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 import java.util.logging.LogManager;
 
 /**
- * Entry point. {@code run} serves until it is told to stop; {@code check} says whether what is
- * installed fits together and starts nothing. The system properties {@code patchbay.home} and
- * {@code patchbay.base} say where things lie.
+ * The entry point. {@code run} runs the router until it is stopped; {@code check} verifies that all
+ * bundles resolve without starting them. The system properties {@code patchbay.home} and {@code
+ * patchbay.base} specify the directories.
  */
 public final class Main {
     private Main() {}
@@ -19,14 +19,17 @@ public final class Main {
         SLF4JBridgeHandler.install();
         try {
             switch (command) {
-                case "run" -> Router.run(Layout.ofSystemProperties());
+                case "run" -> Launcher.run(DirectoryLayout.ofSystemProperties());
                 case "check" ->
-                        System.exit(new Check(Layout.ofSystemProperties()).passes() ? 0 : 1);
-                default -> throw new StartFailure(command + ": expected run or check");
+                        System.exit(
+                                new InstallationCheck(DirectoryLayout.ofSystemProperties()).passes()
+                                        ? 0
+                                        : 1);
+                default -> throw new StartupException(command + ": expected run or check");
             }
-        } catch (StartFailure e) {
-            System.err.println("Patchbay does not start: " + e.getMessage());
-            LoggerFactory.getLogger(Main.class).debug("details", e);
+        } catch (StartupException e) {
+            System.err.println("Patchbay failed to start: " + e.getMessage());
+            LoggerFactory.getLogger(Main.class).debug("Startup failed", e);
             System.exit(1);
         }
     }

@@ -10,35 +10,34 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * What keeps the router from being ready, as those services say that must be up. The framework is
- * asked for them each time: who waits to be told of a new one may be told after those whom it makes
- * ready.
+ * Evaluates all {@code ReadyCheck} services. Queries the service registry every time, because a
+ * service listener might be notified of a new check only after its dependents have become ready.
  */
 record Readiness(BundleContext system) {
-    private static final String CHECK = "io.patchbay.api.health.ReadyCheck";
+    private static final String READY_CHECK_SERVICE = "io.patchbay.api.health.ReadyCheck";
 
-    /** In words for an operator; empty if the router is ready. */
+    /** Returns the reasons why the router is not ready, or an empty list if it is ready. */
     List<String> waitingFor() {
-        return checks().map(this::ask).flatMap(Optional::stream).sorted().toList();
+        return checks().map(this::evaluate).flatMap(Optional::stream).sorted().toList();
     }
 
     private Stream<ServiceReference<?>> checks() {
         try {
-            return Stream.ofNullable(system.getAllServiceReferences(CHECK, null))
+            return Stream.ofNullable(system.getAllServiceReferences(READY_CHECK_SERVICE, null))
                     .flatMap(Stream::of);
         } catch (InvalidSyntaxException e) {
-            throw new IllegalStateException(e); // there is no filter
+            throw new IllegalStateException(e); // impossible without a filter
         }
     }
 
-    private Optional<String> ask(ServiceReference<?> reference) {
+    private Optional<String> evaluate(ServiceReference<?> reference) {
         if (!(system.getService(reference) instanceof Supplier<?> check)) {
-            return Optional.empty(); // it is gone again
+            return Optional.empty(); // the service was unregistered
         }
         try {
             return ((Optional<?>) check.get()).map(String::valueOf);
         } catch (RuntimeException | LinkageError e) {
-            return Optional.of(check.getClass().getName() + ", whose check fails: " + e);
+            return Optional.of(check.getClass().getName() + ": readiness check failed: " + e);
         } finally {
             system.ungetService(reference);
         }

@@ -14,9 +14,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tells the operator which bundles cannot run and what they miss, once for each reason, and when
- * they can after all. Looks whenever bundles have come, gone or changed and it has been quiet for a
- * moment.
+ * Logs unresolved bundles with their missing requirements, once per distinct reason, and logs when
+ * they resolve. Refreshed shortly after bundles are installed, updated or removed.
  */
 final class ResolveReport {
     private static final Logger LOG = LoggerFactory.getLogger(ResolveReport.class);
@@ -31,22 +30,22 @@ final class ResolveReport {
     }
 
     /**
-     * Tries to resolve what is not resolved and reports what changed. Returns how many cannot run.
+     * Tries to resolve all bundles, logs changes, and returns the number that remain unresolved.
      */
-    synchronized int look() {
+    synchronized int refresh() {
         wiring.resolveBundles(null);
         reported.keySet().removeIf(bundle -> bundle.getState() == Bundle.UNINSTALLED);
         for (Bundle bundle : system.getBundles()) {
             if (bundle.getState() == Bundle.INSTALLED) {
-                broken(bundle);
+                reportUnresolved(bundle);
             } else if (reported.remove(bundle) != null) {
-                LOG.info("{} resolves now", nameOf(bundle));
+                LOG.info("{} is now resolved", nameOf(bundle));
             }
         }
         return reported.size();
     }
 
-    private void broken(Bundle bundle) {
+    private void reportUnresolved(Bundle bundle) {
         String reason = reasonOf(bundle);
         if (!reason.equals(reported.put(bundle, reason))) {
             LOG.error("{} cannot run: {}", nameOf(bundle), reason);
@@ -54,10 +53,14 @@ final class ResolveReport {
     }
 
     private String reasonOf(Bundle bundle) {
-        Set<Missing> missing = Missing.of(bundle, wiring);
+        Set<UnresolvedRequirement> missing = UnresolvedRequirement.of(bundle, wiring);
         return missing.isEmpty()
-                ? "its requirements contradict those of other bundles; the framework's log says more"
-                : "it needs " + missing.stream().map(Missing::toString).collect(joining(", and "));
+                ? "its requirements conflict with those of other bundles; see"
+                        + " the framework log"
+                : "it needs "
+                        + missing.stream()
+                                .map(UnresolvedRequirement::toString)
+                                .collect(joining(", and "));
     }
 
     private static String nameOf(Bundle bundle) {

@@ -1,7 +1,7 @@
 /**
- * Starts the framework with what the features name.
+ * Starts the OSGi framework with the bundles listed in the features.
  *
- * <p>Lives on the class path; bundles never see it.
+ * <p>Loaded from the class path and not visible to bundles.
  */
 @NullMarked
 package io.patchbay.launcher;

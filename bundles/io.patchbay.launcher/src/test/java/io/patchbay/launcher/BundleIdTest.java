@@ -12,22 +12,23 @@ class BundleIdTest {
     private static final Path SYSTEM = Path.of("system");
 
     @Test
-    void liesWhereMavenWouldPutIt() {
+    void resolvesPathInMavenLayout() {
         BundleId id = BundleId.parse("org.acme:codec:1.2.3").orElseThrow();
 
-        assertThat(id.in(SYSTEM)).isEqualTo(Path.of("system/org/acme/codec/1.2.3/codec-1.2.3.jar"));
+        assertThat(id.pathIn(SYSTEM))
+                .isEqualTo(Path.of("system/org/acme/codec/1.2.3/codec-1.2.3.jar"));
     }
 
     @Test
-    void classifierComesAfterTheVersion() {
+    void appendsClassifierAfterVersion() {
         BundleId id = BundleId.parse("org.acme:codec:jar:linux-x86_64:1.2.3").orElseThrow();
 
-        assertThat(id.in(SYSTEM))
+        assertThat(id.pathIn(SYSTEM))
                 .isEqualTo(Path.of("system/org/acme/codec/1.2.3/codec-1.2.3-linux-x86_64.jar"));
     }
 
     @Test
-    void typeMayBeWrittenOut() {
+    void acceptsExplicitJarType() {
         assertThat(BundleId.parse("org.acme:codec:jar:1.2.3"))
                 .isEqualTo(BundleId.parse("org.acme:codec:1.2.3"));
     }
@@ -44,7 +45,7 @@ class BundleIdTest {
                 "../../etc:codec:1",
                 "org.acme:codec:1.2.3 "
             })
-    void refusesWhatIsNoId(String text) {
+    void rejectsInvalidId(String text) {
         assertThat(BundleId.parse(text)).isEmpty();
     }
 }

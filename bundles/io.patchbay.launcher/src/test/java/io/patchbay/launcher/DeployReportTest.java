@@ -26,61 +26,62 @@ class DeployReportTest {
     @TempDir Path deploy;
 
     @BeforeEach
-    void listen() {
+    void attachAppender() {
         log.start();
         logger.addAppender(log);
     }
 
     @AfterEach
-    void listenNoMore() {
+    void detachAppender() {
         logger.detachAppender(log);
     }
 
     @Test
-    void namesAFileThatIsNoJar() throws IOException {
+    void reportsUnreadableJar() throws IOException {
         write("junk.jar", "junk");
 
-        look(3);
+        refresh(3);
 
-        assertThat(errors()).singleElement().asString().startsWith("junk.jar is no bundle: it");
+        assertThat(errors()).singleElement().asString().startsWith("junk.jar is not a bundle: it");
     }
 
     @Test
-    void namesAJarThatIsNoBundle() throws IOException {
+    void reportsJarWithoutSymbolicName() throws IOException {
         new JarOutputStream(Files.newOutputStream(deploy.resolve("plain.jar")), new Manifest())
                 .close();
 
-        look(3);
+        refresh(3);
 
         assertThat(errors())
                 .containsExactly(
-                        "plain.jar is no bundle: META-INF/MANIFEST.MF has no Bundle-SymbolicName");
+                        "plain.jar is not a bundle: META-INF/MANIFEST.MF has no"
+                                + " Bundle-SymbolicName");
     }
 
     @Test
-    void waitsUntilAFileNoLongerGrows() throws IOException {
+    void ignoresFileThatIsStillGrowing() throws IOException {
         var report = new DeployReport(deploy);
         for (String content : List.of("a", "ab", "abc")) {
             write("growing.jar", content);
-            report.look();
+            report.refresh();
         }
 
         assertThat(errors()).isEmpty();
     }
 
     @Test
-    void caresForNothingButJars() throws IOException {
+    void ignoresNonJarFiles() throws IOException {
         write("notes.txt", "junk");
 
-        look(3);
+        refresh(3);
 
         assertThat(errors()).isEmpty();
     }
 
-    private void look(int times) {
+    private void refresh(int times) {
         var report = new DeployReport(deploy);
         for (int i = 0; i < times; i++) {
-            report.look();
+            report.refresh();
         }
     }
 

@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 class FeatureFileTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
     void readsBundlesInOrder() {
@@ -49,29 +49,29 @@ class FeatureFileTest {
                 "{\"bundles\": [{}]} | bundles[0].id = (missing): expected group:artifact:version",
                 "{\"bundles\": [{\"id\": \"x\"}]} | bundles[0].id = x: expected group:artifact",
                 "{\"bundles\": [{\"id\": 7}]} | bundles[0].id = 7: expected group:artifact",
-                "{\"bundles\": [{\"start-level\": 100}]} | bundles[0].start-level = 100: expected a whole number from 1 to 99",
-                "{\"bundles\": [{\"start-level\": \"1\"}]} | bundles[0].start-level = 1: expected a whole number",
+                "{\"bundles\": [{\"start-level\": 100}]} | bundles[0].start-level = 100: expected an integer from 1 to 99",
+                "{\"bundles\": [{\"start-level\": \"1\"}]} | bundles[0].start-level = 1: expected an integer",
                 "{\"bundles\": [{\"hash\": 1}]} | bundles[0].hash: unknown key",
                 "{\"configurations\": {}} | configurations: unknown key",
-                "{\"bundles\": [ | line 1: no valid JSON",
-                "{\"bundles\" } | line 1: no valid JSON"
+                "{\"bundles\": [ | line 1: invalid JSON",
+                "{\"bundles\" } | line 1: invalid JSON"
             })
-    void saysWhatIsWrong(String json, String message) {
+    void reportsInvalidFeatureFile(String json, String message) {
         assertThatThrownBy(() -> read(json))
-                .isInstanceOf(StartFailure.class)
+                .isInstanceOf(StartupException.class)
                 .hasMessageContaining("acme.json: ")
                 .hasMessageContaining(message);
     }
 
     @Test
-    void namesTheFileThatIsMissing() {
-        assertThatThrownBy(() -> FeatureFile.read(folder.resolve("none.json")))
+    void reportsMissingFile() {
+        assertThatThrownBy(() -> FeatureFile.read(directory.resolve("none.json")))
                 .hasMessageContaining("none.json: no such feature file");
     }
 
     private Feature read(String json) {
         try {
-            return FeatureFile.read(Files.writeString(folder.resolve("acme.json"), json));
+            return FeatureFile.read(Files.writeString(directory.resolve("acme.json"), json));
         } catch (IOException e) {
             throw new AssertionError(e);
         }

@@ -23,10 +23,11 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
-/** Bundles here are empty jars: what counts is how their manifests fit together. */
+/** Tests bundle resolution with jars that contain only a manifest. */
 class KernelTest {
-    private static final Settings SETTINGS =
-            new Settings(List.of("acme"), Duration.ZERO, Duration.ofMillis(50), 0, Map.of());
+    private static final LauncherSettings SETTINGS =
+            new LauncherSettings(
+                    List.of("acme"), Duration.ZERO, Duration.ofMillis(50), 0, Map.of());
 
     private final Logger root = (Logger) LoggerFactory.getLogger("io.patchbay.launcher");
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -34,42 +35,42 @@ class KernelTest {
     @TempDir Path home;
 
     @BeforeEach
-    void listen() {
+    void attachAppender() {
         log.start();
         root.addAppender(log);
     }
 
     @AfterEach
-    void listenNoMore() {
+    void detachAppender() {
         root.detachAppender(log);
     }
 
     @Test
-    void allIsWellIfEveryRequirementIsMet() throws Exception {
+    void reportsNothingWhenAllBundlesResolve() throws Exception {
         feature("org.acme:codec:1.0");
         bundle(system("codec"), "codec", "Export-Package", "acme.codec;version=1.5");
-        Path door = bundle(deploy("door"), "door", "Import-Package", "acme.codec");
+        Path plugin = bundle(deploy("door"), "door", "Import-Package", "acme.codec");
 
-        assertThat(broken(door)).isZero();
+        assertThat(countUnresolved(plugin)).isZero();
         assertThat(errors()).isEmpty();
     }
 
     @Test
-    void namesThePackageThatNobodyProvides() throws Exception {
+    void reportsMissingPackage() throws Exception {
         feature("org.acme:codec:1.0");
         bundle(system("codec"), "codec", "Export-Package", "acme.codec;version=2.1");
-        Path door =
+        Path plugin =
                 bundle(deploy("door"), "door", "Import-Package", "acme.codec;version=\"[1.0,2)\"");
 
-        assertThat(broken(door)).isOne();
+        assertThat(countUnresolved(plugin)).isOne();
         assertThat(errors())
                 .containsExactly(
                         "door.jar (bundle door 1.0.0) cannot run: it needs package acme.codec,"
-                                + " version >= 1.0.0 and < 2.0.0, which nobody provides");
+                                + " version >= 1.0.0 and < 2.0.0, which no bundle provides");
     }
 
     @Test
-    void namesTheBundleThatWouldHelpIfItResolved() throws Exception {
+    void reportsUnresolvedProvider() throws Exception {
         feature();
         Path codec =
                 bundle(
@@ -79,50 +80,51 @@ class KernelTest {
                         "acme.codec",
                         "Require-Bundle",
                         "base");
-        Path door = bundle(deploy("door"), "door", "Import-Package", "acme.codec");
+        Path plugin = bundle(deploy("door"), "door", "Import-Package", "acme.codec");
 
-        assertThat(broken(codec, door)).isEqualTo(2);
+        assertThat(countUnresolved(codec, plugin)).isEqualTo(2);
         assertThat(errors())
-                .anySatisfy(line -> assertThat(line).contains("bundle base, which nobody provides"))
+                .anySatisfy(
+                        line -> assertThat(line).contains("bundle base, which no bundle provides"))
                 .anySatisfy(line -> assertThat(line).contains("which codec would provide if"));
     }
 
     @Test
-    void namesTheJavaThatIsMissing() throws Exception {
+    void reportsRequiredJavaVersion() throws Exception {
         feature();
-        Path door =
+        Path plugin =
                 bundle(
                         deploy("door"),
                         "door",
                         "Require-Capability",
                         "osgi.ee;filter:=\"(&(osgi.ee=JavaSE)(version=99))\"");
 
-        assertThat(broken(door)).isOne();
+        assertThat(countUnresolved(plugin)).isOne();
         assertThat(errors()).singleElement().asString().endsWith("it needs Java 99 or later");
     }
 
     @Test
-    void refusesToStartWithoutAJarThatAFeatureNames() throws Exception {
+    void failsWhenFeatureJarIsMissing() throws Exception {
         feature("org.acme:codec:1.0");
 
-        assertThatThrownBy(() -> broken())
-                .isInstanceOf(StartFailure.class)
+        assertThatThrownBy(() -> countUnresolved())
+                .isInstanceOf(StartupException.class)
                 .hasMessageContaining("acme.json: bundle = org.acme:codec:1.0: expected a readable")
                 .hasMessageContaining("codec-1.0.jar");
     }
 
     @Test
-    void refusesTwoVersionsOfOneBundle() throws Exception {
+    void rejectsTwoVersionsOfOneBundle() throws Exception {
         feature("org.acme:codec:1.0", "org.acme:codec:1.1");
         bundle(system("codec"), "codec");
 
-        assertThatThrownBy(() -> broken())
-                .isInstanceOf(StartFailure.class)
+        assertThatThrownBy(() -> countUnresolved())
+                .isInstanceOf(StartupException.class)
                 .hasMessageContaining("org.acme:codec:1.1: expected version 1.0");
     }
 
-    private int broken(Path... plugins) throws InterruptedException {
-        Kernel kernel = Kernel.install(Layout.of(home, home), SETTINGS);
+    private int countUnresolved(Path... plugins) throws InterruptedException {
+        Kernel kernel = Kernel.install(DirectoryLayout.of(home, home), SETTINGS);
         try {
             return kernel.check(List.of(plugins));
         } finally {

@@ -15,13 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 class LogSettingsTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void aMissingFileMeansDefaults() {
-        LogSettings settings = LogSettings.read(folder.resolve("none"));
+    void usesDefaultsWhenFileIsMissing() {
+        LogSettings settings = LogSettings.read(directory.resolve("none"));
 
-        assertThat(settings.complaints()).isEmpty();
+        assertThat(settings.errors()).isEmpty();
         assertThat(settings.levels()).containsOnlyKeys(Logger.ROOT_LOGGER_NAME);
         assertThat(settings.json()).isFalse();
         assertThat(settings.file()).isTrue();
@@ -30,7 +30,7 @@ class LogSettingsTest {
     }
 
     @Test
-    void readsWhatTheFileSays() throws IOException {
+    void readsConfiguredValues() throws IOException {
         LogSettings settings =
                 read(
                         """
@@ -42,7 +42,7 @@ class LogSettingsTest {
                         file.count = 20
                         """);
 
-        assertThat(settings.complaints()).isEmpty();
+        assertThat(settings.errors()).isEmpty();
         assertThat(settings.levels())
                 .containsEntry(Logger.ROOT_LOGGER_NAME, Level.WARN)
                 .containsEntry("io.patchbay", Level.DEBUG);
@@ -58,15 +58,15 @@ class LogSettingsTest {
         "level.io.patchbay = LOUD, 'TRACE, DEBUG, INFO'",
         "format = xml, json or text",
         "file = yes, true or false",
-        "file.size.mb = 0, a whole number from 1 to 99999",
-        "file.count = 21, a whole number from 1 to 20",
-        "file.count = many, a whole number from 1 to 20",
+        "file.size.mb = 0, an integer from 1 to 99999",
+        "file.count = 21, an integer from 1 to 20",
+        "file.count = many, an integer from 1 to 20",
         "levels = INFO, one of level"
     })
-    void complainsOfWhatMakesNoSenseAndGoesOn(String line, String expectation) throws IOException {
+    void reportsAndIgnoresInvalidValues(String line, String expectation) throws IOException {
         LogSettings settings = read(line + "\nlevel.acme = ERROR");
 
-        assertThat(settings.complaints())
+        assertThat(settings.errors())
                 .singleElement()
                 .asString()
                 .contains("logging.properties: " + line + ": expected ", expectation);
@@ -76,6 +76,6 @@ class LogSettingsTest {
     }
 
     private LogSettings read(String text) throws IOException {
-        return LogSettings.read(Files.writeString(folder.resolve("logging.properties"), text));
+        return LogSettings.read(Files.writeString(directory.resolve("logging.properties"), text));
     }
 }

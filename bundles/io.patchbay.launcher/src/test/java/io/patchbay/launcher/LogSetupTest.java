@@ -25,46 +25,46 @@ class LogSetupTest {
     }
 
     @Test
-    void factsThatComeWithAMessageAreWritten() throws IOException {
+    void logsKeyValuePairs() throws IOException {
         configure("");
 
         logging.getLogger("acme").atInfo().addKeyValue("realm", "realm1").log("joined");
 
-        assertThat(written()).singleElement().asString().contains("acme - joined", "realm1");
+        assertThat(logLines()).singleElement().asString().contains("acme - joined", "realm1");
     }
 
     @Test
-    void aLineMayBeAJsonObject() throws IOException {
+    void supportsJsonFormat() throws IOException {
         configure("format = json");
 
         logging.getLogger("acme").atInfo().addKeyValue("realm", "realm1").log("joined");
 
-        assertThat(written()).singleElement().asString().startsWith("{").contains("\"realm1\"");
+        assertThat(logLines()).singleElement().asString().startsWith("{").contains("\"realm1\"");
     }
 
     @Test
-    void whatIsBelowTheLevelIsNotWritten() throws IOException {
+    void omitsMessagesBelowLevel() throws IOException {
         configure("level = ERROR\nlevel.acme = DEBUG");
 
         logging.getLogger("other").warn("unheard");
         logging.getLogger("acme").debug("heard");
 
-        assertThat(written()).singleElement().asString().contains("heard");
+        assertThat(logLines()).singleElement().asString().contains("heard");
     }
 
     @Test
-    void whatIsAuditedIsInAFileOfItsOwn() throws IOException {
+    void writesAuditLogToSeparateFile() throws IOException {
         configure("format = json");
 
         logging.getLogger("io.patchbay.audit").info("{\"who\":\"ann\"}");
 
         assertThat(Files.readAllLines(base.resolve("log/audit.log")))
                 .containsExactly("{\"who\":\"ann\"}");
-        assertThat(written()).isEmpty();
+        assertThat(logLines()).isEmpty();
     }
 
     @Test
-    void theFileMayBeLeftOut() throws IOException {
+    void createsNoFileWhenDisabled() throws IOException {
         configure("file = false");
 
         assertThat(base.resolve("log")).doesNotExist();
@@ -79,7 +79,7 @@ class LogSetupTest {
         setup.configure(logging, base);
     }
 
-    private List<String> written() throws IOException {
+    private List<String> logLines() throws IOException {
         return Files.readAllLines(base.resolve("log/patchbay.log"));
     }
 }

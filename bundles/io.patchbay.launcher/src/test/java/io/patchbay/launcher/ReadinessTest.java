@@ -42,20 +42,21 @@ class ReadinessTest {
     }
 
     @Test
-    void itIsReadyOnceNobodyWaitsForAnything() {
-        var trouble = new AtomicReference<Optional<String>>(Optional.of("the store is loading"));
-        register(trouble::get);
+    void isReadyWhenAllChecksPass() {
+        var pendingReason =
+                new AtomicReference<Optional<String>>(Optional.of("the store is loading"));
+        register(pendingReason::get);
         register(Optional::empty);
         var readiness = new Readiness(system);
         assertThat(readiness.waitingFor()).containsExactly("the store is loading");
 
-        trouble.set(Optional.empty());
+        pendingReason.set(Optional.empty());
 
         assertThat(readiness.waitingFor()).isEmpty();
     }
 
     @Test
-    void whoComesLaterIsAskedAsWell() {
+    void includesChecksRegisteredLater() {
         var readiness = new Readiness(system);
         assertThat(readiness.waitingFor()).isEmpty();
 
@@ -65,9 +66,12 @@ class ReadinessTest {
         assertThat(readiness.waitingFor()).containsExactly("a", "b");
     }
 
-    /** What one service is needed for may be ready while others are still told of it. */
+    /**
+     * A service's dependents may become ready while its registration event is still being
+     * delivered.
+     */
     @Test
-    void whoIsThereIsAskedBeforeAnybodyHasBeenToldOfIt() {
+    void includesCheckDuringItsRegistrationEvent() {
         var seen = new AtomicReference<List<String>>();
         var readiness = new Readiness(system);
         system.addServiceListener(event -> seen.set(readiness.waitingFor()));
@@ -78,7 +82,7 @@ class ReadinessTest {
     }
 
     @Test
-    void aCheckThatFailsIsNoReasonToBeReady() {
+    void isNotReadyWhenCheckThrows() {
         register(
                 () -> {
                     throw new IllegalStateException("lost");
@@ -87,7 +91,7 @@ class ReadinessTest {
         assertThat(readiness.waitingFor())
                 .singleElement()
                 .asString()
-                .contains("ReadinessTest", "whose check fails", "lost");
+                .contains("ReadinessTest", "readiness check failed", "lost");
     }
 
     private void register(ReadyCheck check) {

@@ -1,6 +1,6 @@
 package io.patchbay.login;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.LoginEndpoints;
@@ -30,8 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Mounts the endpoints of one kind of login for one realm on an HTTP listener; each configuration
- * of the factory PID is another one. They are there while a bundle brings that kind. Any thread.
+ * Mounts the endpoints of one login type for one realm on an HTTP listener, with one instance per
+ * factory configuration. The endpoints are served while a bundle provides that type. Thread-safe.
  */
 @Component(
         name = LoginMount.PID,
@@ -47,43 +47,45 @@ public final class LoginMount {
 
     @ObjectClassDefinition(name = "Login endpoints of a realm")
     @interface Config {
-        @AttributeDefinition(description = "The realm")
+        @AttributeDefinition(description = "Realm URI")
         String realm() default "";
 
-        @AttributeDefinition(description = "The kind of login, as a bundle brings it")
+        @AttributeDefinition(
+                description = "Login type provided by a bundle, such as oauth2 or oidc")
         String type() default "oauth2";
 
-        @AttributeDefinition(description = "The HTTP listener that serves it")
+        @AttributeDefinition(description = "HTTP listener that serves the endpoints")
         String listener() default "public";
 
-        @AttributeDefinition(description = "What the paths begin with")
+        @AttributeDefinition(description = "Path prefix of the endpoints")
         String base_path() default "";
     }
 
     private final BundleContext bundle;
     private final @Nullable Mount mount;
-    private final List<LoginEndpoints> kinds = new ArrayList<>();
+    private final List<LoginEndpoints> providers = new ArrayList<>();
     private @Nullable ServiceRegistration<HttpRoute> registration;
 
     /** A valid configuration. */
-    private record Mount(Settings settings, Uri realm, String type, String listener, String base) {
+    private record Mount(
+            Settings settings, Uri realm, String type, String listener, String basePath) {
         static Mount of(Map<String, Object> properties) {
             Settings settings = Settings.of(PID, Config.class, properties);
-            String base = settings.text("base.path");
-            if (!base.startsWith("/") || base.endsWith("/")) {
+            String basePath = settings.getString("base.path");
+            if (!basePath.startsWith("/") || basePath.endsWith("/")) {
                 throw settings.invalid("base.path", "a path like /auth");
             }
             return new Mount(
                     settings,
                     realm(settings),
-                    settings.text("type"),
-                    settings.text("listener"),
-                    base);
+                    settings.getString("type"),
+                    settings.getString("listener"),
+                    basePath);
         }
 
         private static Uri realm(Settings settings) {
             try {
-                return Uri.of(settings.text("realm"));
+                return Uri.of(settings.getString("realm"));
             } catch (IllegalArgumentException e) {
                 throw settings.invalid("realm", "the URI of a realm");
             }
@@ -99,20 +101,20 @@ public final class LoginMount {
     private static Optional<Mount> read(Map<String, Object> properties) {
         try {
             return Optional.of(Mount.of(properties));
-        } catch (InvalidSetting e) {
-            LOG.error("{}", e.getMessage());
+        } catch (InvalidSettingException e) {
+            LOG.error("Cannot mount login endpoints: {}", e.getMessage());
             return Optional.empty();
         }
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public synchronized void bindEndpoints(LoginEndpoints kind) {
-        kinds.add(kind);
+    public synchronized void bindEndpoints(LoginEndpoints provider) {
+        providers.add(provider);
         update();
     }
 
-    public synchronized void unbindEndpoints(LoginEndpoints kind) {
-        kinds.remove(kind);
+    public synchronized void unbindEndpoints(LoginEndpoints provider) {
+        providers.remove(provider);
         close();
         update();
     }
@@ -134,20 +136,23 @@ public final class LoginMount {
         if (mount == null || registration != null) {
             return;
         }
-        kinds.stream()
-                .filter(kind -> kind.type().equals(mount.type))
+        providers.stream()
+                .filter(provider -> provider.type().equals(mount.type))
                 .findFirst()
-                .ifPresent(kind -> open(mount, kind));
+                .ifPresent(provider -> register(mount, provider));
     }
 
-    private void open(Mount valid, LoginEndpoints kind) {
+    private void register(Mount config, LoginEndpoints provider) {
         Dictionary<String, Object> properties = new Hashtable<>();
-        properties.put(HttpRoute.LISTENER, valid.listener);
+        properties.put(HttpRoute.LISTENER, config.listener);
         try {
-            var route = new LoginRoute(valid.base, kind.endpoints(valid.realm, Map.of()));
+            var route = new LoginRoute(config.basePath, provider.endpoints(config.realm, Map.of()));
             registration = bundle.registerService(HttpRoute.class, route, properties);
         } catch (IllegalArgumentException e) {
-            LOG.error("{}: {}", valid.settings.source(), e.getMessage());
+            LOG.error(
+                    "Cannot mount login endpoints configured in {}: {}",
+                    config.settings.source(),
+                    e.getMessage());
         }
     }
 }

@@ -11,19 +11,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Endpoints below one path.
+ * An HTTP route that dispatches to the login endpoints under a base path.
  *
- * @param endpoints by path below the base; a part with a colon stands for any
+ * @param endpoints handlers by relative path; a segment starting with a colon matches any segment
  */
-record LoginRoute(String base, Map<String, HttpHandler> endpoints) implements HttpRoute {
+record LoginRoute(String basePath, Map<String, HttpHandler> endpoints) implements HttpRoute {
     @Override
     public String path() {
-        return base + "/*";
+        return basePath + "/*";
     }
 
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return endpoint(request.path().substring(base.length()))
+        return endpoint(request.path().substring(basePath.length()))
                 .map(endpoint -> endpoint.handle(request))
                 .orElseGet(() -> CompletableFuture.completedStage(HttpResponse.of(404)));
     }
@@ -33,19 +33,19 @@ record LoginRoute(String base, Map<String, HttpHandler> endpoints) implements Ht
         return exact != null
                 ? Optional.of(exact)
                 : endpoints.entrySet().stream()
-                        .filter(one -> matches(path, one.getKey()))
+                        .filter(entry -> matches(path, entry.getKey()))
                         .map(Map.Entry::getValue)
                         .findFirst();
     }
 
     private static boolean matches(String path, String pattern) {
-        String[] parts = path.split("/", -1);
+        String[] segments = path.split("/", -1);
         String[] expected = pattern.split("/", -1);
-        if (parts.length != expected.length) {
+        if (segments.length != expected.length) {
             return false;
         }
-        for (int i = 0; i < parts.length; i++) {
-            if (!expected[i].startsWith(":") && !expected[i].equals(parts[i])) {
+        for (int i = 0; i < segments.length; i++) {
+            if (!expected[i].startsWith(":") && !expected[i].equals(segments[i])) {
                 return false;
             }
         }

@@ -1,7 +1,7 @@
 /**
- * Serves the places where clients of a realm log in, without an API around them.
+ * Serves a realm's login endpoints independently of a gateway API.
  *
- * <p>Nobody uses this package.
+ * <p>Private to its bundle.
  */
 @NullMarked
 package io.patchbay.login;

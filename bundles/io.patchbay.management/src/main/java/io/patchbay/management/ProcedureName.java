@@ -4,19 +4,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * What a management procedure is called: by its name behind one of several prefixes, or by a name
- * that it once had.
- */
+/** Maps procedure URIs with alternative prefixes or legacy names to canonical names. */
 final class ProcedureName {
     static final String PREFIX = "bondy.";
 
-    /** Under which all is registered; what follows them is the same. */
+    /** The equivalent prefixes under which all procedures are registered. */
     static final List<String> PREFIXES = List.of(PREFIX, "com.bondy.", "com.leapsight.bondy.");
 
     private static final String SECURITY = "security.";
     private static final String GATEWAY = "api_gateway.";
-    private static final Map<String, String> MOVED =
+    private static final Map<String, String> LEGACY_ALIASES =
             Map.ofEntries(
                     Map.entry("security.enable", "realm.security.enable"),
                     Map.entry("security.disable", "realm.security.disable"),
@@ -35,31 +32,34 @@ final class ProcedureName {
 
     private ProcedureName() {}
 
-    /** The name that it has today, without the prefix; empty if it is none. */
+    /**
+     * Returns the canonical name without its prefix, or empty if the URI has no management prefix.
+     */
     static Optional<String> of(String uri) {
         return PREFIXES.stream()
                 .filter(uri::startsWith)
                 .findFirst()
-                .map(prefix -> today(uri.substring(prefix.length())));
+                .map(prefix -> canonicalize(uri.substring(prefix.length())));
     }
 
-    private static String today(String name) {
-        String moved = MOVED.get(name);
-        if (moved != null) {
-            return moved;
+    private static String canonicalize(String name) {
+        String mapped = LEGACY_ALIASES.get(name);
+        if (mapped != null) {
+            return mapped;
         }
         if (name.startsWith(SECURITY)) {
-            return turned(name.substring(SECURITY.length()), "");
+            return toNounVerb(name.substring(SECURITY.length()), "");
         }
         return name.startsWith(GATEWAY)
-                ? turned(name.substring(GATEWAY.length()), "oauth2.")
+                ? toNounVerb(name.substring(GATEWAY.length()), "oauth2.")
                 : name;
     }
 
     /**
-     * What was {@code find_user} or {@code list_users} is {@code user.get} or {@code user.list}.
+     * Converts legacy names such as {@code find_user} and {@code list_users} to {@code user.get}
+     * and {@code user.list}.
      */
-    private static String turned(String name, String family) {
+    private static String toNounVerb(String name, String namespace) {
         int end = name.indexOf('_');
         if (end < 0) {
             return name;
@@ -67,9 +67,9 @@ final class ProcedureName {
         String verb = name.substring(0, end);
         String noun = name.substring(end + 1);
         return switch (verb) {
-            case "find", "fetch" -> family + noun + ".get";
-            case "list" -> family + noun.replaceFirst("s$", "") + ".list";
-            default -> family + noun + "." + verb;
+            case "find", "fetch" -> namespace + noun + ".get";
+            case "list" -> namespace + noun.replaceFirst("s$", "") + ".list";
+            default -> namespace + noun + "." + verb;
         };
     }
 }

@@ -1,5 +1,5 @@
 /**
- * The management API: answers the calls of {@code bondy.*} in every realm.
+ * The WAMP management API, which serves the {@code bondy.*} procedures in every realm.
  *
  * <p>Private to its bundle.
  */

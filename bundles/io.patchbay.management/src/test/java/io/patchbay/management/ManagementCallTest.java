@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
@@ -21,21 +21,22 @@ class ManagementCallTest {
 
     private static ManagementCall call(Map<String, Object> arguments, Map<String, Object> kwargs) {
         var identity = new Identity("joe", "ops", "test", "test", Dict.EMPTY);
-        return new ManagementCall(new Caller(REALM, identity, "denied"), REALM, arguments, kwargs);
+        return new ManagementCall(
+                new StubCaller(REALM, identity, "denied"), REALM, arguments, kwargs);
     }
 
-    private static ManagementCall with(Object argument) {
+    private static ManagementCall withArgument(Object argument) {
         return call(Map.of("a", argument), Map.of());
     }
 
-    private static ManagementCall keyword(Object value) {
+    private static ManagementCall withKwarg(Object value) {
         return call(Map.of(), Map.of("limit", value));
     }
 
-    private static void assertRefused(ThrowingCallable call, String error, String field) {
+    private static void assertRejected(ThrowingCallable call, String error, String field) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
-                        WampFailure.class,
+                        WampException.class,
                         failure -> {
                             assertThat(failure.error()).hasToString("bondy.error." + error);
                             assertThat(failure.payload().kwargs())
@@ -45,47 +46,50 @@ class ManagementCallTest {
     }
 
     @Test
-    void whatIsThereIsRead() {
-        assertThat(with("x").string("a")).isEqualTo("x");
-        assertThat(with("x").strings("a")).containsExactly("x");
-        assertThat(with(List.of("x", "y")).strings("a")).containsExactly("x", "y");
-        assertThat(with(Map.of("k", List.of(1L))).dict("a")).isEqualTo(Map.of("k", List.of(1L)));
-        assertThat(with("x").optionalString("b")).isNull();
-        assertThat(with("x").flag("force")).isFalse();
-        assertThat(keyword(5L).limit()).isEqualTo(5);
-        assertThat(with("x").text("after", "none")).isEqualTo("none");
+    void readsTypedArguments() {
+        assertThat(withArgument("x").stringArg("a")).isEqualTo("x");
+        assertThat(withArgument("x").stringListArg("a")).containsExactly("x");
+        assertThat(withArgument(List.of("x", "y")).stringListArg("a")).containsExactly("x", "y");
+        assertThat(withArgument(Map.of("k", List.of(1L))).dictArg("a"))
+                .isEqualTo(Map.of("k", List.of(1L)));
+        assertThat(withArgument("x").optionalStringArg("b")).isNull();
+        assertThat(withArgument("x").booleanKwarg("force")).isFalse();
+        assertThat(withKwarg(5L).limit()).isEqualTo(5);
+        assertThat(withArgument("x").stringKwarg("after", "none")).isEqualTo("none");
     }
 
     @Test
-    void whatIsOfAnotherTypeIsNamed() {
-        assertRefused(() -> with(1L).string("a"), "invalid_datatype", "a");
-        assertRefused(() -> with(List.of(1L)).strings("a"), "invalid_datatype", "a");
-        assertRefused(() -> with("x").dict("a"), "invalid_datatype", "a");
-        assertRefused(() -> keyword("yes").flag("limit"), "invalid_datatype", "limit");
-        assertRefused(() -> keyword("many").limit(), "invalid_datatype", "limit");
-        assertRefused(() -> keyword(1L).text("limit", ""), "invalid_datatype", "limit");
+    void reportsArgumentOfWrongType() {
+        assertRejected(() -> withArgument(1L).stringArg("a"), "invalid_datatype", "a");
+        assertRejected(() -> withArgument(List.of(1L)).stringListArg("a"), "invalid_datatype", "a");
+        assertRejected(() -> withArgument("x").dictArg("a"), "invalid_datatype", "a");
+        assertRejected(() -> withKwarg("yes").booleanKwarg("limit"), "invalid_datatype", "limit");
+        assertRejected(() -> withKwarg("many").limit(), "invalid_datatype", "limit");
+        assertRejected(() -> withKwarg(1L).stringKwarg("limit", ""), "invalid_datatype", "limit");
     }
 
     @Test
-    void whatCannotBeKeptAsJsonIsRefused() {
+    void rejectsValuesNotRepresentableAsJson() {
         Map<String, Object> nested = Map.of("list", List.of(Map.of("bytes", new byte[1])));
 
-        assertRefused(() -> with(nested).dict("a"), "invalid_datatype", "a");
+        assertRejected(() -> withArgument(nested).dictArg("a"), "invalid_datatype", "a");
     }
 
     @Test
-    void whatIsMissingIsNamed() {
-        assertRefused(() -> with("x").string("b"), "missing_required_value", "b");
-        assertRefused(() -> with("x").dict("b"), "missing_required_value", "b");
+    void reportsMissingArgument() {
+        assertRejected(() -> withArgument("x").stringArg("b"), "missing_required_value", "b");
+        assertRejected(() -> withArgument("x").dictArg("b"), "missing_required_value", "b");
     }
 
     @Test
-    void aListThatIsTooLongForOneAnswerIsAskedForInParts() {
-        List<String> entries = Collections.nCopies(with("x").limit(), "entry");
+    void requiresPaginationForLongLists() {
+        List<String> entries = Collections.nCopies(withArgument("x").limit(), "entry");
 
-        assertRefused(() -> with("x").listed(entries), "missing_required_value", "limit");
-        assertThat(with("x").listed(entries.subList(1, entries.size())).args()).hasSize(1);
-        assertRefused(() -> keyword(10_001L).limit(), "invalid_value", "limit");
-        assertRefused(() -> keyword(0L).limit(), "invalid_value", "limit");
+        assertRejected(
+                () -> withArgument("x").listResult(entries), "missing_required_value", "limit");
+        assertThat(withArgument("x").listResult(entries.subList(1, entries.size())).args())
+                .hasSize(1);
+        assertRejected(() -> withKwarg(10_001L).limit(), "invalid_value", "limit");
+        assertRejected(() -> withKwarg(0L).limit(), "invalid_value", "limit");
     }
 }

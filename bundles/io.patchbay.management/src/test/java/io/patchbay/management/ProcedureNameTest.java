@@ -30,12 +30,12 @@ class ProcedureNameTest {
         "bondy.security.nothing, nothing",
         "bondy., ''"
     })
-    void aProcedureHasTheNameThatItHasToday(String uri, String name) {
+    void mapsAliasToCanonicalName(String uri, String name) {
         assertThat(ProcedureName.of(uri)).hasValue(name);
     }
 
     @Test
-    void whatHasAnotherPrefixIsNoProcedure() {
+    void ignoresUnknownPrefix() {
         assertThat(ProcedureName.of("wamp.session.count")).isEmpty();
         assertThat(ProcedureName.of("bondyard.user.add")).isEmpty();
     }

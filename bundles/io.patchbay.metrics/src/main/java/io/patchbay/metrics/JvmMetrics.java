@@ -11,20 +11,20 @@ import java.util.OptionalDouble;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
-/** What the Java machine tells about itself and its process. */
+/** Provides JVM and process metrics. */
 final class JvmMetrics implements MetricSource {
-    private static final double NANOS = 1e9;
-    private static final double MILLIS = 1e3;
+    private static final double NANOS_PER_SECOND = 1e9;
+    private static final double MILLIS_PER_SECOND = 1e3;
 
     @Override
     public void collect(Sink sink) {
-        memory(sink);
-        threads(sink);
-        collectors(sink);
-        process(sink);
+        collectMemory(sink);
+        collectThreads(sink);
+        collectGc(sink);
+        collectProcess(sink);
         sink.gauge(
                 "jvm_info",
-                "The Java machine; always 1",
+                "JVM version and vendor; always 1",
                 1,
                 "version",
                 Runtime.version().toString(),
@@ -32,49 +32,49 @@ final class JvmMetrics implements MetricSource {
                 System.getProperty("java.vendor", "unknown"));
     }
 
-    private static void memory(Sink sink) {
+    private static void collectMemory(Sink sink) {
         var memory = ManagementFactory.getMemoryMXBean();
-        memory(sink, "heap", memory.getHeapMemoryUsage());
-        memory(sink, "nonheap", memory.getNonHeapMemoryUsage());
+        collectMemory(sink, "heap", memory.getHeapMemoryUsage());
+        collectMemory(sink, "nonheap", memory.getNonHeapMemoryUsage());
         for (var pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
             sink.gauge(
                     "jvm_buffer_pool_used_bytes",
-                    "Memory of buffers outside the heap",
+                    "Memory used by off-heap buffers",
                     (double) pool.getMemoryUsed(),
                     "pool",
                     pool.getName());
         }
     }
 
-    private static void memory(Sink sink, String area, MemoryUsage usage) {
+    private static void collectMemory(Sink sink, String area, MemoryUsage usage) {
         sink.gauge(
                 "jvm_memory_used_bytes", "Memory in use", (double) usage.getUsed(), "area", area);
         sink.gauge(
                 "jvm_memory_committed_bytes",
-                "Memory taken from the system",
+                "Memory committed by the JVM",
                 (double) usage.getCommitted(),
                 "area",
                 area);
         sink.gauge(
                 "jvm_memory_max_bytes",
-                "The most memory that may be taken, -1 if unlimited",
+                "Maximum memory, or -1 if unlimited",
                 (double) usage.getMax(),
                 "area",
                 area);
     }
 
-    private static void threads(Sink sink) {
+    private static void collectThreads(Sink sink) {
         var threads = ManagementFactory.getThreadMXBean();
         sink.gauge("jvm_threads_current", "Platform threads", threads.getThreadCount());
         sink.gauge("jvm_threads_daemon", "Daemon threads", threads.getDaemonThreadCount());
-        sink.gauge("jvm_threads_peak", "The most threads so far", threads.getPeakThreadCount());
+        sink.gauge("jvm_threads_peak", "Peak number of threads", threads.getPeakThreadCount());
         sink.gauge(
                 "jvm_classes_loaded",
-                "Classes loaded now",
+                "Classes currently loaded",
                 ManagementFactory.getClassLoadingMXBean().getLoadedClassCount());
     }
 
-    private static void collectors(Sink sink) {
+    private static void collectGc(Sink sink) {
         for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
             sink.counter(
                     "jvm_gc_collections_total",
@@ -85,32 +85,40 @@ final class JvmMetrics implements MetricSource {
             sink.counter(
                     "jvm_gc_seconds_total",
                     "Time spent in garbage collections",
-                    Math.max(0, gc.getCollectionTime()) / MILLIS,
+                    Math.max(0, gc.getCollectionTime()) / MILLIS_PER_SECOND,
                     "gc",
                     gc.getName());
         }
     }
 
-    private static void process(Sink sink) {
-        system("ProcessCpuTime")
+    private static void collectProcess(Sink sink) {
+        osAttribute("ProcessCpuTime")
                 .ifPresent(
                         cpu ->
                                 sink.counter(
                                         "process_cpu_seconds_total",
                                         "User and system CPU time",
-                                        Math.max(0, cpu) / NANOS));
-        system("OpenFileDescriptorCount")
+                                        Math.max(0, cpu) / NANOS_PER_SECOND));
+        osAttribute("OpenFileDescriptorCount")
                 .ifPresent(open -> sink.gauge("process_open_fds", "Open file descriptors", open));
-        system("MaxFileDescriptorCount")
-                .ifPresent(max -> sink.gauge("process_max_fds", "Limit of file descriptors", max));
+        osAttribute("MaxFileDescriptorCount")
+                .ifPresent(
+                        max ->
+                                sink.gauge(
+                                        "process_max_fds",
+                                        "Maximum number of file descriptors",
+                                        max));
         sink.gauge(
                 "process_start_time_seconds",
-                "Start of the process, in seconds since 1970",
-                ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS);
+                "Process start time, in seconds since the Unix epoch",
+                ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS_PER_SECOND);
     }
 
-    /** Asked by name, because com.sun.management is no package that every framework exports. */
-    private static OptionalDouble system(String attribute) {
+    /**
+     * Reads an MXBean attribute by name, because not every framework exports {@code
+     * com.sun.management}.
+     */
+    private static OptionalDouble osAttribute(String attribute) {
         try {
             Object value =
                     ManagementFactory.getPlatformMBeanServer()
@@ -120,7 +128,7 @@ final class JvmMetrics implements MetricSource {
             return value instanceof Number number
                     ? OptionalDouble.of(number.doubleValue())
                     : OptionalDouble.empty();
-        } catch (JMException unknownHere) {
+        } catch (JMException unsupported) {
             return OptionalDouble.empty();
         }
     }

@@ -21,16 +21,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Answers {@code GET /metrics} with the figures of all {@link MetricSource} services. Sources are
- * asked on a thread of their own, by one scrape at a time: requests that come meanwhile get the
- * result of the one under way.
+ * Serves {@code GET /metrics} from all {@link MetricSource} services. One scrape runs at a time, on
+ * a separate thread; concurrent requests share its result.
  */
 @Component(property = HttpRoute.LISTENER + "=admin")
 public final class MetricsRoute implements HttpRoute {
     private static final Logger LOG = LoggerFactory.getLogger(MetricsRoute.class);
 
-    private final Map<MetricSource, AtomicBoolean> failed = new ConcurrentHashMap<>();
-    private final AtomicReference<@Nullable CompletableFuture<HttpResponse>> underWay =
+    private final Map<MetricSource, AtomicBoolean> sources = new ConcurrentHashMap<>();
+    private final AtomicReference<@Nullable CompletableFuture<HttpResponse>> inFlight =
             new AtomicReference<>();
 
     public MetricsRoute() {
@@ -39,11 +38,11 @@ public final class MetricsRoute implements HttpRoute {
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void bind(MetricSource source) {
-        failed.put(source, new AtomicBoolean());
+        sources.put(source, new AtomicBoolean());
     }
 
     void unbind(MetricSource source) {
-        failed.remove(source);
+        sources.remove(source);
     }
 
     @Override
@@ -55,43 +54,46 @@ public final class MetricsRoute implements HttpRoute {
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         if (!request.method().equals("GET")) {
             return CompletableFuture.completedStage(
-                    HttpResponse.of(405).with("allow", "GET, HEAD"));
+                    HttpResponse.of(405).withHeader("allow", "GET, HEAD"));
         }
-        var mine = new CompletableFuture<HttpResponse>();
-        var other = underWay.compareAndExchange(null, mine);
-        if (other != null) {
-            return other;
+        var result = new CompletableFuture<HttpResponse>();
+        var existing = inFlight.compareAndExchange(null, result);
+        if (existing != null) {
+            return existing;
         }
-        Thread.ofVirtual().name("metrics-scrape").start(() -> scrape(mine));
-        return mine;
+        Thread.ofVirtual().name("metrics-scrape").start(() -> scrape(result));
+        return result;
     }
 
     private void scrape(CompletableFuture<HttpResponse> result) {
         try {
             var response =
-                    HttpResponse.of(200, Scrape.CONTENT_TYPE, collect().text())
-                            .with("cache-control", "no-store");
-            underWay.set(null);
+                    HttpResponse.of(200, Scrape.CONTENT_TYPE, collect().encode())
+                            .withHeader("cache-control", "no-store");
+            inFlight.set(null);
             result.complete(response);
         } finally {
-            underWay.compareAndSet(result, null);
+            inFlight.compareAndSet(result, null);
             result.completeExceptionally(new IllegalStateException("the scrape failed"));
         }
     }
 
     private Scrape collect() {
         var scrape = new Scrape();
-        failed.forEach((source, complained) -> collect(source, complained, scrape));
+        sources.forEach((source, failureLogged) -> collect(source, failureLogged, scrape));
         return scrape;
     }
 
-    private static void collect(MetricSource source, AtomicBoolean complained, Scrape scrape) {
+    private static void collect(MetricSource source, AtomicBoolean failureLogged, Scrape scrape) {
         try {
             source.collect(scrape);
         } catch (RuntimeException | LinkageError e) {
-            // One source that fails must not hide the others.
-            if (complained.compareAndSet(false, true)) {
-                LOG.warn("Metrics of {} are incomplete", source.getClass().getName(), e);
+            // A failing source must not affect the others.
+            if (failureLogged.compareAndSet(false, true)) {
+                LOG.warn(
+                        "Metric source {} failed; its metrics are incomplete",
+                        source.getClass().getName(),
+                        e);
             }
         }
     }

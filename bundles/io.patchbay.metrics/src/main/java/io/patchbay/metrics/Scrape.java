@@ -14,24 +14,26 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One look at all figures: takes samples from sources one after another, then writes them. A sample
- * that Prometheus would not take is refused with {@link IllegalArgumentException}; those before it
- * stay. One thread.
+ * Collects and encodes the samples of one scrape. A sample that is invalid in Prometheus is
+ * rejected with {@link IllegalArgumentException}; earlier samples are retained. Not thread-safe.
  */
 final class Scrape implements MetricSource.Sink {
     static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 
-    private static final String TOTAL = "_total";
+    private static final String TOTAL_SUFFIX = "_total";
 
-    private final Map<String, Family> families = new TreeMap<>();
+    private final Map<String, MetricFamily> families = new TreeMap<>();
 
     @Override
     public void counter(String name, String help, double value, String... labels) {
         if (!(value >= 0)) {
-            throw new IllegalArgumentException(name + ": a counter is never " + value);
+            throw new IllegalArgumentException(
+                    name + ": a counter must be non-negative, but is " + value);
         }
         String base =
-                name.endsWith(TOTAL) ? name.substring(0, name.length() - TOTAL.length()) : name;
+                name.endsWith(TOTAL_SUFFIX)
+                        ? name.substring(0, name.length() - TOTAL_SUFFIX.length())
+                        : name;
         add(base, help, true, value, labels);
     }
 
@@ -42,31 +44,32 @@ final class Scrape implements MetricSource.Sink {
 
     private void add(String name, String help, boolean counter, double value, String... labels) {
         if (!PrometheusNaming.isValidLegacyMetricName(name)) {
-            throw new IllegalArgumentException("'" + name + "' is no name for a metric");
+            throw new IllegalArgumentException("invalid metric name '" + name + "'");
         }
         Labels checked = labels(name, labels);
-        Family family = families.computeIfAbsent(name, n -> new Family(n, help, counter));
+        MetricFamily family =
+                families.computeIfAbsent(name, n -> new MetricFamily(n, help, counter));
         if (family.isCounter() != counter) {
-            throw new IllegalArgumentException(name + ": is both a counter and a gauge");
+            throw new IllegalArgumentException(name + ": reported as both a counter and a gauge");
         }
         family.add(checked, value);
     }
 
     private static Labels labels(String metric, String... labels) {
         if (labels.length % 2 != 0) {
-            throw new IllegalArgumentException(metric + ": a label without a value");
+            throw new IllegalArgumentException(metric + ": a label has no value");
         }
         for (int i = 0; i < labels.length; i += 2) {
             if (!PrometheusNaming.isValidLegacyLabelName(labels[i])) {
                 throw new IllegalArgumentException(
-                        metric + ": '" + labels[i] + "' is no name for a label");
+                        metric + ": invalid label name '" + labels[i] + "'");
             }
         }
         return Labels.of(labels);
     }
 
-    /** What was collected, in the Prometheus text format, sorted by name. */
-    byte[] text() {
+    /** Returns the samples in the Prometheus text format, sorted by name. */
+    byte[] encode() {
         var snapshots = MetricSnapshots.builder();
         families.values().forEach(family -> snapshots.metricSnapshot(family.snapshot()));
         var out = new ByteArrayOutputStream(16 * 1024);

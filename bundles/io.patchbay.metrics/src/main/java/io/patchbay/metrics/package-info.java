@@ -1,5 +1,5 @@
 /**
- * Prometheus exposition of what the router counts.
+ * Exposes the router's metrics to Prometheus.
  *
  * <p>Private to its bundle.
  */

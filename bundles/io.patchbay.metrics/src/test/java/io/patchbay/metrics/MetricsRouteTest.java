@@ -23,7 +23,7 @@ class MetricsRouteTest {
     private final MetricsRoute route = new MetricsRoute();
 
     @Test
-    void tellsWhatTheJavaMachineTells() throws Exception {
+    void exposesJvmMetrics() throws Exception {
         HttpResponse response = get();
 
         assertThat(response.status()).isEqualTo(200);
@@ -38,7 +38,7 @@ class MetricsRouteTest {
     }
 
     @Test
-    void oneMetricOfTwoSourcesIsOneFamily() throws Exception {
+    void mergesSourcesIntoOneFamily() throws Exception {
         route.bind(sink -> sink.counter("patchbay_x_total", "Xs", 1, "listener", "a"));
         route.bind(sink -> sink.counter("patchbay_x_total", "Xs", 2, "listener", "b"));
 
@@ -52,7 +52,7 @@ class MetricsRouteTest {
     }
 
     @Test
-    void equalSeriesAreAddedUp() throws Exception {
+    void sumsIdenticalSeries() throws Exception {
         route.bind(sink -> sink.gauge("patchbay_open", "Open", 3));
         route.bind(sink -> sink.gauge("patchbay_open", "Open", 4));
 
@@ -60,14 +60,14 @@ class MetricsRouteTest {
     }
 
     @Test
-    void labelValuesAreEscaped() throws Exception {
+    void escapesLabelValues() throws Exception {
         route.bind(sink -> sink.gauge("patchbay_open", "Open", 3, "path", "a\"b\\c\nd"));
 
         assertThat(text(get())).contains("patchbay_open{path=\"a\\\"b\\\\c\\nd\"} 3.0\n");
     }
 
     @Test
-    void aSourceThatFailsHidesNoOther() throws Exception {
+    void isolatesFailingSources() throws Exception {
         route.bind(
                 sink -> {
                     sink.gauge("patchbay_before", "Before", 1);
@@ -90,7 +90,7 @@ class MetricsRouteTest {
     }
 
     @Test
-    void aMetricIsEitherCounterOrGauge() throws Exception {
+    void rejectsConflictingMetricTypes() throws Exception {
         MetricSource both =
                 sink -> {
                     sink.counter("patchbay_y", "Y", 1);
@@ -102,7 +102,7 @@ class MetricsRouteTest {
     }
 
     @Test
-    void aSourceThatLeftIsNotAsked() throws Exception {
+    void omitsUnboundSource() throws Exception {
         MetricSource source = sink -> sink.gauge("patchbay_gone", "Gone", 1);
         route.bind(source);
 
@@ -112,26 +112,26 @@ class MetricsRouteTest {
     }
 
     @Test
-    void requestsDuringAScrapeShareItsResult() throws Exception {
-        var asked = new AtomicInteger();
-        var goOn = new CountDownLatch(1);
+    void sharesScrapeBetweenConcurrentRequests() throws Exception {
+        var collections = new AtomicInteger();
+        var release = new CountDownLatch(1);
         route.bind(
                 sink -> {
-                    asked.incrementAndGet();
-                    await(goOn);
+                    collections.incrementAndGet();
+                    await(release);
                 });
 
         var first = route.handle(request("GET")).toCompletableFuture();
         var second = route.handle(request("GET")).toCompletableFuture();
-        goOn.countDown();
+        release.countDown();
 
         assertThat(second.get(10, TimeUnit.SECONDS)).isSameAs(first.get(10, TimeUnit.SECONDS));
-        assertThat(asked).hasValue(1);
+        assertThat(collections).hasValue(1);
         assertThat(get()).isNotSameAs(first.get());
     }
 
     @Test
-    void onlyReads() throws Exception {
+    void rejectsPost() throws Exception {
         HttpResponse response = route.handle(request("POST")).toCompletableFuture().get();
 
         assertThat(response.status()).isEqualTo(405);

@@ -8,9 +8,9 @@ import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.ClientTransport;
-import io.patchbay.relay.link.Figures;
 import io.patchbay.relay.link.RealmLink;
-import io.patchbay.relay.spec.SpecReader;
+import io.patchbay.relay.link.RelayCounters;
+import io.patchbay.relay.spec.RelaySpecReader;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -37,7 +37,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 
-/** The relays as OSGi sees them. */
+/** The Declarative Services component that runs router-to-router relays. */
 @Component(
         name = RelayComponent.PID,
         configurationPid = RelayComponent.PID,
@@ -49,18 +49,18 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
 
     private static final Logger LOG = LoggerFactory.getLogger(RelayComponent.class);
 
-    /** What other routers are spoken to in, the best first. */
-    private static final List<String> FORMATS = List.of("msgpack", "cbor", "json");
+    /** The serializers for connections to remote routers, in order of preference. */
+    private static final List<String> PREFERRED_FORMATS = List.of("msgpack", "cbor", "json");
 
     private final ExecutorService worker =
             Executors.newSingleThreadExecutor(
                     task -> Thread.ofPlatform().name("patchbay-relay").daemon().unstarted(task));
     private final Map<String, Serializer> serializers = new ConcurrentHashMap<>();
-    private final Specs specs;
-    private final Relays relays;
+    private final RelaySpecRepository specs;
+    private final RelayRegistry relays;
     private final RelayProcedures procedures;
-    private final Store.Listening listening;
-    private Cluster.@Nullable Watch watch;
+    private final Store.ListenerRegistration storeRegistration;
+    private Cluster.@Nullable ListenerRegistration clusterRegistration;
 
     @Activate
     public RelayComponent(
@@ -70,21 +70,22 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
             @Reference ClientTransport transport,
             @Reference Store store) {
         Path base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
-        this.specs = new Specs(new SpecReader(base), store);
+        this.specs = new RelaySpecRepository(new RelaySpecReader(base), store);
         this.relays =
-                new Relays(
-                        new RealmLink.Surroundings(
+                new RelayRegistry(
+                        new RealmLink.Context(
                                 sessions,
                                 transport,
-                                this::format,
+                                this::preferredSerializer,
                                 "Patchbay-relay-" + bundle.getBundle().getVersion(),
                                 Thread::startVirtualThread));
-        this.procedures = new RelayProcedures(specs, relays, this::settled);
-        this.listening =
+        this.procedures = new RelayProcedures(specs, relays, this::reconcile);
+        this.storeRegistration =
                 store.listen(
                         changes -> {
-                            if (changes.stream().anyMatch(it -> it.map().equals(Specs.MAP))) {
-                                settled();
+                            if (changes.stream()
+                                    .anyMatch(it -> it.map().equals(RelaySpecRepository.MAP))) {
+                                reconcile();
                             }
                         });
         modified(properties);
@@ -92,37 +93,37 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
 
     @Modified
     void modified(Map<String, Object> properties) {
-        specs.configure(Section.relays(properties));
-        settled();
+        specs.configure(RelayConfigParser.parse(properties));
+        reconcile();
     }
 
-    private CompletionStage<Void> settled() {
+    private CompletionStage<Void> reconcile() {
         try {
-            return CompletableFuture.runAsync(this::follow, worker);
+            return CompletableFuture.runAsync(this::applySpecs, worker);
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.completedStage(null); // it is all over
+            return CompletableFuture.completedStage(null); // already deactivated
         }
     }
 
-    private void follow() {
+    private void applySpecs() {
         try {
             relays.apply(specs.all());
         } catch (RuntimeException e) {
-            LOG.error("The relays could not be looked after", e);
+            LOG.error("Failed to apply the relay specifications", e);
         }
     }
 
     @Deactivate
     void deactivate() {
-        listening.close();
+        storeRegistration.close();
         worker.shutdown();
         relays.close();
     }
 
-    private @Nullable Serializer format() {
-        return FORMATS.stream()
+    private @Nullable Serializer preferredSerializer() {
+        return PREFERRED_FORMATS.stream()
                 .map(serializers::get)
-                .filter(found -> found != null)
+                .filter(serializer -> serializer != null)
                 .findFirst()
                 .orElse(null);
     }
@@ -141,17 +142,17 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     synchronized void addCluster(Cluster cluster) {
-        relays.connect(cluster);
-        watch = cluster.watch(present -> settled());
+        relays.setCluster(cluster);
+        clusterRegistration = cluster.watch(reachableNodes -> reconcile());
     }
 
     synchronized void removeCluster(Cluster cluster) {
-        if (watch != null) {
-            watch.close();
-            watch = null;
+        if (clusterRegistration != null) {
+            clusterRegistration.close();
+            clusterRegistration = null;
         }
-        relays.connect(null);
-        settled();
+        relays.setCluster(null);
+        reconcile();
     }
 
     @Override
@@ -165,43 +166,44 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
     }
 
     private static void collect(Sink sink, String relay, RealmLink link) {
-        Figures figures = link.figures();
+        RelayCounters counters = link.counters();
         String realm = link.realm().uri().toString();
         String[] labels = {"relay", relay, "realm", realm};
         sink.gauge(
                 "patchbay_relay_up",
-                "Whether the relay carries",
+                "Whether the relay is connected and forwarding",
                 link.state() == RealmLink.State.CONNECTED ? 1 : 0,
                 labels);
         sink.counter(
                 "patchbay_relay_connects_total",
-                "Sessions that the distant router has granted",
-                figures.connects.sum(),
+                "Sessions established with the remote router",
+                counters.connects.sum(),
                 labels);
         String calls = "patchbay_relay_calls_total";
         String events = "patchbay_relay_events_total";
-        String callsHelp = "Calls that were carried";
-        String eventsHelp = "Events that were carried";
+        String callsHelp = "Calls forwarded";
+        String eventsHelp = "Events forwarded";
         String[] out = {"relay", relay, "realm", realm, "direction", "out"};
         String[] in = {"relay", relay, "realm", realm, "direction", "in"};
-        sink.counter(calls, callsHelp, figures.callsOut.sum(), out);
-        sink.counter(calls, callsHelp, figures.callsIn.sum(), in);
-        sink.counter(events, eventsHelp, figures.eventsOut.sum(), out);
-        sink.counter(events, eventsHelp, figures.eventsIn.sum(), in);
+        sink.counter(calls, callsHelp, counters.callsOut.sum(), out);
+        sink.counter(calls, callsHelp, counters.callsIn.sum(), in);
+        sink.counter(events, eventsHelp, counters.eventsOut.sum(), out);
+        sink.counter(events, eventsHelp, counters.eventsIn.sum(), in);
         sink.counter(
                 "patchbay_relay_dropped_total",
-                "Events that were lost, and calls that were given up",
-                figures.dropped.sum(),
+                "Events dropped and buffered calls discarded",
+                counters.dropped.sum(),
                 labels);
         sink.counter(
                 "patchbay_relay_refused_total",
-                "Events that the other router was noticed to refuse",
-                figures.refused.sum(),
+                "Events rejected by the destination router, among those sent with an"
+                        + " acknowledgement request",
+                counters.rejected.sum(),
                 labels);
         sink.counter(
                 "patchbay_relay_looped_total",
-                "Calls and events that had come in a circle",
-                figures.looped.sum(),
+                "Calls and events discarded by loop detection",
+                counters.looped.sum(),
                 labels);
     }
 }

@@ -6,7 +6,7 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.relay.spec.RelaySpec;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Payload;
 
 import java.util.Collection;
@@ -16,24 +16,24 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code bondy.router.bridge.*}. */
+/** The {@code bondy.router.bridge.*} management procedures. */
 final class RelayProcedures {
     private static final String NAME = "name";
     private static final String SPEC = "spec";
     private static final String ENABLED = "enabled";
 
-    private final Specs specs;
-    private final Relays relays;
+    private final RelaySpecRepository specs;
+    private final RelayRegistry relays;
     private final Control control;
 
-    /** Who runs the relays. */
+    /** Applies specification changes to the running relays. */
     @FunctionalInterface
     interface Control {
-        /** Waits until what is stored is at work. */
-        CompletionStage<Void> settled();
+        /** Applies the stored specifications. The stage completes when they are in effect. */
+        CompletionStage<Void> reconcile();
     }
 
-    RelayProcedures(Specs specs, Relays relays, Control control) {
+    RelayProcedures(RelaySpecRepository specs, RelayRegistry relays, Control control) {
         this.specs = specs;
         this.relays = relays;
         this.control = control;
@@ -43,81 +43,84 @@ final class RelayProcedures {
         String prefix = "router.bridge.";
         return List.of(
                 onMaster(prefix + "add", this::add, SPEC),
-                onMaster(prefix + "check_spec", call -> answer(shown(read(call.dict(SPEC)))), SPEC),
+                onMaster(
+                        prefix + "check_spec",
+                        call -> result(redact(read(call.dictArg(SPEC)))),
+                        SPEC),
                 onMaster(prefix + "update", this::update, NAME, SPEC),
-                onMaster(prefix + "get", call -> answer(shown(spec(call))), NAME),
+                onMaster(prefix + "get", call -> result(redact(requireSpec(call))), NAME),
                 onMaster(prefix + "list", this::list),
-                onMaster(prefix + "status", this::status).optionally(NAME),
-                onMaster(prefix + "start", call -> enable(call, true), NAME),
-                onMaster(prefix + "stop", call -> enable(call, false), NAME),
+                onMaster(prefix + "status", this::status).withOptionalArgs(NAME),
+                onMaster(prefix + "start", call -> setEnabled(call, true), NAME),
+                onMaster(prefix + "stop", call -> setEnabled(call, false), NAME),
                 onMaster(prefix + "remove", this::remove, NAME));
     }
 
-    private static CompletionStage<Payload> answer(Object result) {
+    private static CompletionStage<Payload> result(Object result) {
         return CompletableFuture.completedStage(Payload.of(result));
     }
 
     private RelaySpec read(Map<String, Object> json) {
         try {
             return specs.read(json);
-        } catch (InvalidOption e) {
-            throw ManagementError.because(
+        } catch (InvalidOptionException e) {
+            throw ManagementError.exception(
                     ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), SPEC);
         }
     }
 
-    private RelaySpec spec(ManagementCall call) {
-        String name = call.string(NAME);
+    private RelaySpec requireSpec(ManagementCall call) {
+        String name = call.stringArg(NAME);
         return specs.find(name)
                 .orElseThrow(
                         () ->
-                                ManagementError.because(
+                                ManagementError.exception(
                                         ManagementError.NOT_FOUND,
-                                        "there is no relay '" + name + "'",
+                                        "relay '" + name + "' does not exist",
                                         NAME));
     }
 
     private CompletionStage<Payload> add(ManagementCall call) {
-        RelaySpec given = read(call.dict(SPEC));
-        if (specs.find(given.name()).isPresent()) {
-            throw ManagementError.because(
+        RelaySpec spec = read(call.dictArg(SPEC));
+        if (specs.find(spec.name()).isPresent()) {
+            throw ManagementError.exception(
                     ManagementError.ALREADY_EXISTS,
-                    "there is a relay '" + given.name() + "' already",
+                    "relay '" + spec.name() + "' already exists",
                     NAME);
         }
-        return put(call.flag("autostart") ? enabled(given, true) : given);
+        return put(call.booleanKwarg("autostart") ? withEnabled(spec, true) : spec);
     }
 
     private CompletionStage<Payload> update(ManagementCall call) {
-        RelaySpec before = changeable(call);
-        Map<String, Object> json = call.dict(SPEC);
-        json.put(NAME, before.name());
-        json.putIfAbsent(ENABLED, before.isEnabled());
-        Secrets.restore(json, before.json());
+        RelaySpec previous = requireModifiable(call);
+        Map<String, Object> json = call.dictArg(SPEC);
+        json.put(NAME, previous.name());
+        json.putIfAbsent(ENABLED, previous.isEnabled());
+        PrivateKeyRedactor.restore(json, previous.json());
         return put(read(json));
     }
 
-    private CompletionStage<Payload> enable(ManagementCall call, boolean isEnabled) {
-        return put(enabled(changeable(call), isEnabled)).thenApply(done -> Payload.EMPTY);
+    private CompletionStage<Payload> setEnabled(ManagementCall call, boolean isEnabled) {
+        return put(withEnabled(requireModifiable(call), isEnabled))
+                .thenApply(done -> Payload.EMPTY);
     }
 
-    private RelaySpec enabled(RelaySpec spec, boolean isEnabled) {
+    private RelaySpec withEnabled(RelaySpec spec, boolean isEnabled) {
         var json = new LinkedHashMap<>(spec.json());
         json.put(ENABLED, isEnabled);
         return read(json);
     }
 
-    private RelaySpec changeable(ManagementCall call) {
-        RelaySpec spec = spec(call);
+    private RelaySpec requireModifiable(ManagementCall call) {
+        RelaySpec spec = requireSpec(call);
         if (specs.isConfigured(spec.name())) {
-            throw ManagementError.because(
+            throw ManagementError.exception(
                     ManagementError.INVALID_VALUE,
                     "'"
                             + spec.name()
-                            + "' is in etc/"
+                            + "' is defined in etc/"
                             + RelayComponent.FILE
-                            + ", and can be"
-                            + " changed only there",
+                            + " and can be changed only there",
                     NAME);
         }
         return spec;
@@ -125,27 +128,27 @@ final class RelayProcedures {
 
     private CompletionStage<Payload> put(RelaySpec spec) {
         return specs.put(spec)
-                .thenCompose(done -> control.settled())
-                .thenApply(done -> Payload.of(shown(spec)));
+                .thenCompose(done -> control.reconcile())
+                .thenApply(done -> Payload.of(redact(spec)));
     }
 
     private CompletionStage<Payload> remove(ManagementCall call) {
-        return specs.remove(changeable(call).name())
-                .thenCompose(done -> control.settled())
+        return specs.remove(requireModifiable(call).name())
+                .thenCompose(done -> control.reconcile())
                 .thenApply(done -> Payload.EMPTY);
     }
 
     private CompletionStage<Payload> list(ManagementCall call) {
-        return answer(specs.all().values().stream().map(RelayProcedures::shown).toList());
+        return result(specs.all().values().stream().map(RelayProcedures::redact).toList());
     }
 
     private CompletionStage<Payload> status(ManagementCall call) {
         return call.has(NAME)
-                ? answer(relays.status(spec(call)))
-                : answer(specs.all().values().stream().map(relays::status).toList());
+                ? result(relays.status(requireSpec(call)))
+                : result(specs.all().values().stream().map(relays::status).toList());
     }
 
-    private static Map<String, Object> shown(RelaySpec spec) {
-        return Secrets.hidden(spec.json());
+    private static Map<String, Object> redact(RelaySpec spec) {
+        return PrivateKeyRedactor.redact(spec.json());
     }
 }

@@ -1,4 +1,7 @@
-/** Joins realms of this router with those of a distant one. Nobody uses it. */
+/**
+ * Router-to-router relays that link local realms to those of a remote router. The {@code bridge.*}
+ * configuration keys follow Bondy and are unrelated to the bridge bundle. Private to this bundle.
+ */
 @NullMarked
 package io.patchbay.relay;
 

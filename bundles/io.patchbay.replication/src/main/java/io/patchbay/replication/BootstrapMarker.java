@@ -23,7 +23,7 @@ final class BootstrapMarker {
     }
 
     static Optional<String> read(LocalStore local) {
-        return Optional.ofNullable(new StoreDisk(local).read(MAP, KEY))
+        return Optional.ofNullable(new LocalReplicaStorage(local).read(MAP, KEY))
                 .map(value -> new String(value, UTF_8));
     }
 }

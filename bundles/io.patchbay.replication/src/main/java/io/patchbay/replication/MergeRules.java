@@ -1,15 +1,15 @@
 package io.patchbay.replication;
 
 import io.patchbay.api.store.MergeRule;
-import io.patchbay.replication.replica.Weights;
+import io.patchbay.replication.replica.ConflictPriority;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The merge rules that there are. Any thread. */
-final class MergeRules implements Weights {
+/** The registered merge rules, by map name. Thread-safe. */
+final class MergeRules implements ConflictPriority {
     private final Map<String, MergeRule> rules = new ConcurrentHashMap<>();
 
     void add(MergeRule rule) {
@@ -21,8 +21,8 @@ final class MergeRules implements Weights {
     }
 
     @Override
-    public int of(String map, String key, byte @Nullable [] value) {
+    public int priorityOf(String map, String key, byte @Nullable [] value) {
         MergeRule rule = rules.get(map);
-        return rule == null ? 0 : rule.weight(map, key, value);
+        return rule == null ? 0 : rule.priority(map, key, value);
     }
 }

@@ -3,24 +3,29 @@ package io.patchbay.replication;
 import io.patchbay.replication.replica.Replica;
 
 /**
- * How the replica was after its last step.
+ * A snapshot of the replica after its latest step.
  *
- * @param records how many are shared
- * @param traces how many were removed and are not forgotten yet
- * @param disputes how many have several versions that did not know of each other
- * @param behind how many nodes have changes that are missing here
+ * @param records the number of replicated records
+ * @param tombstones the number of tombstones not yet purged
+ * @param conflicts the number of records with concurrent versions
+ * @param peersAhead the number of peers with changes that are missing locally
  */
 record ReplicaState(
-        boolean isBegun, boolean isExpelled, long records, int traces, int disputes, int behind) {
-    static final ReplicaState ALONE = new ReplicaState(false, false, 0, 0, 0, 0);
+        boolean isBootstrapped,
+        boolean isExpelled,
+        long records,
+        int tombstones,
+        int conflicts,
+        int peersAhead) {
+    static final ReplicaState STANDALONE = new ReplicaState(false, false, 0, 0, 0, 0);
 
     static ReplicaState of(Replica replica) {
         return new ReplicaState(
-                replica.isBegun(),
+                replica.isBootstrapped(),
                 replica.isExpelled(),
                 replica.size(),
-                replica.traces(),
-                replica.disputes(),
-                replica.behind());
+                replica.tombstoneCount(),
+                replica.conflictCount(),
+                replica.peersAhead());
     }
 }

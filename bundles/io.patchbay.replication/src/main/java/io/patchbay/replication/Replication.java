@@ -4,7 +4,7 @@ import io.patchbay.api.cluster.ClusterIdentity;
 import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
-import io.patchbay.api.transport.Peer;
+import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.replication.replica.Replica;
 
 import org.jspecify.annotations.Nullable;
@@ -17,10 +17,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Shares the store of this node with the others as soon as there are any. A node whose store is
- * empty has none to offer until it has copied the records of another one, or knows that it is the
- * first; one that was away has none until it knows what the others have changed, as nobody must
- * come in who may not any more. Any thread; nothing blocks.
+ * Replicates the local store once other nodes exist, and decides when the store may be used. An
+ * empty node must first copy a peer's records or establish that it is the first node. A restarted
+ * node must first catch up, so that it does not accept revoked credentials. Thread-safe and
+ * non-blocking.
  */
 final class Replication implements ClusterIdentity, AutoCloseable {
     /**
@@ -38,14 +38,14 @@ final class Replication implements ClusterIdentity, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
 
-    private static final String EXPELLED =
-            "this node was expelled from the cluster: docs/replication.md says how it comes back";
+    private static final String EXPELLED_MESSAGE =
+            "this node was expelled from the cluster; see docs/replication.md for how to rejoin";
 
     private final LocalStore local;
     private final MergeRules rules;
     private final String node;
-    private final Consumer<Store> opener;
-    private final Consumer<String> giveUp;
+    private final Consumer<Store> onStoreReady;
+    private final Consumer<String> shutdownAction;
     private final BootstrapContext context;
     private final StoredIdentity identity;
 
@@ -55,73 +55,74 @@ final class Replication implements ClusterIdentity, AutoCloseable {
     /** Orders the registration and withdrawal of the store service. */
     private final Object publication = new Object();
 
-    private volatile SharedStore store;
+    private volatile ReplicatedStore store;
     private volatile Set<String> peers = Set.of();
     private volatile boolean isResetting;
     private boolean awaitsDefaults;
 
-    private final Channels channels = new Channels();
-    private final CatchUp catchUp;
+    private final ReplicationChannels channels = new ReplicationChannels();
+    private final CatchUpCheck catchUp;
     private volatile boolean isOpen;
     private boolean isOpening;
     private volatile @Nullable Replicator replicator;
-    private volatile ReplicaState state = ReplicaState.ALONE;
-    private volatile String waiting = "who else is in the cluster";
+    private volatile ReplicaState state = ReplicaState.STANDALONE;
+    private volatile String pendingCondition = "cluster discovery";
 
     /**
      * @param node the name of this node
-     * @param opener is given the store when it can be used, and a new one after a withdrawal
-     * @param giveUp is told why the router must end: the others have expelled it while in use
+     * @param onStoreReady is given the store when it can be used, and a new one after a withdrawal
+     * @param shutdownAction is told why the router must end: the others have expelled it while in
+     *     use
      */
     Replication(
             LocalStore local,
             MergeRules rules,
             String node,
-            Consumer<Store> opener,
-            Consumer<String> giveUp,
+            Consumer<Store> onStoreReady,
+            Consumer<String> shutdownAction,
             BootstrapContext context) {
-        this.giveUp = giveUp;
+        this.shutdownAction = shutdownAction;
         this.local = local;
         this.rules = rules;
         this.node = node;
-        this.opener = opener;
+        this.onStoreReady = onStoreReady;
         this.context = context;
         this.identity = new StoredIdentity(local);
-        this.store = new SharedStore(local, identity);
-        var disk = new StoreDisk(local);
-        boolean wasShared = Replica.wasShared(disk);
-        this.hasOwnRecords = wasShared && Replica.isUsed(disk);
-        this.catchUp = new CatchUp(wasShared);
-        if (wasShared) {
-            replicate();
-        } else if (Replica.isUsed(disk) || claim().state() == State.PROVISIONAL) {
-            open();
+        this.store = new ReplicatedStore(local, identity);
+        var storage = new LocalReplicaStorage(local);
+        boolean wasReplicated = Replica.wasReplicated(storage);
+        this.hasOwnRecords = wasReplicated && Replica.hasRecords(storage);
+        this.catchUp = new CatchUpCheck(wasReplicated);
+        if (wasReplicated) {
+            ensureReplicator();
+        } else if (Replica.hasRecords(storage) || claim().state() == State.PROVISIONAL) {
+            publishStore();
         }
     }
 
     /**
-     * Who else is there.
+     * Updates the set of other reachable nodes.
      *
-     * @param isSearching whether others may be there of whom nothing is known yet
+     * @param isDiscovering whether node discovery is still in progress
      */
-    void present(Set<String> others, boolean isSearching) {
-        peers = others;
+    void updateMembership(Set<String> reachableNodes, boolean isDiscovering) {
+        peers = reachableNodes;
         if (replicator == null
-                && others.isEmpty()
-                && !isSearching
-                && mayBootstrap(others)
+                && reachableNodes.isEmpty()
+                && !isDiscovering
+                && mayBootstrap(reachableNodes)
                 && bootstrapStandalone()) {
             context.announceIdentity();
             publish();
-        } else if (needsReplica() && (!others.isEmpty() || !isSearching)) {
-            // Before that there are no changes to number: what this node may have to begin with
-            // counts less than what others have had before.
-            replicate();
+        } else if (needsReplica() && (!reachableNodes.isEmpty() || !isDiscovering)) {
+            // Start versioning only now, so that records created while standalone rank below those
+            // that the cluster already has.
+            ensureReplicator();
         }
-        tell(
+        submit(
                 replica -> {
-                    replica.present(others, isSearching);
-                    catchUp.searching(isSearching);
+                    replica.updateMembership(reachableNodes, isDiscovering);
+                    catchUp.setDiscovering(isDiscovering);
                 });
     }
 
@@ -150,7 +151,7 @@ final class Replication implements ClusterIdentity, AutoCloseable {
     private void bootstrapReplica(Replica replica) {
         if (claim().state() == State.EMPTY && replica.isSoleWriter() && identity.create()) {
             replica.write(List.of(BootstrapMarker.put(node)));
-            tell(committed -> context.announceIdentity());
+            submit(committed -> context.announceIdentity());
         }
     }
 
@@ -182,22 +183,22 @@ final class Replication implements ClusterIdentity, AutoCloseable {
         try {
             store.discard();
             synchronized (publication) {
-                waiting = "the records of another node";
+                pendingCondition = "the initial copy from another node";
                 context.withdrawStore();
             }
             local.commit(List.of()).toCompletableFuture().join(); // flush earlier writes
             identity.discardRecords().toCompletableFuture().join();
             synchronized (this) {
-                store = new SharedStore(local, identity);
+                store = new ReplicatedStore(local, identity);
                 isOpen = false;
                 isResetting = false;
             }
         } catch (RuntimeException e) {
-            giveUp.accept("failed to discard the generated defaults: " + e);
+            shutdownAction.accept("failed to discard the generated defaults: " + e);
         }
     }
 
-    private void open() {
+    private void publishStore() {
         synchronized (this) {
             if (isOpen) {
                 return;
@@ -210,17 +211,20 @@ final class Replication implements ClusterIdentity, AutoCloseable {
     private void publish() {
         synchronized (publication) {
             if (claim().state() != State.JOINING) {
-                waiting = "";
-                opener.accept(store);
+                pendingCondition = "";
+                onStoreReady.accept(store);
             }
         }
     }
 
-    /** From now on changes are numbered, so that others can tell what they miss. */
-    private synchronized Replicator replicate() {
+    /**
+     * Starts the replicator if necessary. Subsequent changes are versioned, so that peers can
+     * detect gaps.
+     */
+    private synchronized Replicator ensureReplicator() {
         Replicator running = replicator;
         if (running == null) {
-            LOG.info("The records of this node are shared with others from now on");
+            LOG.info("Store replication started");
             identity.markLinked();
             running =
                     new Replicator(
@@ -230,21 +234,21 @@ final class Replication implements ClusterIdentity, AutoCloseable {
                             node,
                             isOpen,
                             this::bootstrapReplica,
-                            this::observe);
-            running.tell(replica -> replica.guardBootstrap(this::mayBootstrap));
+                            this::afterStep);
+            running.submit(replica -> replica.guardBootstrap(this::mayBootstrap));
             replicator = running;
-            store.share(running);
+            store.enableReplication(running);
             running.start();
         }
         return running;
     }
 
-    /** On the thread of the replicator. */
-    private void observe(Replica replica) {
+    /** Updates the state after a replica step. Runs on the replicator thread. */
+    private void afterStep(Replica replica) {
         boolean wasExpelled = state.isExpelled();
         state = ReplicaState.of(replica);
         if (!catchUp.isDone()) {
-            catchUp.check(replica.unheard());
+            catchUp.check(replica.unsyncedNodes());
         }
         if (state.isExpelled()) {
             if (!wasExpelled) {
@@ -259,55 +263,58 @@ final class Replication implements ClusterIdentity, AutoCloseable {
         Optional<String> initialiser =
                 BootstrapMarker.read(local).filter(name -> !name.equals(node));
         // The removal of the marker can arrive before the defaults that preceded it.
-        awaitsDefaults = initialiser.isPresent() || (awaitsDefaults && state.behind() > 0);
-        if (state.isBegun() && catchUp.isDone() && !awaitsDefaults && !claim().id().isEmpty()) {
+        awaitsDefaults = initialiser.isPresent() || (awaitsDefaults && state.peersAhead() > 0);
+        if (state.isBootstrapped()
+                && catchUp.isDone()
+                && !awaitsDefaults
+                && !claim().id().isEmpty()) {
             isOpening = true;
-            // Whoever waits for the store may wait for changes next, which this thread makes.
-            Thread.ofPlatform().name("patchbay-replication-open").start(this::open);
+            // Consumers of the store may block on commits, which this thread has to process.
+            Thread.ofPlatform().name("patchbay-replication-open").start(this::publishStore);
         } else {
-            waiting =
+            pendingCondition =
                     initialiser
                             .map(name -> "node " + name + " to finish initialising the cluster")
                             .orElse("the records of another node");
         }
     }
 
-    /** What this node knows of rights counts no more. */
+    /** Stops an expelled node from serving, because its permissions data may be stale. */
     private void fence() {
         if (isOpening || isOpen) {
-            giveUp.accept(EXPELLED);
+            shutdownAction.accept(EXPELLED_MESSAGE);
         } else {
-            LOG.error("{}", EXPELLED);
+            LOG.error("{}", EXPELLED_MESSAGE);
         }
     }
 
-    private void tell(Consumer<Replica> action) {
+    private void submit(Consumer<Replica> action) {
         Replicator running = replicator;
         if (running != null) {
-            running.tell(action);
+            running.submit(action);
         }
     }
 
-    /** Merge rules have come or gone. */
-    void reconsider() {
-        tell(Replica::reconsider);
+    /** Resolves existing conflicts again after the merge rules have changed. */
+    void reevaluateConflicts() {
+        submit(Replica::reevaluateConflicts);
     }
 
-    void expel(String gone) {
-        LOG.info("{} is no member of the cluster any more", gone);
-        tell(replica -> replica.expel(gone));
+    void expel(String removedNode) {
+        LOG.info("Expelling node {} from store replication", removedNode);
+        submit(replica -> replica.expel(removedNode));
     }
 
-    /** There is a channel to another node. On the loop of the channel. */
-    Peer open(Connection channel, String other) {
-        return channels.open(channel, other, replicate());
+    /** Registers a channel to another node. Runs on the channel's event loop. */
+    ConnectionHandler openChannel(Connection channel, String remoteNode) {
+        return channels.open(channel, remoteNode, ensureReplicator());
     }
 
     ReplicaState state() {
         return state;
     }
 
-    Channels channels() {
+    ReplicationChannels channels() {
         return channels;
     }
 
@@ -317,16 +324,19 @@ final class Replication implements ClusterIdentity, AutoCloseable {
 
     Optional<String> waitingFor() {
         if (state.isExpelled()) {
-            return Optional.of(EXPELLED);
+            return Optional.of(EXPELLED_MESSAGE);
         }
         Optional<Throwable> failure = replicator().flatMap(Replicator::failure);
         if (failure.isPresent()) {
-            return failure.map(e -> "records cannot be changed before a restart: " + e);
+            return failure.map(
+                    e ->
+                            "store replication failed; writes will fail until this node is restarted: "
+                                    + e);
         }
-        Optional<String> missed = catchUp.waitingFor();
-        return missed.isPresent() || waiting.isEmpty()
-                ? missed
-                : Optional.of("the store waits for " + waiting + bootstrapDetail());
+        Optional<String> catchUpReason = catchUp.waitingFor();
+        return catchUpReason.isPresent() || pendingCondition.isEmpty()
+                ? catchUpReason
+                : Optional.of("the store waits for " + pendingCondition + bootstrapDetail());
     }
 
     private String bootstrapDetail() {

@@ -1,17 +1,17 @@
 package io.patchbay.replication;
 
-import io.patchbay.api.cluster.ChannelUser;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.ClusterIdentity;
-import io.patchbay.api.cluster.Expulsion;
+import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
+import io.patchbay.api.cluster.NodeRemovalListener;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.MergeRule;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
-import io.patchbay.api.transport.Peer;
+import io.patchbay.api.transport.ConnectionHandler;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -34,18 +34,27 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The shared store as OSGi sees it: a {@link Store} service, once the records can be used. */
+/**
+ * The Declarative Services component that registers the replicated {@link Store} once it can be
+ * used.
+ */
 @Component(
         name = "io.patchbay.replication",
         immediate = true,
         property = ReadyCheck.ROUTING,
-        service = {ChannelUser.class, Expulsion.class, MetricSource.class, ReadyCheck.class})
+        service = {
+            ClusterProtocol.class,
+            NodeRemovalListener.class,
+            MetricSource.class,
+            ReadyCheck.class
+        })
 public final class ReplicationComponent
-        implements ChannelUser, Expulsion, MetricSource, ReadyCheck {
+        implements ClusterProtocol, NodeRemovalListener, MetricSource, ReadyCheck {
     private final BundleContext bundle;
     private final LocalStore local;
     private final MergeRules rules = new MergeRules();
-    private final Map<Cluster, Cluster.Watch> watches = new ConcurrentHashMap<>();
+    private final Map<Cluster, Cluster.ListenerRegistration> clusterRegistrations =
+            new ConcurrentHashMap<>();
     private volatile @Nullable Replication replication;
     private final AtomicReference<@Nullable ServiceRegistration<Store>> registration =
             new AtomicReference<>();
@@ -59,37 +68,45 @@ public final class ReplicationComponent
         this.local = local;
     }
 
-    /** Without a cluster there is nobody to wait for. */
+    /** Starts standalone if no installed bundle provides the cluster service. */
     @Activate
     synchronized void activate() {
         if (replication == null
-                && Stream.of(bundle.getBundles()).noneMatch(ReplicationComponent::hasCluster)) {
+                && Stream.of(bundle.getBundles())
+                        .noneMatch(ReplicationComponent::providesCluster)) {
             isStandalone = true;
-            begin("").present(Set.of(), false);
+            ensureStarted("").updateMembership(Set.of(), false);
         }
     }
 
-    private static boolean hasCluster(Bundle other) {
-        String provided = other.getHeaders().get("Provide-Capability");
+    private static boolean providesCluster(Bundle candidate) {
+        String provided = candidate.getHeaders().get("Provide-Capability");
         return provided != null && provided.contains(Cluster.class.getName());
     }
 
-    private synchronized Replication begin(String node) {
-        Replication begun = replication;
-        if (begun == null) {
-            begun = new Replication(local, rules, node, this::open, this::giveUp, new Context());
-            replication = begun;
+    private synchronized Replication ensureStarted(String node) {
+        Replication started = replication;
+        if (started == null) {
+            started =
+                    new Replication(
+                            local,
+                            rules,
+                            node,
+                            this::registerStore,
+                            this::shutdownNode,
+                            new Context());
+            replication = started;
             identityRegistration =
-                    bundle.registerService(ClusterIdentity.class, begun, new Hashtable<>());
+                    bundle.registerService(ClusterIdentity.class, started, new Hashtable<>());
         }
-        return begun;
+        return started;
     }
 
-    private void giveUp(String why) {
-        watches.keySet().forEach(cluster -> cluster.giveUp(why));
+    private void shutdownNode(String reason) {
+        clusterRegistrations.keySet().forEach(cluster -> cluster.shutdownNode(reason));
     }
 
-    private void open(Store store) {
+    private void registerStore(Store store) {
         registration.set(bundle.registerService(Store.class, store, new Hashtable<>()));
     }
 
@@ -130,38 +147,38 @@ public final class ReplicationComponent
     void addCluster(Cluster cluster) {
         currentCluster.set(cluster);
         String self = cluster.self().name();
-        Replication begun = begin(self);
-        Cluster.Watch watch =
+        Replication started = ensureStarted(self);
+        Cluster.ListenerRegistration clusterRegistration =
                 cluster.watch(
-                        present ->
-                                begun.present(
-                                        present.stream()
+                        reachable ->
+                                started.updateMembership(
+                                        reachable.stream()
                                                 .map(Node::name)
                                                 .filter(node -> !node.equals(self))
                                                 .collect(Collectors.toUnmodifiableSet()),
-                                        cluster.isSearching()));
-        watches.put(cluster, watch);
+                                        cluster.isDiscovering()));
+        clusterRegistrations.put(cluster, clusterRegistration);
     }
 
     void removeCluster(Cluster cluster) {
         currentCluster.compareAndSet(cluster, null);
-        Cluster.Watch watch = watches.remove(cluster);
-        if (watch != null) {
-            watch.close();
+        Cluster.ListenerRegistration clusterRegistration = clusterRegistrations.remove(cluster);
+        if (clusterRegistration != null) {
+            clusterRegistration.close();
         }
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addRule(MergeRule rule) {
         rules.add(rule);
-        found().ifPresent(Replication::reconsider);
+        currentReplication().ifPresent(Replication::reevaluateConflicts);
     }
 
     void removeRule(MergeRule rule) {
         rules.remove(rule);
     }
 
-    private Optional<Replication> found() {
+    private Optional<Replication> currentReplication() {
         return Optional.ofNullable(replication);
     }
 
@@ -171,28 +188,28 @@ public final class ReplicationComponent
     }
 
     @Override
-    public Peer open(Connection channel, Node node, int index) {
-        return found().orElseThrow().open(channel, node.name());
+    public ConnectionHandler open(Connection channel, Node node, int index) {
+        return currentReplication().orElseThrow().openChannel(channel, node.name());
     }
 
     @Override
-    public void expel(String node) {
-        found().ifPresent(running -> running.expel(node));
+    public void onNodeRemoved(String node) {
+        currentReplication().ifPresent(running -> running.expel(node));
     }
 
     @Override
     public Optional<String> waitingFor() {
         return replication == null
-                ? Optional.of("the store waits for the cluster")
-                : found().flatMap(Replication::waitingFor);
+                ? Optional.of("the store is waiting for the cluster service")
+                : currentReplication().flatMap(Replication::waitingFor);
     }
 
     @Override
     public void collect(Sink sink) {
-        found().ifPresent(running -> ReplicationMetrics.collect(running, sink));
+        currentReplication().ifPresent(running -> ReplicationMetrics.collect(running, sink));
     }
 
-    /** Whoever uses the store is gone before it ends. */
+    /** Unregisters the store first, so that its consumers stop before replication does. */
     @Deactivate
     void deactivate() {
         unregisterStore();
@@ -200,6 +217,6 @@ public final class ReplicationComponent
         if (registered != null) {
             registered.unregister();
         }
-        found().ifPresent(Replication::close);
+        currentReplication().ifPresent(Replication::close);
     }
 }

@@ -1,14 +1,14 @@
 package io.patchbay.replication;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.replication.replica.Figures;
+import io.patchbay.replication.replica.ReplicaCounters;
 
-/** The figures of the replication. */
+/** Reports replication metrics. */
 final class ReplicationMetrics {
     private static final String EXCHANGED = "patchbay_replication_exchanged_total";
-    private static final String EXCHANGED_HELP = "Records that were exchanged with other nodes";
+    private static final String EXCHANGED_HELP = "Records exchanged with other nodes";
     private static final String ALARMS = "patchbay_replication_alarms_total";
-    private static final String ALARMS_HELP = "What should not happen, and was put right";
+    private static final String ALARMS_HELP = "Replication anomalies detected";
 
     private final Sink sink;
 
@@ -18,64 +18,60 @@ final class ReplicationMetrics {
 
     static void collect(Replication replication, Sink sink) {
         var metrics = new ReplicationMetrics(sink);
-        metrics.state(replication.state());
-        metrics.channels(replication.channels());
-        replication.replicator().ifPresent(running -> metrics.figures(running.figures()));
+        metrics.collectState(replication.state());
+        metrics.collectChannels(replication.channels());
+        replication.replicator().ifPresent(running -> metrics.collectCounters(running.counters()));
     }
 
-    private void state(ReplicaState state) {
-        sink.gauge("patchbay_replication_records", "Records that are shared", state.records());
+    private void collectState(ReplicaState state) {
+        sink.gauge("patchbay_replication_records", "Replicated records", state.records());
         sink.gauge(
                 "patchbay_replication_traces",
-                "Removed records that some node may not know of yet",
-                state.traces());
+                "Tombstones retained until all nodes have seen the deletion",
+                state.tombstones());
         sink.gauge(
                 "patchbay_replication_conflicts",
-                "Records that several nodes changed at once, until they are changed again",
-                state.disputes());
+                "Records with concurrent versions that have not been overwritten since",
+                state.conflicts());
         sink.gauge(
                 "patchbay_replication_behind",
-                "Nodes that have changes which are missing here",
-                state.behind());
+                "Peers with changes that are missing locally",
+                state.peersAhead());
     }
 
-    private void channels(Channels channels) {
-        sink.gauge(
-                "patchbay_replication_channels",
-                "Nodes that records are shared with",
-                channels.size());
+    private void collectChannels(ReplicationChannels channels) {
+        sink.gauge("patchbay_replication_channels", "Open replication channels", channels.size());
         sink.counter(
                 "patchbay_replication_dropped_total",
-                "Messages that were not sent, as a node did not keep up; it asks for what it"
-                        + " missed",
+                "Messages dropped because of a slow peer, which later pulls what it missed",
                 channels.dropped());
         alarm("malformed", channels.malformed());
     }
 
-    private void figures(Figures figures) {
-        records("written", figures.written.sum());
-        records("merged", figures.merged.sum());
-        records("sent", figures.pushed.sum());
-        records("served", figures.served.sum());
-        records("repaired", figures.repaired.sum());
+    private void collectCounters(ReplicaCounters counters) {
+        records("written", counters.written.sum());
+        records("merged", counters.merged.sum());
+        records("sent", counters.pushed.sum());
+        records("served", counters.served.sum());
+        records("repaired", counters.repaired.sum());
         sink.counter(
                 "patchbay_replication_pulls_total",
-                "Times that something was missing here and was asked for",
-                figures.pulls.sum());
+                "Pulls started to fetch missing changes",
+                counters.pulls.sum());
         sink.counter(
                 "patchbay_replication_pulls_given_up_total",
-                "Of these, those that were broken off",
-                figures.pullsGivenUp.sum());
-        alarm("mismatch", figures.mismatches.sum());
-        alarm("rollback", figures.rollbacks.sum());
-        alarm("clock_skew", figures.skewed.sum());
-        alarm("expelled", figures.refused.sum());
-        alarm("oversized", figures.oversized.sum());
-        alarm("unreadable", figures.unreadable.sum());
+                "Pulls that were aborted",
+                counters.pullsAborted.sum());
+        alarm("mismatch", counters.mismatches.sum());
+        alarm("rollback", counters.rollbacks.sum());
+        alarm("clock_skew", counters.skewed.sum());
+        alarm("expelled", counters.rejected.sum());
+        alarm("oversized", counters.oversized.sum());
+        alarm("unreadable", counters.unreadable.sum());
     }
 
-    private void records(String how, long count) {
-        sink.counter(EXCHANGED, EXCHANGED_HELP, count, "how", how);
+    private void records(String operation, long count) {
+        sink.counter(EXCHANGED, EXCHANGED_HELP, count, "how", operation);
     }
 
     private void alarm(String kind, long count) {

@@ -4,12 +4,12 @@ import io.patchbay.api.store.BackupSummary;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.Store;
-import io.patchbay.api.store.StoreFailure;
+import io.patchbay.api.store.StoreException;
 import io.patchbay.api.store.WriteOrigin;
-import io.patchbay.replication.replica.Figures;
-import io.patchbay.replication.replica.Message;
 import io.patchbay.replication.replica.Replica;
-import io.patchbay.replication.replica.Step;
+import io.patchbay.replication.replica.ReplicaCounters;
+import io.patchbay.replication.replica.ReplicaEffects;
+import io.patchbay.replication.replica.ReplicationMessage;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,38 +33,41 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Runs the replica of this node on a thread of its own: it is told what has happened meanwhile,
- * then what it wants kept is made durable in one commit, and only then others learn of it.
+ * Runs the local replica on a dedicated thread. Each iteration applies a batch of tasks, persists
+ * the resulting changes in one commit, and only then sends messages to peers.
  */
 final class Replicator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
     private static final long TICK_MS = 1000;
-    private static final int AT_ONCE = 512;
-    private static final long WAITING_BYTES = 64 << 20;
-    private static final int CHANGE_BYTES = 200;
+    private static final int MAX_BATCH_SIZE = 512;
+    private static final long MAX_QUEUED_BYTES = 64 << 20;
+    private static final int CHANGE_OVERHEAD_BYTES = 200;
     private static final int PAGE_BYTES = 128 << 10;
 
     private final LocalStore store;
     private final MergeRules rules;
-    private final Channels channels;
+    private final ReplicationChannels channels;
     private final String node;
     private final Consumer<Replica> observer;
     private final Consumer<Replica> beforeCommit;
-    private final Figures figures = new Figures();
-    private final Alarms alarms = new Alarms(figures);
+    private final ReplicaCounters counters = new ReplicaCounters();
+    private final AnomalyLogger anomalyLogger = new AnomalyLogger(counters);
     private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
     private final Queue<Task> postponed = new ArrayDeque<>();
-    private final Queue<Restore> restores = new ArrayDeque<>();
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final Queue<RestoreRequest> restores = new ArrayDeque<>();
+    private final AtomicLong queuedBytes = new AtomicLong();
     private final Thread thread;
     private long nextTick = System.nanoTime();
     private volatile boolean isClosed;
     private @Nullable Replica replica;
     private volatile @Nullable Throwable failure;
 
-    /** Something to tell the replica, or to have it do. */
+    /**
+     * An action on the replica, with an optional future that completes once its changes are
+     * durable.
+     */
     private record Task(Consumer<Replica> action, @Nullable CompletableFuture<Void> done) {
-        /** Whether it can be done while the replica still takes over what there was. */
+        /** Returns whether the task may run while pre-existing records are still being imported. */
         boolean isUrgent() {
             return done != null;
         }
@@ -78,7 +81,7 @@ final class Replicator implements AutoCloseable {
     Replicator(
             LocalStore store,
             MergeRules rules,
-            Channels channels,
+            ReplicationChannels channels,
             String node,
             boolean isInUse,
             Consumer<Replica> beforeCommit,
@@ -97,32 +100,32 @@ final class Replicator implements AutoCloseable {
         thread.start();
     }
 
-    Figures figures() {
-        return figures;
+    ReplicaCounters counters() {
+        return counters;
     }
 
-    /** What has ended it, if that was nobody's wish. */
+    /** Returns the error that stopped the replicator, if any. */
     Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
     }
 
     /**
-     * Does nothing if this node can keep what the message brings.
+     * Checks that the local store accepts the map names and keys in a message.
      *
-     * @throws IllegalArgumentException if it cannot
+     * @throws IllegalArgumentException if it does not
      */
-    void check(Message message) {
-        List<Change> brought = Replica.brought(message);
-        store.check(brought);
-        store.check(brought.stream().map(Replica::beside).toList());
+    void validate(ReplicationMessage message) {
+        List<Change> changes = Replica.keysAsRemovals(message);
+        store.check(changes);
+        store.check(changes.stream().map(Replica::metadataChange).toList());
     }
 
-    /** Tells the replica something, later and in order. */
-    void tell(Consumer<Replica> action) {
+    /** Queues an action on the replica. Actions run in submission order. */
+    void submit(Consumer<Replica> action) {
         add(new Task(action, null));
     }
 
-    private CompletableFuture<Void> ask(Consumer<Replica> action) {
+    private CompletableFuture<Void> submitAndCommit(Consumer<Replica> action) {
         var done = new CompletableFuture<Void>();
         add(new Task(action, done));
         return done;
@@ -131,160 +134,168 @@ final class Replicator implements AutoCloseable {
     private void add(Task task) {
         tasks.add(task);
         if (isClosed) {
-            refuseAll(); // the thread may have looked for the last time
+            rejectQueued(); // the thread may have drained the queue already
         }
     }
 
-    private void refuseAll() {
-        var left = new ArrayList<Task>();
-        tasks.drainTo(left);
-        left.forEach(task -> finish(task, stopped()));
+    private void rejectQueued() {
+        var remaining = new ArrayList<Task>();
+        tasks.drainTo(remaining);
+        remaining.forEach(task -> complete(task, stoppedException()));
     }
 
     CompletionStage<Void> commit(List<Change> changes, WriteOrigin origin) {
-        long bytes = weight(changes);
-        if (waitingBytes.addAndGet(bytes) > Math.max(bytes, WAITING_BYTES)) {
-            waitingBytes.addAndGet(-bytes);
+        long bytes = estimateBytes(changes);
+        if (queuedBytes.addAndGet(bytes) > Math.max(bytes, MAX_QUEUED_BYTES)) {
+            queuedBytes.addAndGet(-bytes);
             return CompletableFuture.failedStage(
-                    new StoreFailure(
-                            StoreFailure.Reason.OVERLOADED,
-                            waitingBytes + " bytes wait to be written",
+                    new StoreException(
+                            StoreException.Reason.OVERLOADED,
+                            "the replication write queue is full with " + queuedBytes + " bytes",
                             null));
         }
-        CompletableFuture<Void> done = ask(replica -> replica.write(changes, origin));
-        done.whenComplete((nothing, refusal) -> waitingBytes.addAndGet(-bytes));
+        CompletableFuture<Void> done = submitAndCommit(replica -> replica.write(changes, origin));
+        done.whenComplete((ignored, error) -> queuedBytes.addAndGet(-bytes));
         return done.minimalCompletionStage();
     }
 
-    /** Makes the records of a backup those of all nodes. */
+    /** Restores a backup and replicates the result to all nodes. */
     CompletionStage<BackupSummary> restore(Path file) {
-        var wanted = new Restore(file, new CompletableFuture<>());
-        return ask(running -> restores.add(wanted))
-                .thenCompose(taken -> wanted.done())
+        var request = new RestoreRequest(file, new CompletableFuture<>());
+        return submitAndCommit(running -> restores.add(request))
+                .thenCompose(ignored -> request.done())
                 .minimalCompletionStage();
     }
 
-    private record Restore(Path file, CompletableFuture<BackupSummary> done) {}
+    private record RestoreRequest(Path file, CompletableFuture<BackupSummary> done) {}
 
-    private void perform(Restore wanted, Replica before) throws InterruptedException {
-        Replica.Memory memory = before.memory();
+    private void performRestore(RestoreRequest request, Replica before)
+            throws InterruptedException {
+        Replica.Snapshot snapshot = before.snapshot();
         var changes = new ConcurrentLinkedQueue<Change>();
-        Store.Listening listening = store.listen(changes::addAll);
+        Store.ListenerRegistration registration = store.listen(changes::addAll);
         BackupSummary summary;
         try {
-            summary = store.restore(wanted.file()).toCompletableFuture().join();
+            summary = store.restore(request.file()).toCompletableFuture().join();
         } catch (CompletionException e) {
-            wanted.done().completeExceptionally(e.getCause());
+            request.done().completeExceptionally(e.getCause());
             return;
         } finally {
-            listening.close();
+            registration.close();
         }
-        Replica after = replica(true);
-        after.restored(memory, List.copyOf(changes));
-        channels.tell(after);
+        Replica after = createReplica(true);
+        after.onRestored(snapshot, List.copyOf(changes));
+        channels.registerWith(after);
         replica = after;
-        // Until its changes are numbered on the disk, what others have would take their place.
-        proceed(after, () -> wanted.done().complete(summary));
+        // Report success only after the new versions are durable; until then, peers would
+        // overwrite the restored records.
+        applyEffects(after, () -> request.done().complete(summary));
     }
 
-    private static long weight(List<Change> changes) {
-        long bytes = CHANGE_BYTES;
+    private static long estimateBytes(List<Change> changes) {
+        long bytes = CHANGE_OVERHEAD_BYTES;
         for (Change change : changes) {
             byte[] value = change.value();
-            bytes += CHANGE_BYTES + change.key().length() + (value == null ? 0 : value.length);
+            bytes +=
+                    CHANGE_OVERHEAD_BYTES
+                            + change.key().length()
+                            + (value == null ? 0 : value.length);
         }
         return bytes;
     }
 
-    private StoreFailure stopped() {
+    private StoreException stoppedException() {
         Throwable cause = failure;
-        return new StoreFailure(
-                StoreFailure.Reason.STOPPED,
+        return new StoreException(
+                StoreException.Reason.STOPPED,
                 cause == null
                         ? "the store is closed"
-                        : "the replication has failed: " + cause.getMessage(),
+                        : "store replication failed: " + cause.getMessage(),
                 cause);
     }
 
     private void run(boolean isInUse) {
-        var underWay = new ArrayList<Task>();
+        var batch = new ArrayList<Task>();
         try {
-            store.commit(List.of()).toCompletableFuture().join(); // what was begun before
-            replica = replica(isInUse);
+            store.commit(List.of()).toCompletableFuture().join(); // await earlier commits
+            replica = createReplica(isInUse);
             while (!isClosed || !tasks.isEmpty()) {
-                turn(replica, underWay);
-                underWay.clear();
-                while (!restores.isEmpty() && !replica.isAdopting()) {
-                    perform(restores.element(), replica);
+                runIteration(replica, batch);
+                batch.clear();
+                while (!restores.isEmpty() && !replica.isImporting()) {
+                    performRestore(restores.element(), replica);
                     restores.remove();
                 }
             }
         } catch (InterruptedException e) {
-            LOG.debug("Nobody interrupts this thread", e);
+            LOG.debug("The replicator thread was interrupted; stopping", e);
         } catch (RuntimeException | Error e) {
             failure = e;
-            LOG.error("Records are not shared any more, nor changed, until the next start", e);
+            LOG.error(
+                    "Store replication stopped after an unexpected error; writes to"
+                            + " replicated records will fail until this node is restarted",
+                    e);
         }
         isClosed = true;
-        underWay.forEach(task -> finish(task, stopped()));
-        restores.forEach(wanted -> wanted.done().completeExceptionally(stopped()));
-        refuseAll();
+        batch.forEach(task -> complete(task, stoppedException()));
+        restores.forEach(request -> request.done().completeExceptionally(stoppedException()));
+        rejectQueued();
     }
 
-    private Replica replica(boolean isInUse) {
+    private Replica createReplica(boolean isInUse) {
         return new Replica(
-                new Replica.Surroundings(
+                new Replica.Context(
                         node,
                         store.incarnation(),
-                        new StoreDisk(store),
+                        new LocalReplicaStorage(store),
                         System::currentTimeMillis,
                         new SecureRandom(),
                         rules,
                         PAGE_BYTES,
-                        figures),
+                        counters),
                 isInUse);
     }
 
-    private void turn(Replica replica, List<Task> underWay) throws InterruptedException {
-        if (replica.isAdopting()) {
-            replica.adopt();
+    private void runIteration(Replica replica, List<Task> batch) throws InterruptedException {
+        if (replica.isImporting()) {
+            replica.importBatch();
         } else if (tasks.isEmpty() && postponed.isEmpty()) {
             Task next = tasks.poll(nextTick - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (next != null) {
-                underWay.add(next);
+                batch.add(next);
             }
         }
-        underWay.addAll(postponed);
+        batch.addAll(postponed);
         postponed.clear();
-        tasks.drainTo(underWay, AT_ONCE);
-        if (replica.isAdopting()) {
-            postpone(underWay);
+        tasks.drainTo(batch, MAX_BATCH_SIZE);
+        if (replica.isImporting()) {
+            postpone(batch);
         }
-        underWay.forEach(task -> task.action().accept(replica));
+        batch.forEach(task -> task.action().accept(replica));
         if (nextTick - System.nanoTime() <= 0) {
             nextTick = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TICK_MS);
             replica.tick();
-            alarms.check();
+            anomalyLogger.check();
         }
-        proceed(replica, () -> underWay.forEach(task -> finish(task, null)));
+        applyEffects(replica, () -> batch.forEach(task -> complete(task, null)));
     }
 
     /**
-     * Does what the replica wants.
+     * Persists the replica's pending changes, then sends its messages.
      *
-     * @param kept is run once what has happened so far is on the disk
+     * @param onDurable runs once the changes are durable
      */
-    private void proceed(Replica replica, Runnable kept) throws InterruptedException {
+    private void applyEffects(Replica replica, Runnable onDurable) throws InterruptedException {
         beforeCommit.accept(replica);
-        Step step = replica.take();
-        keep(step.changes());
-        kept.run();
-        channels.send(step.letters());
+        ReplicaEffects effects = replica.drainEffects();
+        persist(effects.changes());
+        onDurable.run();
+        channels.send(effects.messages());
         observer.accept(replica);
     }
 
-    private void postpone(List<Task> underWay) {
-        underWay.removeIf(
+    private void postpone(List<Task> batch) {
+        batch.removeIf(
                 task -> {
                     boolean canWait = !task.isUrgent();
                     if (canWait) {
@@ -294,7 +305,7 @@ final class Replicator implements AutoCloseable {
                 });
     }
 
-    private static void finish(Task task, @Nullable StoreFailure failure) {
+    private static void complete(Task task, @Nullable StoreException failure) {
         CompletableFuture<Void> done = task.done();
         if (done != null && failure == null) {
             done.complete(null);
@@ -303,15 +314,15 @@ final class Replicator implements AutoCloseable {
         }
     }
 
-    /** Waits until the changes are on the disk, however busy that is. */
-    private void keep(List<Change> changes) throws InterruptedException {
+    /** Blocks until the changes are durable, retrying while the store is overloaded. */
+    private void persist(List<Change> changes) throws InterruptedException {
         while (!changes.isEmpty()) {
             try {
                 store.apply(changes).toCompletableFuture().join();
                 return;
             } catch (CompletionException e) {
-                if (!(e.getCause() instanceof StoreFailure failure)
-                        || failure.reason() != StoreFailure.Reason.OVERLOADED) {
+                if (!(e.getCause() instanceof StoreException failure)
+                        || failure.reason() != StoreException.Reason.OVERLOADED) {
                     throw e;
                 }
                 Thread.sleep(10);
@@ -319,10 +330,10 @@ final class Replicator implements AutoCloseable {
         }
     }
 
-    /** Does what was asked for before, and ends. */
+    /** Processes the queued tasks and waits for the thread to stop. */
     @Override
     public void close() {
-        tell(replica -> isClosed = true);
+        submit(replica -> isClosed = true);
         try {
             thread.join();
         } catch (InterruptedException e) {

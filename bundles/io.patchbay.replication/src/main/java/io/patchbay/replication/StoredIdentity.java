@@ -41,7 +41,7 @@ final class StoredIdentity {
 
     StoredIdentity(LocalStore local) {
         this.local = local;
-        var disk = new StoreDisk(local);
+        var disk = new LocalReplicaStorage(local);
         byte[] stored = disk.read(MAP, KEY);
         this.claim = stored == null ? initialClaim(disk) : Claim.decode(new String(stored, UTF_8));
         if (stored == null) {
@@ -50,11 +50,11 @@ final class StoredIdentity {
     }
 
     /** Existing records of unknown origin are treated as user data. */
-    private static Claim initialClaim(StoreDisk disk) {
-        if (Replica.wasShared(disk)) {
-            return disk.damaged(MAP).isEmpty() ? Claim.LEGACY : JOINING;
+    private static Claim initialClaim(LocalReplicaStorage disk) {
+        if (Replica.wasReplicated(disk)) {
+            return disk.corruptKeys(MAP).isEmpty() ? Claim.LEGACY : JOINING;
         }
-        return Replica.isUsed(disk) ? new Claim(State.ESTABLISHED, newId(0)) : Claim.EMPTY;
+        return Replica.hasRecords(disk) ? new Claim(State.ESTABLISHED, newId(0)) : Claim.EMPTY;
     }
 
     private static String newId(long createdMillis) {

@@ -1,5 +1,5 @@
 /**
- * Makes the store of this node one that all nodes of a cluster share.
+ * Replicates the local store across the nodes of a cluster.
  *
  * <p>Private to its bundle.
  */

@@ -11,7 +11,7 @@ import io.patchbay.api.cluster.ClusterIdentity.Verdict;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.store.WriteOrigin;
-import io.patchbay.replication.Together.Member;
+import io.patchbay.replication.InProcessCluster.Member;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 class ClusterIdentityTest {
-    private final Together nodes = new Together();
+    private final InProcessCluster nodes = new InProcessCluster();
 
     @AfterEach
     void close() {
@@ -32,7 +32,7 @@ class ClusterIdentityTest {
 
     private Member standalone(String name) {
         Member member = nodes.start(name);
-        member.replication().present(Set.of(), false);
+        member.replication().updateMembership(Set.of(), false);
         return member;
     }
 
@@ -48,7 +48,7 @@ class ClusterIdentityTest {
     }
 
     private static void awaitReason(Member member, String text) {
-        await().atMost(Together.PATIENCE)
+        await().atMost(InProcessCluster.TIMEOUT)
                 .untilAsserted(
                         () ->
                                 assertThat(member.replication().waitingFor().orElse(""))
@@ -58,8 +58,8 @@ class ClusterIdentityTest {
 
     private Member restartWithoutIdentity(String name, Member member) {
         member.replication().close();
-        member.disk().commit(List.of(Change.remove(StoredIdentity.MAP, StoredIdentity.KEY)));
-        return nodes.start(name, member.disk());
+        member.localStore().commit(List.of(Change.remove(StoredIdentity.MAP, StoredIdentity.KEY)));
+        return nodes.start(name, member.localStore());
     }
 
     @Test
@@ -67,15 +67,15 @@ class ClusterIdentityTest {
         List<Member> empty = List.of(nodes.start("a"), nodes.start("b"));
         for (Member member : empty) {
             member.blocker = Optional.of("no link with c");
-            member.replication().present(Set.of(), false);
+            member.replication().updateMembership(Set.of(), false);
             awaitReason(member, "the records of another node (no link with c)");
         }
-        nodes.join();
-        nodes.part();
+        nodes.connectAll();
+        nodes.partitionAll();
         Member c = standalone("c");
         c.put("users", "admin", "rotated");
 
-        nodes.join();
+        nodes.connectAll();
 
         for (Member member : empty) {
             assertThat(member.get("users", "admin")).isEqualTo("rotated");
@@ -88,7 +88,7 @@ class ClusterIdentityTest {
         Member a = nodes.start("a");
         Member b = nodes.start("b");
         a.completesBootstrap = false;
-        nodes.join();
+        nodes.connectAll();
         awaitReason(b, "node a to finish initialising");
 
         generate(a.store(), "admin").join();
@@ -107,7 +107,7 @@ class ClusterIdentityTest {
         generate(discarded, "admin").join();
         generate(discarded, "deleted").join();
 
-        nodes.join();
+        nodes.connectAll();
 
         for (Member member : List.of(b, a)) {
             assertThat(member.get("users", "admin")).isEqualTo("rotated");
@@ -122,7 +122,7 @@ class ClusterIdentityTest {
         a.put("users", "alice", "1");
         a.replication().close();
 
-        Member again = nodes.start("a", a.disk());
+        Member again = nodes.start("a", a.localStore());
 
         assertThat(again.replication().negotiate(Claim.LEGACY)).isEqualTo(Verdict.MISMATCH);
         assertThat(claim(again)).isEqualTo(claim(a));
@@ -141,8 +141,8 @@ class ClusterIdentityTest {
         a.replication().negotiate(Claim.LEGACY);
         a.replication().close();
 
-        Member again = nodes.start("a", a.disk());
-        again.replication().present(Set.of(), false);
+        Member again = nodes.start("a", a.localStore());
+        again.replication().updateMembership(Set.of(), false);
 
         awaitReason(again, "the records of another node (a cluster exists");
     }
@@ -151,16 +151,16 @@ class ClusterIdentityTest {
     void generatedValueLosesToAnEarlierConcurrentEdit() throws Exception {
         Member a = nodes.start("a");
         Member b = nodes.start("b");
-        nodes.join();
+        nodes.connectAll();
         a.put("users", "existing", "1");
         b.awaitValue("users", "existing", "1");
-        nodes.part();
+        nodes.partitionAll();
         for (String key : List.of("existing", "new")) {
             a.put("users", key, "edited");
             generate(b.store(), key).join();
         }
 
-        nodes.join();
+        nodes.connectAll();
 
         b.awaitValue("users", "existing", "edited");
         b.awaitValue("users", "new", "edited");
@@ -170,13 +170,13 @@ class ClusterIdentityTest {
     void upgradedClusterKeepsReplicating() throws Exception {
         Member a = nodes.start("a");
         Member b = nodes.start("b");
-        nodes.join();
+        nodes.connectAll();
         b.store();
-        nodes.part();
+        nodes.partitionAll();
         a = restartWithoutIdentity("a", a);
         b = restartWithoutIdentity("b", b);
 
-        nodes.join();
+        nodes.connectAll();
 
         a.put("users", "alice", "1");
         b.awaitValue("users", "alice", "1");
@@ -200,6 +200,6 @@ class ClusterIdentityTest {
         a.store().backup(Path.of("backup")).toCompletableFuture().join();
         a.store().restore(Path.of("backup")).toCompletableFuture().join();
 
-        assertThat(claim(nodes.start("a", a.disk())).state()).isEqualTo(State.ESTABLISHED);
+        assertThat(claim(nodes.start("a", a.localStore())).state()).isEqualTo(State.ESTABLISHED);
     }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.store.Change;
-import io.patchbay.api.transport.Peer;
-import io.patchbay.replication.Together.Member;
-import io.patchbay.replication.replica.Figures;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.replication.InProcessCluster.Member;
+import io.patchbay.replication.replica.ReplicaCounters;
 import io.patchbay.testkit.MemoryStore;
 
 import org.junit.jupiter.api.AfterEach;
@@ -25,7 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 class ReplicationTest {
-    private final Together nodes = new Together();
+    private final InProcessCluster nodes = new InProcessCluster();
     private Member a;
     private Member b;
 
@@ -34,28 +34,30 @@ class ReplicationTest {
         nodes.close();
     }
 
-    /** Both know of alice before they lose sight of each other. */
-    private void startTwoThatPart() throws Exception {
+    /** Starts two nodes, replicates the user alice, and partitions them. */
+    private void startPartitionedPair() throws Exception {
         a = nodes.start("a");
         b = nodes.start("b");
-        nodes.join();
+        nodes.connectAll();
         a.put("users", "alice", "1");
         b.awaitValue("users", "alice", "1");
-        nodes.part();
+        nodes.partitionAll();
     }
 
     @Test
-    void whatOneNodeStoresAllHaveAndAreTold() throws Exception {
+    void replicatesWritesAndNotifiesListeners() throws Exception {
         a = nodes.start("a");
         b = nodes.start("b");
         Member c = nodes.start("c");
-        nodes.join();
-        var told = new CopyOnWriteArrayList<String>();
+        nodes.connectAll();
+        var notifications = new CopyOnWriteArrayList<String>();
         c.store()
                 .listen(
                         changes ->
                                 changes.forEach(
-                                        change -> told.add(change.map() + " " + change.key())));
+                                        change ->
+                                                notifications.add(
+                                                        change.map() + " " + change.key())));
 
         b.put("users", "alice", "1");
         a.awaitValue("users", "alice", "1");
@@ -64,14 +66,17 @@ class ReplicationTest {
         b.awaitValue("users", "alice", null);
         c.awaitValue("users", "alice", null);
 
-        await().untilAsserted(() -> assertThat(told).containsExactly("users alice", "users alice"));
+        await().untilAsserted(
+                        () ->
+                                assertThat(notifications)
+                                        .containsExactly("users alice", "users alice"));
     }
 
     @Test
-    void ofSeveralEmptyNodesOneBeginsAndTheOthersHaveWhatItMakes() throws Exception {
+    void convergesWhenEmptyNodesStartTogether() throws Exception {
         List<Member> all = List.of(nodes.start("b"), nodes.start("a"), nodes.start("c"));
         assertThat(all).noneMatch(Member::hasStore);
-        nodes.join();
+        nodes.connectAll();
 
         for (Member member : all) {
             if (member.get("own", "secret") == null) {
@@ -87,17 +92,17 @@ class ReplicationTest {
     }
 
     @Test
-    void aNodeThatWasAloneSharesWhatItHad() throws Exception {
+    void replicatesRecordsWrittenWhileStandalone() throws Exception {
         a = nodes.start("a");
-        a.replication().present(Set.of(), false);
+        a.replication().updateMembership(Set.of(), false);
         for (int i = 0; i < 3000; i++) {
             a.put("users", "u" + i, "v" + i);
         }
         assertThat(a.replication().replicator()).isEmpty();
-        assertThat(a.disk().maps()).doesNotContain("v.users");
+        assertThat(a.localStore().maps()).doesNotContain("v.users");
 
         b = nodes.start("b");
-        nodes.join();
+        nodes.connectAll();
 
         assertThat(b.store().map("users").size()).isEqualTo(3000);
         assertThat(b.get("users", "u2999")).isEqualTo("v2999");
@@ -106,10 +111,10 @@ class ReplicationTest {
     }
 
     @Test
-    void mapsThatAreLocalStayOnTheNode() throws Exception {
+    void doesNotReplicateLocalMaps() throws Exception {
         a = nodes.start("a");
         b = nodes.start("b");
-        nodes.join();
+        nodes.connectAll();
 
         a.put("local.queue", "next", "1");
         a.put("users", "alice", "1");
@@ -120,14 +125,14 @@ class ReplicationTest {
     }
 
     @Test
-    void whatIsChangedWhileNodesAreApartIsMergedWhenTheyMeet() throws Exception {
-        startTwoThatPart();
+    void mergesChangesAfterPartitionHeals() throws Exception {
+        startPartitionedPair();
         a.put("users", "a", "1");
         b.put("users", "b", "1");
         a.put("users", "alice", "a");
         b.put("users", "alice", "b");
         b.put("users", "alice", "b later");
-        nodes.join();
+        nodes.connectAll();
 
         a.awaitValue("users", "b", "1");
         b.awaitValue("users", "a", "1");
@@ -135,104 +140,115 @@ class ReplicationTest {
     }
 
     @Test
-    void aNodeGoesOnAfterARestartWhereItWas() throws Exception {
-        startTwoThatPart();
+    void resumesReplicationAfterRestart() throws Exception {
+        startPartitionedPair();
         b.replication().close();
         a.put("users", "alice", "2");
 
-        Member again = nodes.start("b", b.disk());
-        nodes.join();
+        Member restarted = nodes.start("b", b.localStore());
+        nodes.connectAll();
 
-        again.awaitValue("users", "alice", "2");
-        again.put("users", "bob", "1");
+        restarted.awaitValue("users", "alice", "2");
+        restarted.put("users", "bob", "1");
         a.awaitValue("users", "bob", "1");
     }
 
     @Test
-    void aNodeThatWasAwayHasNoRecordsToGoByBeforeItHasWhatItMissed() throws Exception {
-        startTwoThatPart();
+    void withholdsStoreUntilRestartedNodeCatchesUp() throws Exception {
+        startPartitionedPair();
         b.replication().close();
         for (int i = 0; i < 3000; i++) {
             a.put("users", "u" + i, "v" + i);
         }
 
-        Member again = nodes.start("b", b.disk());
-        assertThat(again.replication().waitingFor().orElseThrow()).contains("changed meanwhile");
-        assertThat(again.hasStore()).isFalse();
-        nodes.join();
+        Member restarted = nodes.start("b", b.localStore());
+        assertThat(restarted.replication().waitingFor().orElseThrow()).contains("catching up");
+        assertThat(restarted.hasStore()).isFalse();
+        nodes.connectAll();
 
-        assertThat(again.store().map("users").size()).isEqualTo(3001);
-        await().atMost(Together.PATIENCE).until(() -> again.replication().waitingFor().isEmpty());
+        assertThat(restarted.store().map("users").size()).isEqualTo(3001);
+        await().atMost(InProcessCluster.TIMEOUT)
+                .until(() -> restarted.replication().waitingFor().isEmpty());
     }
 
     @Test
-    void aNodeThatWasAwayGoesByWhatItHasIfNobodyIsThere() throws Exception {
-        startTwoThatPart();
+    void usesLocalRecordsWhenNoPeerIsDiscovered() throws Exception {
+        startPartitionedPair();
         b.replication().close();
 
-        Member again = nodes.start("b", b.disk());
-        again.replication().present(Set.of(), true);
-        assertThat(again.hasStore()).isFalse();
-        again.replication().present(Set.of(), false);
+        Member restarted = nodes.start("b", b.localStore());
+        restarted.replication().updateMembership(Set.of(), true);
+        assertThat(restarted.hasStore()).isFalse();
+        restarted.replication().updateMembership(Set.of(), false);
 
-        assertThat(again.get("users", "alice")).isEqualTo("1");
+        assertThat(restarted.get("users", "alice")).isEqualTo("1");
     }
 
     @Test
-    void aNodeThatGotAnotherNameIsAnotherOneAndKeepsItsRecords() throws Exception {
-        startTwoThatPart();
+    void keepsRecordsUnderNewIdentityAfterRename() throws Exception {
+        startPartitionedPair();
         b.replication().close();
         nodes.remove("b");
-        Member renamed = nodes.start("c", b.disk());
-        nodes.join();
+        Member renamed = nodes.start("c", b.localStore());
+        nodes.connectAll();
         renamed.awaitValue("users", "alice", "1");
 
         a.replication().expel("b");
         a.put("users", "alice", "2");
 
         renamed.awaitValue("users", "alice", "2");
-        assertThat(renamed.hasGivenUp()).isFalse();
+        assertThat(renamed.isShutdownRequested()).isFalse();
     }
 
     @Test
-    void whoComesBackAfterItWasForgottenGetsNothingToGoBy() throws Exception {
-        startTwoThatPart();
+    void withholdsStoreFromExpelledNode() throws Exception {
+        startPartitionedPair();
         a.replication().expel("b");
 
-        nodes.join();
-        await().atMost(Together.PATIENCE).until(b::hasGivenUp);
-        nodes.part();
+        nodes.connectAll();
+        await().atMost(InProcessCluster.TIMEOUT).until(b::isShutdownRequested);
+        nodes.partitionAll();
         b.replication().close();
-        Member again = nodes.start("b", b.disk());
-        nodes.join();
+        Member restarted = nodes.start("b", b.localStore());
+        nodes.connectAll();
 
-        await().atMost(Together.PATIENCE)
-                .until(() -> again.replication().waitingFor().orElse("").contains("was expelled"));
-        assertThat(again.hasStore()).isFalse();
+        await().atMost(InProcessCluster.TIMEOUT)
+                .until(
+                        () ->
+                                restarted
+                                        .replication()
+                                        .waitingFor()
+                                        .orElse("")
+                                        .contains("was expelled"));
+        assertThat(restarted.hasStore()).isFalse();
     }
 
     @Test
-    void thatNodesHaveOtherRecordsIsNoticedAndEnds() throws Exception {
-        startTwoThatPart();
+    void detectsAndRepairsDivergence() throws Exception {
+        startPartitionedPair();
         b.replication().close();
-        b.disk()
+        b.localStore()
                 .commit(
                         List.of(
                                 Change.remove("users", "alice"),
                                 Change.remove("v.users", "alice")));
 
-        Member again = nodes.start("b", b.disk());
-        nodes.join();
+        Member restarted = nodes.start("b", b.localStore());
+        nodes.connectAll();
 
-        await().atMost(Together.PATIENCE).until(() -> mismatches(a) + mismatches(again) > 0);
-        await().atMost(Together.PATIENCE)
-                .until(() -> Objects.equals(a.get("users", "alice"), again.get("users", "alice")));
+        await().atMost(InProcessCluster.TIMEOUT)
+                .until(() -> mismatches(a) + mismatches(restarted) > 0);
+        await().atMost(InProcessCluster.TIMEOUT)
+                .until(
+                        () ->
+                                Objects.equals(
+                                        a.get("users", "alice"), restarted.get("users", "alice")));
     }
 
     @Test
-    void aNodeGetsAllRecordsThatFitThroughTheChannel() throws Exception {
+    void skipsOnlyOversizedRecords() throws Exception {
         a = nodes.start("a");
-        a.replication().present(Set.of(), false);
+        a.replication().updateMembership(Set.of(), false);
         for (int i = 0; i < 1500; i++) {
             a.put("users", "\uc138".repeat(40) + i, "v".repeat(100));
         }
@@ -240,7 +256,7 @@ class ReplicationTest {
         b = nodes.start("b");
         nodes.limitMessages(1 << 16);
 
-        nodes.join();
+        nodes.connectAll();
 
         assertThat(b.store().map("users").size()).isEqualTo(1500);
         a.put("users", "alice", "v".repeat(30_000));
@@ -250,36 +266,36 @@ class ReplicationTest {
         b.awaitValue("users", "large", "small");
         assertThat(b.get("users", "bob")).isNull();
         assertThat(a.replication().channels().dropped()).isZero();
-        assertThat(figures(a).oversized.sum()).isPositive();
-        assertThat(figures(b).pulls.sum()).isLessThan(20);
+        assertThat(counters(a).oversized.sum()).isPositive();
+        assertThat(counters(b).pulls.sum()).isLessThan(20);
     }
 
     @Test
-    void aNodeThatWasAwayDoesNotWaitForWhatDoesNotFitThroughTheChannel() throws Exception {
-        startTwoThatPart();
+    void doesNotWaitForOversizedRecordsAfterRestart() throws Exception {
+        startPartitionedPair();
         b.replication().close();
         a.put("users", "large", "v".repeat(60_000));
         nodes.limitMessages(1 << 16);
 
-        Member again = nodes.start("b", b.disk());
-        nodes.join();
+        Member restarted = nodes.start("b", b.localStore());
+        nodes.connectAll();
 
-        await().until(again::hasStore);
+        await().until(restarted::hasStore);
     }
 
-    private static Figures figures(Member member) {
-        return member.replication().replicator().orElseThrow().figures();
+    private static ReplicaCounters counters(Member member) {
+        return member.replication().replicator().orElseThrow().counters();
     }
 
     private static long mismatches(Member member) {
-        return figures(member).mismatches.sum();
+        return counters(member).mismatches.sum();
     }
 
     @Test
-    void aBackupThatIsRestoredOnOneNodeIsRestoredOnAll() throws Exception {
+    void replicatesRestoredBackup() throws Exception {
         a = nodes.start("a");
         b = nodes.start("b");
-        nodes.join();
+        nodes.connectAll();
         a.put("users", "kept", "1");
         a.put("users", "changed", "1");
         b.awaitValue("users", "changed", "1");
@@ -301,56 +317,56 @@ class ReplicationTest {
     }
 
     @Test
-    void restoresThatAreAskedForTogetherAreAllAnswered() throws Exception {
-        startTwoThatPart();
+    void completesConcurrentRestores() throws Exception {
+        startPartitionedPair();
         a.store().backup(Path.of("backup")).toCompletableFuture().join();
-        var asked = new CountDownLatch(1);
-        a.disk().listen(changes -> hold(asked));
+        var submitted = new CountDownLatch(1);
+        a.localStore().listen(changes -> block(submitted));
         a.store().commit(List.of(Change.remove("users", "alice")));
 
         var first = a.store().restore(Path.of("backup"));
         var second = a.store().restore(Path.of("backup"));
-        asked.countDown();
+        submitted.countDown();
 
-        assertThat(first).succeedsWithin(Together.PATIENCE);
-        assertThat(second).succeedsWithin(Together.PATIENCE);
+        assertThat(first).succeedsWithin(InProcessCluster.TIMEOUT);
+        assertThat(second).succeedsWithin(InProcessCluster.TIMEOUT);
         assertThat(a.get("users", "alice")).isEqualTo("1");
     }
 
     @Test
-    void aRestoreThatWasReportedOutlivesACrash() throws Exception {
-        startTwoThatPart();
+    void preservesAcknowledgedRestoreAfterCrash() throws Exception {
+        startPartitionedPair();
         a.store().backup(Path.of("backup")).toCompletableFuture().join();
         a.put("users", "alice", "2");
-        nodes.join();
+        nodes.connectAll();
         b.awaitValue("users", "alice", "2");
-        nodes.part();
+        nodes.partitionAll();
 
         restoreAndCrash(Path.of("backup"));
-        Member again = nodes.start("a", a.disk());
-        nodes.join();
+        Member restarted = nodes.start("a", a.localStore());
+        nodes.connectAll();
 
         b.awaitValue("users", "alice", "1");
-        assertThat(again.get("users", "alice")).isEqualTo("1");
+        assertThat(restarted.get("users", "alice")).isEqualTo("1");
     }
 
-    /** The thread that changes records does nothing any more once it has reported. */
+    /** Restores a backup and blocks the replicator thread permanently once it reports success. */
     private void restoreAndCrash(Path backup) throws Exception {
-        var asked = new CountDownLatch(1);
+        var submitted = new CountDownLatch(1);
         var reported = new CountDownLatch(1);
-        a.disk().listen(changes -> hold(asked));
+        a.localStore().listen(changes -> block(submitted));
         a.store()
                 .restore(backup)
                 .thenRun(
                         () -> {
                             reported.countDown();
-                            hold(new CountDownLatch(1));
+                            block(new CountDownLatch(1));
                         });
-        asked.countDown();
-        assertThat(reported.await(Together.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        submitted.countDown();
+        assertThat(reported.await(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
-    private static void hold(CountDownLatch latch) {
+    private static void block(CountDownLatch latch) {
         try {
             latch.await();
         } catch (InterruptedException e) {
@@ -359,9 +375,9 @@ class ReplicationTest {
     }
 
     @Test
-    void namesThatTheReplicationNeedsAreRefused() throws Exception {
+    void rejectsReservedMapNames() throws Exception {
         Member a = nodes.start("a", new MemoryStore());
-        a.replication().present(Set.of(), false);
+        a.replication().updateMembership(Set.of(), false);
         var change = Change.put("v.users", "k", "1".getBytes(StandardCharsets.UTF_8));
 
         assertThatThrownBy(() -> a.store().commit(List.of(change)))
@@ -370,13 +386,13 @@ class ReplicationTest {
     }
 
     @Test
-    void aMapWhoseNameLeavesNoRoomForWhatTheReplicationKeepsIsRefused() throws Exception {
+    void rejectsMapNameTooLongForMetadataPrefix() throws Exception {
         a = nodes.start("a");
-        a.replication().present(Set.of(), false);
+        a.replication().updateMembership(Set.of(), false);
         assertThatThrownBy(() -> a.put("m".repeat(63), "k", "1"))
                 .isInstanceOf(IllegalArgumentException.class);
         b = nodes.start("b");
-        nodes.join();
+        nodes.connectAll();
 
         assertThatThrownBy(() -> a.put("m".repeat(63), "k", "1"))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -385,20 +401,20 @@ class ReplicationTest {
         b.awaitValue("m".repeat(62), "k", "1");
     }
 
-    /** Say one of a later build, which allows longer keys. */
+    /** Covers a peer with a newer version that allows longer keys. */
     @Test
-    void aNodeThatSendsWhatCannotBeKeptIsNotHeard() throws Exception {
+    void disconnectsPeerThatSendsInvalidKey() throws Exception {
         a = nodes.start("a");
-        a.replication().present(Set.of(), false);
+        a.replication().updateMembership(Set.of(), false);
         b = nodes.start("b");
-        var opened = new CompletableFuture<Peer>();
-        Wire.between(
+        var opened = new CompletableFuture<ConnectionHandler>();
+        InMemoryConnection.connect(
                 32 << 20,
-                wire -> {
-                    opened.complete(a.replication().open(wire, "b"));
+                connection -> {
+                    opened.complete(a.replication().openChannel(connection, "b"));
                     return opened.join();
                 },
-                wire -> b.replication().open(wire, "a"));
+                connection -> b.replication().openChannel(connection, "a"));
         String key = "8108" + "6b".repeat(1025);
         byte[] page = HexFormat.of().parseHex("0500000001" + "016d" + key + "00000001");
 
@@ -411,13 +427,13 @@ class ReplicationTest {
     }
 
     @Test
-    void thatRecordsCannotBeChangedAnyMoreIsTold() throws Exception {
+    void reportsReplicatorFailure() throws Exception {
         a = nodes.start("a");
         b = nodes.start("b");
-        nodes.join();
+        nodes.connectAll();
         a.store();
         assertThat(a.replication().waitingFor()).isEmpty();
-        a.disk()
+        a.localStore()
                 .listen(
                         changes -> {
                             throw new IllegalStateException("the disk is gone");
@@ -430,7 +446,7 @@ class ReplicationTest {
 
         assertThat(a.replication().waitingFor().orElseThrow()).contains("the disk is gone");
         assertThat(a.store().restore(Path.of("backup")))
-                .failsWithin(Together.PATIENCE)
+                .failsWithin(InProcessCluster.TIMEOUT)
                 .withThrowableThat()
                 .withMessageContaining("the disk is gone");
     }

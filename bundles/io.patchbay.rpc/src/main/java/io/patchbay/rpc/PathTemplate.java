@@ -1,7 +1,7 @@
 package io.patchbay.rpc;
 
-import io.patchbay.api.http.Percent;
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.http.PercentEncoding;
+import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 
@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A path with parts that a call says, as in {@code /users/{{id}}}. Immutable. */
+/**
+ * A URL path with variables taken from a call's keyword arguments, such as {@code /users/{{id}}}.
+ * Immutable.
+ */
 record PathTemplate(String text) {
     private static final Pattern VARIABLE = Pattern.compile("\\{\\{\\s*([\\w.-]+)\\s*}}");
 
@@ -21,24 +24,27 @@ record PathTemplate(String text) {
     }
 
     /**
-     * The path for a call; what it takes of the arguments is removed from them.
+     * Expands the template and removes the used arguments from the map.
      *
-     * @throws WampFailure if one is missing, or would lead elsewhere
+     * @throws WampException if an argument is missing, empty or a dot segment
      */
-    String fill(Map<String, Object> arguments) {
+    String expand(Map<String, Object> arguments) {
         Matcher variable = VARIABLE.matcher(text);
         var path = new StringBuilder();
         while (variable.find()) {
             String name = variable.group(1);
             Object value = arguments.remove(name);
-            String part = value == null ? "" : value.toString();
-            if (part.isEmpty() || part.equals(".") || part.equals("..")) {
-                throw new WampFailure(
+            String segment = value == null ? "" : value.toString();
+            if (segment.isEmpty() || segment.equals(".") || segment.equals("..")) {
+                throw new WampException(
                         WampError.INVALID_ARGUMENT,
                         Payload.of(
-                                "keyword argument '" + name + "' is missing or no part of a path"));
+                                "keyword argument '"
+                                        + name
+                                        + "' is missing or is not a valid path segment"));
             }
-            variable.appendReplacement(path, Matcher.quoteReplacement(Percent.encode(part)));
+            variable.appendReplacement(
+                    path, Matcher.quoteReplacement(PercentEncoding.encode(segment)));
         }
         return variable.appendTail(path).toString();
     }

@@ -9,7 +9,7 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
-import io.patchbay.json.InvalidJson;
+import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.Payload;
 
@@ -41,8 +41,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Services that answer calls over HTTP: those of {@code etc/io.patchbay.rpc.cfg}, in the keys of
- * {@code bondy.conf}, and those that were made by calls, which are kept in the store. Any thread.
+ * Exposes external HTTP services as WAMP procedures. Services are defined in {@code
+ * etc/io.patchbay.rpc.cfg}, with the keys of {@code bondy.conf}, or created through the management
+ * API and persisted in the store. Thread-safe.
  */
 @Component(
         name = RpcGateway.PID,
@@ -57,7 +58,7 @@ public final class RpcGateway implements ManagementProcedures {
     private static final String MAP = "rpc_services";
     private static final String NAME = "name";
     private static final String DATA = "data";
-    private static final Executor RETRIES =
+    private static final Executor RETRY_EXECUTOR =
             CompletableFuture.delayedExecutor(10, TimeUnit.SECONDS, Thread::startVirtualThread);
 
     private final LocalSessions sessions;
@@ -65,15 +66,15 @@ public final class RpcGateway implements ManagementProcedures {
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(8)).build();
     private final Secrets secrets = new Secrets();
-    private final Map<String, Running> running = new HashMap<>();
-    private final Map<String, String> faults = new HashMap<>();
-    private final Store.Listening listening;
+    private final Map<String, RunningService> running = new HashMap<>();
+    private final Map<String, String> errors = new HashMap<>();
+    private final Store.ListenerRegistration storeRegistration;
     private Map<String, Map<String, Object>> configured;
-    private boolean isRetrying;
+    private boolean isRetryScheduled;
     private boolean isClosed;
 
-    /** A service at work, and what it was made of. */
-    private record Running(byte[] source, Mounted mounted) {}
+    /** A running service and its JSON specification. */
+    private record RunningService(byte[] source, ServiceRegistrations registrations) {}
 
     @Activate
     public RpcGateway(
@@ -82,20 +83,20 @@ public final class RpcGateway implements ManagementProcedures {
             @Reference Store store) {
         this.sessions = sessions;
         this.store = store;
-        this.configured = configured(properties);
-        this.listening =
+        this.configured = parseConfiguration(properties);
+        this.storeRegistration =
                 store.listen(
                         changes -> {
                             if (changes.stream().anyMatch(change -> change.map().equals(MAP))) {
-                                Thread.startVirtualThread(this::update);
+                                Thread.startVirtualThread(this::reconcile);
                             }
                         });
     }
 
-    /** All that keep secrets now are known by then. */
+    /** Starts the services. Runs after the available secret providers have been bound. */
     @Activate
     void start() {
-        update();
+        reconcile();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -110,22 +111,23 @@ public final class RpcGateway implements ManagementProcedures {
     @Modified
     void modified(Map<String, Object> properties) {
         synchronized (this) {
-            configured = configured(properties);
+            configured = parseConfiguration(properties);
         }
-        update();
+        reconcile();
     }
 
     @Deactivate
     synchronized void close() {
-        listening.close();
-        running.values().forEach(one -> one.mounted.close());
+        storeRegistration.close();
+        running.values().forEach(entry -> entry.registrations.close());
         running.clear();
         isClosed = true;
         http.shutdownNow();
     }
 
-    /** Keys with dots as objects in each other. */
-    private static Map<String, Map<String, Object>> configured(Map<String, Object> properties) {
+    /** Converts dotted configuration keys to nested maps, by service name. */
+    private static Map<String, Map<String, Object>> parseConfiguration(
+            Map<String, Object> properties) {
         var services = new TreeMap<String, Map<String, Object>>();
         new TreeMap<>(properties)
                 .forEach(
@@ -133,9 +135,9 @@ public final class RpcGateway implements ManagementProcedures {
                             if (key.startsWith(PREFIX)) {
                                 List<String> path =
                                         Arrays.asList(key.substring(PREFIX.length()).split("\\."));
-                                put(
+                                putNested(
                                         services.computeIfAbsent(
-                                                path.get(0), first -> new LinkedHashMap<>()),
+                                                path.get(0), segment -> new LinkedHashMap<>()),
                                         path.subList(1, path.size()),
                                         value);
                             }
@@ -144,68 +146,72 @@ public final class RpcGateway implements ManagementProcedures {
     }
 
     @SuppressWarnings("unchecked")
-    private static void put(Map<String, Object> into, List<String> path, Object value) {
+    private static void putNested(Map<String, Object> target, List<String> path, Object value) {
         if (path.size() == 1) {
-            into.put(path.get(0), value);
+            target.put(path.get(0), value);
         } else if (!path.isEmpty()) {
-            Object inner = into.computeIfAbsent(path.get(0), first -> new LinkedHashMap<>());
-            if (inner instanceof Map<?, ?>) {
-                put((Map<String, Object>) inner, path.subList(1, path.size()), value);
+            Object nested = target.computeIfAbsent(path.get(0), segment -> new LinkedHashMap<>());
+            if (nested instanceof Map<?, ?>) {
+                putNested((Map<String, Object>) nested, path.subList(1, path.size()), value);
             }
         }
     }
 
-    /** Lets those services work that there are to be; what has not changed goes on. */
-    private synchronized void update() {
+    /** Starts and stops services to match their specifications. Unchanged services keep running. */
+    private synchronized void reconcile() {
         if (isClosed) {
             return;
         }
-        var wanted = new TreeMap<String, byte[]>();
-        store.map(MAP).forEach("", wanted::put);
-        configured.forEach((name, said) -> wanted.put(name, Json.write(said)));
+        var desired = new TreeMap<String, byte[]>();
+        store.map(MAP).forEach("", desired::put);
+        configured.forEach((name, spec) -> desired.put(name, Json.write(spec)));
         running.entrySet()
                 .removeIf(
-                        one -> {
-                            byte[] now = wanted.get(one.getKey());
-                            boolean isObsolete = !Arrays.equals(now, one.getValue().source);
+                        entry -> {
+                            byte[] desiredSource = desired.get(entry.getKey());
+                            boolean isObsolete =
+                                    !Arrays.equals(desiredSource, entry.getValue().source);
                             if (isObsolete) {
-                                one.getValue().mounted.close();
+                                entry.getValue().registrations.close();
                             }
                             return isObsolete;
                         });
-        faults.keySet().retainAll(wanted.keySet());
-        wanted.forEach(this::run);
-        if (!faults.isEmpty() && !isRetrying) {
-            isRetrying = true;
-            RETRIES.execute(this::retry);
+        errors.keySet().retainAll(desired.keySet());
+        desired.forEach(this::startService);
+        if (!errors.isEmpty() && !isRetryScheduled) {
+            isRetryScheduled = true;
+            RETRY_EXECUTOR.execute(this::retry);
         }
     }
 
-    /** A secret that was missing may be there by now. */
+    /** Retries failed services, because a missing secret may have become available. */
     private synchronized void retry() {
-        isRetrying = false;
-        update();
+        isRetryScheduled = false;
+        reconcile();
     }
 
-    private void run(String name, byte[] source) {
+    private void startService(String name, byte[] source) {
         if (running.containsKey(name)) {
             return;
         }
         try {
-            Service service = Service.read(name, section(name, Json.read(source)));
-            var mounted = new Mounted(sessions, service, new Courier(http, service));
-            running.put(name, new Running(source, mounted));
-            faults.remove(name);
-        } catch (InvalidJson | IllegalArgumentException e) {
-            String fault = String.valueOf(e.getMessage());
-            if (!fault.equals(faults.put(name, fault))) {
-                LOG.error("{}: {}", PID, fault);
+            ServiceSpec service = ServiceSpec.read(name, specReader(name, Json.read(source)));
+            var registrations =
+                    new ServiceRegistrations(
+                            sessions, service, new HttpServiceInvoker(http, service));
+            running.put(name, new RunningService(source, registrations));
+            errors.remove(name);
+        } catch (InvalidJsonException | IllegalArgumentException e) {
+            String error = String.valueOf(e.getMessage());
+            if (!error.equals(errors.put(name, error))) {
+                LOG.error("{}: failed to start HTTP service: {}; retrying", PID, error);
             }
         }
     }
 
-    private Section section(String name, @Nullable Object said) {
-        return new Section(PREFIX + name, said instanceof Map<?, ?> map ? map : Map.of(), secrets);
+    private ServiceSpecReader specReader(String name, @Nullable Object spec) {
+        return new ServiceSpecReader(
+                PREFIX + name, spec instanceof Map<?, ?> map ? map : Map.of(), secrets);
     }
 
     @Override
@@ -217,20 +223,24 @@ public final class RpcGateway implements ManagementProcedures {
                 ManagementProcedure.onMaster("rpc_gateway.service.delete", this::delete, NAME));
     }
 
-    /** What is wrong with it is told, and nothing is changed. */
+    /**
+     * Validates and stores a service specification. An invalid one is rejected without changing
+     * anything.
+     */
     private CompletionStage<Payload> load(ManagementCall call) {
-        String name = call.string(NAME);
+        String name = call.stringArg(NAME);
         if (!name.matches("[a-z0-9_-]{1,64}")) {
-            throw ManagementError.because(
+            throw ManagementError.exception(
                     ManagementError.INVALID_VALUE,
-                    "'name' is not 1 to 64 of lower-case letters, digits, _ and -",
+                    "'name' must consist of 1 to 64 lower-case letters, digits, _ or -",
                     NAME);
         }
-        Map<String, Object> data = Secrets.restored(call.dict(DATA), made(name).orElseGet(Map::of));
+        Map<String, Object> data =
+                Secrets.restoreRedacted(call.dictArg(DATA), findStored(name).orElseGet(Map::of));
         try {
-            new Courier(http, Service.read(name, section(name, data)));
+            new HttpServiceInvoker(http, ServiceSpec.read(name, specReader(name, data)));
         } catch (IllegalArgumentException e) {
-            throw ManagementError.because(
+            throw ManagementError.exception(
                     ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), DATA);
         }
         return store.commit(List.of(Change.put(MAP, name, Json.write(data))))
@@ -238,20 +248,20 @@ public final class RpcGateway implements ManagementProcedures {
     }
 
     private CompletionStage<Payload> get(ManagementCall call) {
-        Map<?, ?> found = made(call.string(NAME)).orElseThrow(RpcGateway::notFound);
-        return CompletableFuture.completedStage(Payload.of(Secrets.hidden(found)));
+        Map<?, ?> found = findStored(call.stringArg(NAME)).orElseThrow(RpcGateway::notFound);
+        return CompletableFuture.completedStage(Payload.of(Secrets.redact(found)));
     }
 
-    /** The description of a service that was made by a call. */
-    private Optional<Map<?, ?>> made(String name) {
+    /** Returns the specification of a service created through the management API. */
+    private Optional<Map<?, ?>> findStored(String name) {
         return store.map(MAP).get(name).map(RpcGateway::read);
     }
 
     private static Map<?, ?> read(byte[] source) {
         try {
             return (Map<?, ?>) Objects.requireNonNull(Json.read(source));
-        } catch (InvalidJson e) {
-            throw new IllegalStateException(e); // it was written as JSON
+        } catch (InvalidJsonException e) {
+            throw new IllegalStateException(e); // only valid JSON is stored
         }
     }
 
@@ -259,18 +269,18 @@ public final class RpcGateway implements ManagementProcedures {
         var names = new TreeMap<String, Boolean>();
         store.map(MAP).forEach("", (name, value) -> names.put(name, running.containsKey(name)));
         configured.keySet().forEach(name -> names.put(name, running.containsKey(name)));
-        List<Map<String, Object>> all =
+        List<Map<String, Object>> services =
                 names.entrySet().stream()
                         .map(
-                                one ->
+                                entry ->
                                         Map.<String, Object>of(
-                                                NAME, one.getKey(), "running", one.getValue()))
+                                                NAME, entry.getKey(), "running", entry.getValue()))
                         .toList();
-        return CompletableFuture.completedStage(Payload.of(all));
+        return CompletableFuture.completedStage(Payload.of(services));
     }
 
     private CompletionStage<Payload> delete(ManagementCall call) {
-        String name = call.string(NAME);
+        String name = call.stringArg(NAME);
         if (store.map(MAP).get(name).isEmpty()) {
             throw notFound();
         }
@@ -278,7 +288,9 @@ public final class RpcGateway implements ManagementProcedures {
     }
 
     private static RuntimeException notFound() {
-        return ManagementError.because(
-                ManagementError.NOT_FOUND, "no service of that name was made by a call", NAME);
+        return ManagementError.exception(
+                ManagementError.NOT_FOUND,
+                "no service with that name was created through the management API",
+                NAME);
     }
 }

@@ -1,8 +1,4 @@
-/**
- * Procedures of realms that are answered by HTTP services elsewhere.
- *
- * <p>Nobody uses this package.
- */
+/** Exposes external HTTP services as WAMP procedures. Private to this bundle. */
 @NullMarked
 package io.patchbay.rpc;
 

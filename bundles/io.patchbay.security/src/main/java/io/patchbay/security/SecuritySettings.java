@@ -1,13 +1,13 @@
 package io.patchbay.security;
 
 import io.patchbay.api.config.Settings;
-import io.patchbay.security.dynamic.Arbiter;
-import io.patchbay.security.dynamic.Procedures;
-import io.patchbay.security.login.Gate;
-import io.patchbay.security.login.RequestedRealms;
+import io.patchbay.security.dynamic.AuthProcedureClient;
+import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.login.LoginService;
+import io.patchbay.security.login.RealmAutoCreateLimiter;
 import io.patchbay.security.oauth.OAuthSettings;
-import io.patchbay.security.password.Passwords;
-import io.patchbay.security.password.RecentPasswords;
+import io.patchbay.security.password.PasswordHashExecutor;
+import io.patchbay.security.password.VerifiedPasswordCache;
 import io.patchbay.security.ticket.TicketSettings;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
@@ -20,73 +20,74 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What an operator configured.
+ * The validated configuration of the security component.
  *
- * @param realmsFile relative to the base folder
- * @param adminPasswordFile likewise
+ * @param realmsFile the static realm file, relative to the base directory
+ * @param adminPasswordFile the administrator's password file, relative to the base directory
  */
 record SecuritySettings(
         Path realmsFile,
         Optional<Path> adminPasswordFile,
-        Passwords.Bounds passwords,
-        RecentPasswords.Bounds recentPasswords,
-        Gate.Failures failures,
-        RequestedRealms.Bounds requestedRealms,
-        Procedures.Bounds procedures,
-        Arbiter.Memory memory,
+        PasswordHashExecutor.Limits passwordHashing,
+        VerifiedPasswordCache.Limits passwordCache,
+        LoginService.ThrottleSettings loginThrottle,
+        RealmAutoCreateLimiter.Limits realmAutoCreate,
+        AuthProcedureClient.Limits dynamicAuth,
+        DynamicAuthorizer.CacheSettings authorizerCache,
         TicketSettings tickets,
         OAuthSettings tokens) {
-    private static final int MOST_THREADS = 1024;
-    private static final int MOST = 10_000_000;
-    private static final int MOST_REQUESTED = 100_000;
-    private static final int MOST_RECENT = 100_000;
-    private static final int LONGEST_RECENT_S = 60;
+    private static final int MAX_THREADS = 1024;
+    private static final int MAX_VALUE = 10_000_000;
+    private static final int MAX_AUTO_CREATED_REALMS = 100_000;
+    private static final int MAX_PASSWORD_CACHE_SIZE = 100_000;
+    private static final int MAX_PASSWORD_CACHE_TTL_S = 60;
 
     /**
-     * Reads them.
+     * Parses and validates the settings.
      *
-     * @throws io.patchbay.api.config.InvalidSetting if something is not as expected
+     * @throws io.patchbay.api.config.InvalidSettingException if a value is invalid
      */
     static SecuritySettings of(Map<String, ?> properties) {
-        Settings settings = Settings.of(Security.PID, Security.Config.class, properties);
+        Settings settings =
+                Settings.of(SecurityComponent.PID, SecurityComponent.Config.class, properties);
         return new SecuritySettings(
-                settings.path("realms.file")
+                settings.getPath("realms.file")
                         .orElseThrow(() -> settings.invalid("realms.file", "a path")),
-                settings.path("admin.password.file"),
-                new Passwords.Bounds(
-                        threads(settings.integer("passwords.threads", 0, MOST_THREADS)),
-                        settings.integer("passwords.waiting", 1, MOST)),
-                new RecentPasswords.Bounds(
-                        settings.integer("passwords.recent.max", 0, MOST_RECENT),
-                        settings.integer("passwords.recent.s", 1, LONGEST_RECENT_S)),
-                new Gate.Failures(
-                        settings.integer("failures.address", 0, MOST),
-                        settings.integer("failures.authid", 0, MOST),
-                        settings.integer("failures.wait.s", 1, MOST),
-                        settings.integer("failures.remembered", 1, MOST)),
-                new RequestedRealms.Bounds(
-                        settings.flag("realms.auto.create"),
-                        realm(settings),
-                        settings.integer("realms.auto.max", 1, MOST_REQUESTED),
-                        settings.integer("realms.auto.address.max", 1, MOST_REQUESTED)),
-                new Procedures.Bounds(
-                        settings.integer("dynamic.calls.max", 1, MOST),
-                        settings.integer("dynamic.timeout.ms", 1, MOST)),
-                new Arbiter.Memory(
-                        settings.integer("dynamic.answers.max", 1, MOST),
-                        settings.integer("dynamic.answers.s", 0, MOST)),
+                settings.getPath("admin.password.file"),
+                new PasswordHashExecutor.Limits(
+                        threads(settings.getInt("passwords.threads", 0, MAX_THREADS)),
+                        settings.getInt("passwords.waiting", 1, MAX_VALUE)),
+                new VerifiedPasswordCache.Limits(
+                        settings.getInt("passwords.recent.max", 0, MAX_PASSWORD_CACHE_SIZE),
+                        settings.getInt("passwords.recent.s", 1, MAX_PASSWORD_CACHE_TTL_S)),
+                new LoginService.ThrottleSettings(
+                        settings.getInt("failures.address", 0, MAX_VALUE),
+                        settings.getInt("failures.authid", 0, MAX_VALUE),
+                        settings.getInt("failures.wait.s", 1, MAX_VALUE),
+                        settings.getInt("failures.remembered", 1, MAX_VALUE)),
+                new RealmAutoCreateLimiter.Limits(
+                        settings.getBoolean("realms.auto.create"),
+                        autoCreatePrototype(settings),
+                        settings.getInt("realms.auto.max", 1, MAX_AUTO_CREATED_REALMS),
+                        settings.getInt("realms.auto.address.max", 1, MAX_AUTO_CREATED_REALMS)),
+                new AuthProcedureClient.Limits(
+                        settings.getInt("dynamic.calls.max", 1, MAX_VALUE),
+                        settings.getInt("dynamic.timeout.ms", 1, MAX_VALUE)),
+                new DynamicAuthorizer.CacheSettings(
+                        settings.getInt("dynamic.answers.max", 1, MAX_VALUE),
+                        settings.getInt("dynamic.answers.s", 0, MAX_VALUE)),
                 new TicketSettings(
                         ticketMethods(settings),
-                        settings.integer("ticket.lifetime.s", 1, MOST),
-                        settings.integer("ticket.user.max", 1, MOST)),
+                        settings.getInt("ticket.lifetime.s", 1, MAX_VALUE),
+                        settings.getInt("ticket.user.max", 1, MAX_VALUE)),
                 new OAuthSettings(
-                        settings.integer("oauth2.access.lifetime.s", 1, MOST),
-                        settings.integer("oauth2.refresh.lifetime.s", 1, MOST),
-                        settings.integer("oauth2.user.max", 1, MOST)));
+                        settings.getInt("oauth2.access.lifetime.s", 1, MAX_VALUE),
+                        settings.getInt("oauth2.refresh.lifetime.s", 1, MAX_VALUE),
+                        settings.getInt("oauth2.user.max", 1, MAX_VALUE)));
     }
 
-    private static Optional<Uri> realm(Settings settings) {
-        String text = settings.text("realms.auto.prototype").toLowerCase(Locale.ROOT);
+    private static Optional<Uri> autoCreatePrototype(Settings settings) {
+        String text = settings.getString("realms.auto.prototype").toLowerCase(Locale.ROOT);
         if (!text.isEmpty() && !Uri.of(text).isValid(UriRule.LOOSE)) {
             throw settings.invalid("realms.auto.prototype", "the URI of a realm");
         }
@@ -94,11 +95,12 @@ record SecuritySettings(
     }
 
     private static Set<String> ticketMethods(Settings settings) {
-        Set<String> methods = Set.copyOf(settings.list("ticket.authmethods"));
-        if (methods.stream().anyMatch(TicketSettings.NEVER::contains)) {
+        Set<String> methods = Set.copyOf(settings.getStringList("ticket.authmethods"));
+        if (methods.stream().anyMatch(TicketSettings.FORBIDDEN_METHODS::contains)) {
             throw settings.invalid(
                     "ticket.authmethods",
-                    "methods other than " + String.join(", ", new TreeSet<>(TicketSettings.NEVER)));
+                    "methods other than "
+                            + String.join(", ", new TreeSet<>(TicketSettings.FORBIDDEN_METHODS)));
         }
         return methods;
     }

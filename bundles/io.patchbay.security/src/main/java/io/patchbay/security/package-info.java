@@ -1,4 +1,4 @@
-/** Realms and who may do what in them. Private to its bundle. */
+/** Realms, authentication and authorization. Private to its bundle. */
 @NullMarked
 package io.patchbay.security;
 

@@ -5,25 +5,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.access.Action;
 import io.patchbay.api.auth.AccessTokens.Grant;
-import io.patchbay.api.auth.AccessTokens.Granted;
-import io.patchbay.api.realm.Admission;
-import io.patchbay.api.realm.Login;
+import io.patchbay.api.auth.AccessTokens.TokenResponse;
+import io.patchbay.api.realm.JoinDecision;
+import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.session.Identity;
-import io.patchbay.security.login.Gate;
-import io.patchbay.security.login.Holder;
-import io.patchbay.security.login.KeptPasswords;
+import io.patchbay.security.login.LoginService;
+import io.patchbay.security.login.RealmPasswordHasher;
+import io.patchbay.security.login.TokenSubject;
 import io.patchbay.security.oauth.OAuthSettings;
-import io.patchbay.security.oauth.Tokens;
-import io.patchbay.security.operation.Operations;
-import io.patchbay.security.operation.PasswordHashing;
-import io.patchbay.security.operation.Refusal;
+import io.patchbay.security.oauth.OAuthTokenIssuer;
+import io.patchbay.security.operation.AsyncPasswordHasher;
+import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.operation.OperationRejectedException;
 import io.patchbay.security.operation.SigningKeys;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.ticket.TicketIssuer;
 import io.patchbay.security.ticket.TicketRequest;
 import io.patchbay.security.ticket.TicketSettings;
-import io.patchbay.security.ticket.Tickets;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -73,26 +73,26 @@ class AuthenticationRecordTest {
                "effect": "deny"}]
             """);
 
-    private final GateKit gate = new GateKit(Gate.Failures.USUAL);
-    private final RealmKit kit = new RealmKit(REALMS, gate);
-    private final Operations operations = new Operations(kit.records());
-    private final KeptPasswords passwords = new KeptPasswords(gate.passwords());
+    private final LoginFixture gate = new LoginFixture(LoginService.ThrottleSettings.DEFAULT);
+    private final RealmFixture kit = new RealmFixture(REALMS, gate);
+    private final OperationExecutor operations = new OperationExecutor(kit.repository());
+    private final RealmPasswordHasher passwords = new RealmPasswordHasher(gate.hashExecutor());
     private final UserOperations users = new UserOperations(operations, passwords);
     private final SigningKeys keys = new SigningKeys(kit.directory(), operations);
     private Instant now = Instant.ofEpochSecond(1_700_000_000);
-    private final Tickets tickets =
-            new Tickets(
+    private final TicketIssuer tickets =
+            new TicketIssuer(
                     kit.directory(),
                     operations,
-                    kit.records(),
+                    kit.repository(),
                     keys,
                     new TicketSettings(Set.of(), 1000, 10),
                     () -> now);
-    private final Tokens tokens =
-            new Tokens(
+    private final OAuthTokenIssuer tokens =
+            new OAuthTokenIssuer(
                     kit.directory(),
                     operations,
-                    kit.records(),
+                    kit.repository(),
                     keys,
                     new OAuthSettings(900, 1000, 10),
                     () -> now);
@@ -101,21 +101,21 @@ class AuthenticationRecordTest {
     void close() {
         tickets.close();
         operations.close();
-        gate.passwords().close();
+        gate.hashExecutor().close();
     }
 
     private static <T> T done(CompletionStage<T> stage) {
         return stage.toCompletableFuture().join();
     }
 
-    private Login hello(Uri realm, String authid) {
-        return kit.guard(realm.toString()).login(authid, TestClient.local());
+    private LoginAttempt hello(Uri realm, String authid) {
+        return kit.security(realm.toString()).login(authid, TestClient.local());
     }
 
     private Identity login(Uri realm, Identity proven, String... roles) {
-        return ((Admission.Admitted)
+        return ((JoinDecision.Admitted)
                         hello(realm, proven.authid())
-                                .enter(proven, Dict.of("x_authroles", List.of(roles))))
+                                .authorizeJoin(proven, Dict.of("x_authroles", List.of(roles))))
                 .identity();
     }
 
@@ -123,28 +123,29 @@ class AuthenticationRecordTest {
         return login(realm, Identity.ofUser(user, "password"), roles);
     }
 
-    private static Identity proven(Optional<Holder> holder) {
+    private static Identity proven(Optional<TokenSubject> holder) {
         return Identity.ofUser(holder.orElseThrow().authid(), "ticket")
                 .withAuthentication(holder.orElseThrow().authentication());
     }
 
-    private Identity redeem(Uri realm, Tickets.Issued issued) {
-        return login(realm, proven(tickets.holder(realm, issued.text())));
+    private Identity redeem(Uri realm, TicketIssuer.IssuedTicket issued) {
+        return login(realm, proven(tickets.holder(realm, issued.token())));
     }
 
-    private Tickets.Issued issue(Uri realm, Identity user) {
+    private TicketIssuer.IssuedTicket issue(Uri realm, Identity user) {
         var request = new TicketRequest(0, true, null, null, null);
-        return done(tickets.issue(realm, user, SESSION, tickets.scope(realm, user, request), 0));
+        return done(
+                tickets.issue(realm, user, SESSION, tickets.resolveScope(realm, user, request), 0));
     }
 
-    private Optional<Granted> grant(Identity user) {
+    private Optional<TokenResponse> grant(Identity user) {
         return done(tokens.grant(A, new Grant(user, "app", "", true)));
     }
 
     private boolean isAdmin(Uri realm, Identity user) {
-        return kit.guard(realm.toString())
-                .rights(user)
-                .allow(Action.CALL, Uri.of("app.admin"), MatchPolicy.EXACT);
+        return kit.security(realm.toString())
+                .permissions(user)
+                .isAllowed(Action.CALL, Uri.of("app.admin"), MatchPolicy.EXACT);
     }
 
     @Test
@@ -153,27 +154,27 @@ class AuthenticationRecordTest {
         Identity local = login(A, "carol");
         done(users.update(A, "carol", LINKED_CAROL));
 
-        assertThatThrownBy(() -> issue(A, local)).isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> issue(A, local)).isInstanceOf(OperationRejectedException.class);
         assertThat(grant(local)).isEmpty();
     }
 
     @Test
     void linkingBetweenChallengeAndResponseFailsTheLogin() {
         done(users.add(A, Map.of("username", "carol", "password", PASSWORD)));
-        Login pending = hello(A, "carol");
+        LoginAttempt pending = hello(A, "carol");
         done(users.update(A, "carol", LINKED_CAROL));
 
-        assertThat(pending.enter(Identity.ofUser("carol", "password"), Dict.EMPTY))
-                .isEqualTo(Admission.UNPROVEN);
+        assertThat(pending.authorizeJoin(Identity.ofUser("carol", "password"), Dict.EMPTY))
+                .isEqualTo(JoinDecision.AUTHENTICATION_FAILED);
     }
 
     @Test
     void onlySsoCredentialsYieldAnSsoTicket() {
         done(users.add(A, LINKED_CAROL));
-        Tickets.Issued trusted = issue(A, login(A, Identity.ofUser("carol", "trust")));
+        TicketIssuer.IssuedTicket trusted = issue(A, login(A, Identity.ofUser("carol", "trust")));
 
-        assertThat(tickets.holder(B, trusted.text())).isEmpty();
-        assertThat(tickets.holder(B, issue(A, redeem(A, trusted)).text())).isEmpty();
+        assertThat(tickets.holder(B, trusted.token())).isEmpty();
+        assertThat(tickets.holder(B, issue(A, redeem(A, trusted)).token())).isEmpty();
         assertThat(isAdmin(B, redeem(B, issue(A, login(A, "carol"))))).isTrue();
     }
 
@@ -181,24 +182,24 @@ class AuthenticationRecordTest {
     void ticketKeepsTheRoleRestrictionInEveryRealm() {
         done(users.add(A, LINKED_CAROL));
         done(users.addGroups(A, "carol", List.of("ops")));
-        Tickets.Issued issued = issue(B, login(B, "carol", "staff"));
+        TicketIssuer.IssuedTicket issued = issue(B, login(B, "carol", "staff"));
 
         assertThat(redeem(B, issued).activeRoles()).containsExactly("staff");
         assertThat(isAdmin(B, redeem(B, issued))).isFalse();
         assertThat(isAdmin(A, redeem(A, issued))).isFalse();
         assertThat(
                         hello(B, "carol")
-                                .enter(
-                                        proven(tickets.holder(B, issued.text())),
+                                .authorizeJoin(
+                                        proven(tickets.holder(B, issued.token())),
                                         Dict.of("authrole", "ops")))
-                .isInstanceOf(Admission.Refused.class);
+                .isInstanceOf(JoinDecision.Rejected.class);
     }
 
     @Test
     void ticketFromTicketKeepsRolesAndExpiry() {
-        Tickets.Issued first = issue(B, login(B, "carol", "staff"));
+        TicketIssuer.IssuedTicket first = issue(B, login(B, "carol", "staff"));
         now = now.plusSeconds(500);
-        Tickets.Issued second = issue(B, redeem(B, first));
+        TicketIssuer.IssuedTicket second = issue(B, redeem(B, first));
 
         assertThat(second.ticket().expiresAt()).isEqualTo(first.ticket().expiresAt());
         assertThat(isAdmin(B, redeem(B, second))).isFalse();
@@ -207,17 +208,24 @@ class AuthenticationRecordTest {
     @Test
     void credentialsDoNotGainGroupsAddedLater() {
         Identity joe = login(A, "joe");
-        Tickets.Issued issued = issue(A, joe);
+        TicketIssuer.IssuedTicket issued = issue(A, joe);
         Identity open = redeem(A, issued);
         String refreshToken = grant(joe).orElseThrow().refreshToken().orElseThrow();
         done(users.addGroups(A, "joe", List.of("ops")));
-        Granted refreshed = done(tokens.refresh(A, "app", refreshToken)).orElseThrow();
+        TokenResponse refreshed = done(tokens.refresh(A, "app", refreshToken)).orElseThrow();
 
         assertThat(isAdmin(A, joe)).isTrue();
         assertThat(isAdmin(A, open)).isFalse();
         assertThat(isAdmin(A, redeem(A, issued))).isFalse();
         assertThat(refreshed.scope()).isEqualTo("staff");
-        assertThat(isAdmin(A, login(A, proven(tokens.holder(A, refreshed.accessToken())))))
+        assertThat(
+                        isAdmin(
+                                A,
+                                login(
+                                        A,
+                                        proven(
+                                                tokens.verifyAccessToken(
+                                                        A, refreshed.accessToken())))))
                 .isFalse();
     }
 
@@ -229,7 +237,7 @@ class AuthenticationRecordTest {
 
         done(users.add(A, Map.of("username", "kim", "groups", List.of("ops"))));
         assertThat(isAdmin(A, old)).isFalse();
-        assertThatThrownBy(() -> issue(A, old)).isInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> issue(A, old)).isInstanceOf(OperationRejectedException.class);
 
         done(users.remove(A, "kim"));
         done(users.update(A, "joe", Map.of("aliases", List.of("kim"), "groups", List.of("ops"))));
@@ -239,11 +247,11 @@ class AuthenticationRecordTest {
     @Test
     void realmFileDoesNotReviveTokens() {
         String token = grant(login(A, "joe")).orElseThrow().accessToken();
-        kit.realms(REALMS.replace("joe", "jim"));
-        done(operations.perform((draft, happenings) -> {}));
-        kit.realms(REALMS);
+        kit.loadRealms(REALMS.replace("joe", "jim"));
+        done(operations.execute((recordTransaction, happenings) -> {}));
+        kit.loadRealms(REALMS);
 
-        assertThat(tokens.holder(A, token)).isEmpty();
+        assertThat(tokens.verifyAccessToken(A, token)).isEmpty();
     }
 
     @Test
@@ -260,24 +268,24 @@ class AuthenticationRecordTest {
     void onlyTheSessionThatChangedThePasswordStillIssuesTickets() {
         Identity joe = login(A, "joe");
 
-        done(users.by(SESSION, A).changePassword(A, "joe", "second password", PASSWORD));
+        done(users.forCaller(SESSION, A).changePassword(A, "joe", "second password", PASSWORD));
         assertThat(redeem(A, issue(A, joe)).authid()).isEqualTo("joe");
 
-        done(users.by(SESSION + 1, A).changePassword(A, "joe", "third password", null));
-        assertThatThrownBy(() -> issue(A, joe)).isInstanceOf(Refusal.class);
+        done(users.forCaller(SESSION + 1, A).changePassword(A, "joe", "third password", null));
+        assertThatThrownBy(() -> issue(A, joe)).isInstanceOf(OperationRejectedException.class);
     }
 
     @Test
     void rehashingKeepsTicketsValidUntilThePasswordChanges() {
         Identity joe = login(A, "joe");
-        var before = kit.records().find(A, "joe").orElseThrow().password();
+        var before = kit.repository().findUser(A, "joe").orElseThrow().passwordHash();
         done(
-                users.renewPassword(
+                users.replacePasswordHash(
                         A,
                         "joe",
                         before,
-                        done(passwords.hash(PASSWORD, kit.records().realm(A).orElseThrow()))));
-        String ticket = issue(A, joe).text();
+                        done(passwords.hash(PASSWORD, kit.repository().realm(A).orElseThrow()))));
+        String ticket = issue(A, joe).token();
 
         done(users.addAlias(A, "joe", "josef"));
         assertThat(tickets.holder(A, ticket)).isPresent();
@@ -290,7 +298,7 @@ class AuthenticationRecordTest {
     void oldLocalPasswordDoesNotChangeTheSsoPassword() {
         var verification = new CompletableFuture<Boolean>();
         var delayed =
-                new PasswordHashing() {
+                new AsyncPasswordHasher() {
                     @Override
                     public CompletionStage<Map<String, Object>> hash(
                             String password, RealmRecord realm) {
@@ -306,7 +314,7 @@ class AuthenticationRecordTest {
         done(users.add(A, Map.of("username", "carol", "password", PASSWORD)));
         var change =
                 new UserOperations(operations, delayed)
-                        .by(SESSION, A)
+                        .forCaller(SESSION, A)
                         .changePassword(A, "carol", "chosen by ann", PASSWORD);
 
         done(users.update(A, "carol", LINKED_CAROL));
@@ -321,7 +329,7 @@ class AuthenticationRecordTest {
         Map<String, Object> carol =
                 Map.of("username", "carol", "sso_realm_uri", "sso", "password", PASSWORD);
 
-        assertThatThrownBy(() -> done(users.by(SESSION, A).add(A, carol)))
+        assertThatThrownBy(() -> done(users.forCaller(SESSION, A).add(A, carol)))
                 .hasMessageContaining("kept by sso");
     }
 
@@ -343,13 +351,16 @@ class AuthenticationRecordTest {
 
     @Test
     void ticketStoredByAnEarlierVersionStaysValid() {
-        Tickets.Issued issued = issue(A, login(A, "joe"));
+        TicketIssuer.IssuedTicket issued = issue(A, login(A, "joe"));
         Map<String, Object> stored = issued.ticket().claims();
-        stored.put("credentials", kit.records().find(A, "joe").orElseThrow().credentials());
+        stored.put(
+                "credentials",
+                kit.repository().findUser(A, "joe").orElseThrow().credentialsDigest());
         done(
-                operations.perform(
-                        (draft, happenings) ->
-                                draft.put(RecordId.ticket(A, "joe", "local", "", ""), stored)));
+                operations.execute(
+                        (recordTransaction, happenings) ->
+                                recordTransaction.put(
+                                        RecordId.ticket(A, "joe", "local", "", ""), stored)));
 
         assertThat(redeem(A, issued).activeRoles()).containsExactly("staff");
     }

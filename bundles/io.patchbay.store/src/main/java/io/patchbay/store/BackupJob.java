@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 
-/** A backup or a restore that somebody has asked for. Any thread. */
+/** The state of a requested backup or restore. Thread-safe. */
 final class BackupJob {
     private final String kind;
     private final String topicPrefix;
@@ -16,8 +16,8 @@ final class BackupJob {
     private volatile @Nullable String outcome;
 
     /**
-     * @param kind what it is called while it is under way
-     * @param topicPrefix what the last parts of its topics begin with
+     * @param kind the prefix of the reported status
+     * @param topicPrefix the prefix of the last component of its event topics
      */
     BackupJob(String kind, String topicPrefix, Path file, Instant started) {
         this.kind = kind;
@@ -38,17 +38,20 @@ final class BackupJob {
         return started;
     }
 
-    void end(@Nullable Throwable failure) {
+    void complete(@Nullable Throwable failure) {
         outcome = failure == null ? "" : String.valueOf(failure.getMessage());
     }
 
-    boolean isOver() {
+    boolean isDone() {
         return outcome != null;
     }
 
-    /** Whether that file cannot tell by itself how it is. */
-    boolean isAbout(Path other) {
-        return file.equals(other) && !"".equals(outcome);
+    /**
+     * Returns whether this job concerns the file and has not succeeded, so that the file itself
+     * cannot provide the status.
+     */
+    boolean isRunningOrFailedFor(Path path) {
+        return file.equals(path) && !"".equals(outcome);
     }
 
     Map<String, Object> status() {

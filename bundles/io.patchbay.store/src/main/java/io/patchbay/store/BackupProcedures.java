@@ -2,14 +2,14 @@ package io.patchbay.store;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.session.WampException;
 import io.patchbay.api.store.BackupSummary;
 import io.patchbay.api.store.Store;
 import io.patchbay.store.backup.BackupFile;
@@ -40,22 +40,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * {@code bondy.backup.*}: backups are made in and restored from one folder, whoever asks. The work
- * goes on after the answer; events tell how it ends.
+ * Implements {@code bondy.backup.*}. All backups are confined to one directory. Operations continue
+ * after the call returns and report their outcome through events.
  */
 @Component(
         name = "io.patchbay.store.backup",
         configurationPid = StoreComponent.PID,
         service = ManagementProcedures.class)
 public final class BackupProcedures implements ManagementProcedures {
-    private static final String TOPIC = "bondy.backup.";
+    private static final String TOPIC_PREFIX = "bondy.backup.";
     private static final String FILENAME = "filename";
     private static final String PATH = "path";
     private static final String STATUS = "status";
 
     private final Path base;
     private final Store store;
-    private volatile Path folder;
+    private volatile Path directory;
 
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
@@ -63,27 +63,32 @@ public final class BackupProcedures implements ManagementProcedures {
             policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable ManagementEvents events;
 
-    private volatile @Nullable BackupJob last;
+    private volatile @Nullable BackupJob lastJob;
 
     @Activate
     public BackupProcedures(
             BundleContext bundle, Map<String, Object> properties, @Reference Store store) {
         this.base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
         this.store = store;
-        this.folder = folder(properties).orElseGet(() -> folder(Map.of()).orElseThrow());
+        this.directory =
+                backupDirectory(properties)
+                        .orElseGet(() -> backupDirectory(Map.of()).orElseThrow());
     }
 
     @Modified
     void modified(Map<String, Object> properties) {
-        folder = folder(properties).orElse(folder);
+        directory = backupDirectory(properties).orElse(directory);
     }
 
-    /** Empty if the configuration is not in order, of which the store itself complains. */
-    private Optional<Path> folder(Map<String, Object> properties) {
+    /**
+     * Returns the backup directory, or empty if the configuration is invalid, which the store
+     * component logs.
+     */
+    private Optional<Path> backupDirectory(Map<String, Object> properties) {
         try {
-            Path configured = StoreSettings.of(properties, base).backupFolder();
+            Path configured = StoreSettings.of(properties, base).backupDirectory();
             return Optional.of(configured.toAbsolutePath().normalize());
-        } catch (InvalidSetting e) {
+        } catch (InvalidSettingException e) {
             return Optional.empty();
         }
     }
@@ -91,39 +96,39 @@ public final class BackupProcedures implements ManagementProcedures {
     @Override
     public Collection<ManagementProcedure> procedures() {
         return List.of(
-                onMaster("backup.create", this::create).optionally("info"),
+                onMaster("backup.create", this::create).withOptionalArgs("info"),
                 onMaster("backup.restore", this::restore, "info"),
-                onMaster("backup.status", this::status).optionally("info"));
+                onMaster("backup.status", this::status).withOptionalArgs("info"));
     }
 
     private CompletionStage<Payload> create(ManagementCall call) {
         Instant now = Instant.now();
         String name = "patchbay_backup." + now.toEpochMilli() + ".bak";
-        Path file = inside(PATH, info(call, PATH).orElse("")).resolve(name);
-        return begin(new BackupJob("backup", "", file, now), store::backup);
+        Path file = resolveInBackupDirectory(PATH, infoField(call, PATH).orElse("")).resolve(name);
+        return startJob(new BackupJob("backup", "", file, now), store::backup);
     }
 
     private CompletionStage<Payload> restore(ManagementCall call) {
-        Path file = existing(call);
-        return begin(new BackupJob("restore", "restore_", file, Instant.now()), store::restore);
+        Path file = requireExistingFile(call);
+        return startJob(new BackupJob("restore", "restore_", file, Instant.now()), store::restore);
     }
 
-    private CompletionStage<Payload> begin(
-            BackupJob job, Function<Path, CompletionStage<BackupSummary>> work) {
-        CompletableFuture<BackupSummary> done = work.apply(job.file()).toCompletableFuture();
+    private CompletionStage<Payload> startJob(
+            BackupJob job, Function<Path, CompletionStage<BackupSummary>> operation) {
+        CompletableFuture<BackupSummary> done = operation.apply(job.file()).toCompletableFuture();
         if (done.isCompletedExceptionally()) {
-            throw ManagementError.because(
+            throw ManagementError.exception(
                     ManagementError.TOO_MANY_REQUESTS,
                     String.valueOf(done.exceptionNow().getMessage()));
         }
-        last = job;
-        tell(job, "started");
+        lastJob = job;
+        publishEvent(job, "started");
         done.whenComplete(
                 (summary, failure) -> {
-                    job.end(failure);
-                    tell(job, failure == null ? "finished" : "failed");
+                    job.complete(failure);
+                    publishEvent(job, failure == null ? "finished" : "failed");
                 });
-        return answer(
+        return completed(
                 Map.of(
                         FILENAME,
                         job.file().toString(),
@@ -131,93 +136,95 @@ public final class BackupProcedures implements ManagementProcedures {
                         job.started().getEpochSecond()));
     }
 
-    private void tell(BackupJob job, String what) {
-        ManagementEvents told = events;
-        if (told != null) {
-            told.publish(
+    private void publishEvent(BackupJob job, String event) {
+        ManagementEvents publisher = events;
+        if (publisher != null) {
+            publisher.publish(
                     RealmDirectory.MASTER,
-                    Uri.of(TOPIC + job.topicPrefix() + what),
+                    Uri.of(TOPIC_PREFIX + job.topicPrefix() + event),
                     Payload.of(job.file().toString()));
         }
     }
 
-    /** What is under way, or what is known of a file. */
+    /** Returns the status of the current job or of the given file. */
     private CompletionStage<Payload> status(ManagementCall call) {
-        BackupJob job = last;
-        if (!call.has("info") || call.dict("info").isEmpty()) {
-            return answer(job == null || job.isOver() ? Map.of(STATUS, "idle") : job.status());
+        BackupJob job = lastJob;
+        if (!call.has("info") || call.dictArg("info").isEmpty()) {
+            return completed(job == null || job.isDone() ? Map.of(STATUS, "idle") : job.status());
         }
-        if (job != null && job.isAbout(inside(FILENAME, filename(call)))) {
-            return answer(job.status());
+        if (job != null
+                && job.isRunningOrFailedFor(resolveInBackupDirectory(FILENAME, filename(call)))) {
+            return completed(job.status());
         }
-        Path file = existing(call);
+        Path file = requireExistingFile(call);
         try {
-            BackupFile.Head head = BackupFile.head(file);
-            return answer(
+            BackupFile.Metadata metadata = BackupFile.readMetadata(file);
+            return completed(
                     Map.of(
                             FILENAME,
                             file.toString(),
                             "timestamp",
-                            head.created().getEpochSecond(),
+                            metadata.created().getEpochSecond(),
                             "encrypted",
-                            head.isEncrypted(),
+                            metadata.isEncrypted(),
                             "bytes",
-                            head.bytes()));
+                            metadata.bytes()));
         } catch (IOException e) {
-            throw wrong(FILENAME, "'" + file + "' is no backup: " + e.getMessage());
+            throw invalidValue(FILENAME, "cannot read backup '" + file + "': " + e.getMessage());
         }
     }
 
-    private static CompletionStage<Payload> answer(Map<String, Object> result) {
+    private static CompletionStage<Payload> completed(Map<String, Object> result) {
         return CompletableFuture.completedStage(Payload.of(result));
     }
 
-    private Path existing(ManagementCall call) {
-        Path file = inside(FILENAME, filename(call));
+    private Path requireExistingFile(ManagementCall call) {
+        Path file = resolveInBackupDirectory(FILENAME, filename(call));
         if (!Files.isRegularFile(file)) {
-            throw ManagementError.because(
-                    ManagementError.NOT_FOUND, "there is no file '" + file + "'", FILENAME);
+            throw ManagementError.exception(
+                    ManagementError.NOT_FOUND, "file '" + file + "' does not exist", FILENAME);
         }
         return file;
     }
 
     private static String filename(ManagementCall call) {
-        return info(call, FILENAME)
+        return infoField(call, FILENAME)
                 .orElseThrow(
                         () ->
-                                ManagementError.because(
+                                ManagementError.exception(
                                         ManagementError.MISSING_REQUIRED_VALUE,
                                         "'" + FILENAME + "' is missing",
                                         FILENAME));
     }
 
-    private static Optional<String> info(ManagementCall call, String member) {
-        Object value = call.has("info") ? call.dict("info").get(member) : null;
+    private static Optional<String> infoField(ManagementCall call, String field) {
+        Object value = call.has("info") ? call.dictArg("info").get(field) : null;
         return switch (value) {
             case null -> Optional.empty();
             case String text -> Optional.of(text);
             default ->
-                    throw ManagementError.because(
+                    throw ManagementError.exception(
                             ManagementError.INVALID_DATATYPE,
-                            "'" + member + "' is not a string",
-                            member);
+                            "'" + field + "' is not a string",
+                            field);
         };
     }
 
-    /** Nobody reads or writes files elsewhere by asking for backups. */
-    private Path inside(String member, String text) {
+    /** Resolves a path and rejects it if it is outside the backup directory. */
+    private Path resolveInBackupDirectory(String field, String text) {
         try {
-            Path path = folder.resolve(text).normalize();
-            if (path.startsWith(folder)) {
+            Path path = directory.resolve(text).normalize();
+            if (path.startsWith(directory)) {
                 return path;
             }
         } catch (InvalidPathException e) {
-            throw wrong(member, "'" + member + "' is no path");
+            throw invalidValue(field, "'" + field + "' is not a valid path");
         }
-        throw wrong(member, "'" + member + "' is not in the folder '" + folder + "'");
+        throw invalidValue(
+                field, "'" + field + "' is outside the backup directory '" + directory + "'");
     }
 
-    private static WampFailure wrong(String member, String message) {
-        return ManagementError.because(ManagementError.INVALID_VALUE, message, member);
+    private static WampException invalidValue(String field, String message) {
+        return ManagementError.exception(ManagementError.INVALID_VALUE, message, field);
     }
 }

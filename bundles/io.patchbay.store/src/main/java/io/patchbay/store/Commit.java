@@ -1,7 +1,7 @@
 package io.patchbay.store;
 
 import io.patchbay.api.store.Change;
-import io.patchbay.api.store.StoreFailure;
+import io.patchbay.api.store.StoreException;
 import io.patchbay.store.file.StoredRecord;
 
 import org.jspecify.annotations.Nullable;
@@ -12,22 +12,22 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
-/** Changes on their way to the disk. */
-final class Commit implements Work {
-    private static final Pattern MAP = Pattern.compile("[a-z][a-z0-9._-]{0,63}");
-    private static final int KEY_LIMIT = 1024;
+/** A validated set of changes that is queued for an atomic write. */
+final class Commit implements StoreTask {
+    private static final Pattern MAP_NAME_PATTERN = Pattern.compile("[a-z][a-z0-9._-]{0,63}");
+    private static final int MAX_KEY_LENGTH = 1024;
 
-    /** What the objects around a change, and around all of them, take. */
+    /** Estimated object overhead per change and per commit. */
     private static final int OVERHEAD_BYTES = 200;
 
     private final List<Change> changes;
     private final Map<String, byte @Nullable []> contents = new LinkedHashMap<>();
     private final CompletableFuture<Void> done = new CompletableFuture<>();
-    private final long begun = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private long bytes;
 
     /**
-     * @throws IllegalArgumentException if a name, key or value is not allowed
+     * @throws IllegalArgumentException if a map name, key or value is invalid
      */
     Commit(List<Change> changes, int valueLimit) {
         this.changes = List.copyOf(changes);
@@ -46,33 +46,33 @@ final class Commit implements Work {
     }
 
     /**
-     * @throws IllegalArgumentException if a name, key or value is not allowed
+     * @throws IllegalArgumentException if the map name, key or value is invalid
      */
     static void check(Change change, int valueLimit) {
-        checkMap(change.map());
+        checkMapName(change.map());
         String key = change.key();
-        if (key.isEmpty() || key.length() > KEY_LIMIT) {
+        if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
             throw new IllegalArgumentException(
-                    "a key of %d characters; allowed are 1 to %d"
-                            .formatted(key.length(), KEY_LIMIT));
+                    "invalid key of %d characters; the length must be 1 to %d"
+                            .formatted(key.length(), MAX_KEY_LENGTH));
         }
         byte[] value = change.value();
         if (value != null && value.length > valueLimit) {
             throw new IllegalArgumentException(
-                    "a value of %d bytes for %s; value.limit.bytes is %d"
+                    "value of %d bytes for key %s is too large; value.limit.bytes is %d"
                             .formatted(value.length, key, valueLimit));
         }
     }
 
-    /** Whether a map can have that name. Damaged records may be in maps that cannot be. */
-    static boolean isMap(String name) {
-        return MAP.matcher(name).matches();
+    /** Returns whether a map name is valid. Corrupt records may have invalid map names. */
+    static boolean isValidMapName(String name) {
+        return MAP_NAME_PATTERN.matcher(name).matches();
     }
 
-    static void checkMap(String name) {
-        if (!isMap(name)) {
+    static void checkMapName(String name) {
+        if (!isValidMapName(name)) {
             throw new IllegalArgumentException(
-                    "a map named %s; allowed is %s".formatted(name, MAP));
+                    "invalid map name %s; it must match %s".formatted(name, MAP_NAME_PATTERN));
         }
     }
 
@@ -80,7 +80,7 @@ final class Commit implements Work {
         return changes;
     }
 
-    /** By full name; null removes the record. */
+    /** Returns the record contents by full name; {@code null} denotes a removal. */
     Map<String, byte @Nullable []> contents() {
         return contents;
     }
@@ -90,21 +90,21 @@ final class Commit implements Work {
     }
 
     @Override
-    public void refuse(StoreFailure failure) {
+    public void reject(StoreException failure) {
         done.completeExceptionally(failure);
     }
 
-    /** The keys and values that it changes. */
+    /** Returns the total size of the changed keys and values. */
     long bytes() {
         return bytes;
     }
 
-    /** About what it takes in memory while it waits, in bytes. */
-    long weight() {
+    /** Estimates the memory that this commit occupies while queued. */
+    long estimatedHeapBytes() {
         return bytes + OVERHEAD_BYTES * (1L + changes.size());
     }
 
-    long nanos() {
-        return System.nanoTime() - begun;
+    long elapsedNanos() {
+        return System.nanoTime() - startNanos;
     }
 }

@@ -1,6 +1,6 @@
 package io.patchbay.store;
 
-import io.patchbay.api.store.DamagedRecord;
+import io.patchbay.api.store.CorruptRecordException;
 import io.patchbay.api.store.RecordMap;
 import io.patchbay.store.file.StoredRecord;
 
@@ -13,11 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One map in memory. Written by the store's thread alone. */
+/** The in-memory contents of one map. Modified only by the writer thread. */
 final class DurableMap implements RecordMap {
     private final String name;
     private final ConcurrentSkipListMap<String, byte[]> contents = new ConcurrentSkipListMap<>();
-    private final Set<String> damaged = ConcurrentHashMap.newKeySet();
+    private final Set<String> corruptKeys = ConcurrentHashMap.newKeySet();
     private final AtomicInteger size = new AtomicInteger();
 
     DurableMap(String name) {
@@ -33,19 +33,19 @@ final class DurableMap implements RecordMap {
     public Optional<byte[]> get(String key) {
         byte[] content = contents.get(key);
         if (content == null) {
-            if (damaged.contains(key)) {
-                throw new DamagedRecord(name, key);
+            if (corruptKeys.contains(key)) {
+                throw new CorruptRecordException(name, key);
             }
             return Optional.empty();
         }
-        return Optional.of(proven(key, content));
+        return Optional.of(verifiedValue(key, content));
     }
 
-    /** Memory fails too. */
-    private byte[] proven(String key, byte[] content) {
+    /** Verifies the checksum on every read, to detect memory corruption. */
+    private byte[] verifiedValue(String key, byte[] content) {
         var record = new StoredRecord(StoredRecord.name(name, key), content);
-        if (!record.intact()) {
-            throw new DamagedRecord(name, key);
+        if (!record.isIntact()) {
+            throw new CorruptRecordException(name, key);
         }
         return record.value();
     }
@@ -61,32 +61,32 @@ final class DurableMap implements RecordMap {
             if (!entry.getKey().startsWith(prefix)) {
                 return;
             }
-            visitor.visit(entry.getKey(), proven(entry.getKey(), entry.getValue()));
+            visitor.visit(entry.getKey(), verifiedValue(entry.getKey(), entry.getValue()));
         }
     }
 
     @Override
-    public Set<String> damaged() {
-        return Set.copyOf(damaged);
+    public Set<String> corruptKeys() {
+        return Set.copyOf(corruptKeys);
     }
 
-    int damagedCount() {
-        return damaged.size();
+    int corruptCount() {
+        return corruptKeys.size();
     }
 
-    boolean isDamaged(String key) {
-        return damaged.contains(key);
+    boolean isCorrupt(String key) {
+        return corruptKeys.contains(key);
     }
 
-    void damage(String key) {
-        damaged.add(key);
+    void markCorrupt(String key) {
+        corruptKeys.add(key);
     }
 
-    /** What is there from now on; null if nothing. */
+    /** Sets the content of a record, or removes the record if the content is {@code null}. */
     void set(String key, byte @Nullable [] content) {
-        byte[] before = content == null ? contents.remove(key) : contents.put(key, content);
-        size.addAndGet((content == null ? 0 : 1) - (before == null ? 0 : 1));
-        damaged.remove(key);
+        byte[] previous = content == null ? contents.remove(key) : contents.put(key, content);
+        size.addAndGet((content == null ? 0 : 1) - (previous == null ? 0 : 1));
+        corruptKeys.remove(key);
     }
 
     void copyTo(Collection<StoredRecord> records) {

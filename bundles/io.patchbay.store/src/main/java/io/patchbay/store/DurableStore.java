@@ -4,11 +4,11 @@ import io.patchbay.api.store.BackupSummary;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.RecordMap;
-import io.patchbay.api.store.StoreFailure;
+import io.patchbay.api.store.StoreException;
 import io.patchbay.store.backup.BackupFile;
-import io.patchbay.store.file.RecordFolder;
+import io.patchbay.store.file.IoStats;
+import io.patchbay.store.file.RecordDirectory;
 import io.patchbay.store.file.StoredRecord;
-import io.patchbay.store.file.Tally;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,79 +31,82 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /**
- * The store: all records in memory for readers, and one thread that makes changes durable. Commits
- * that come while the disk is busy share the next sync. Once the disk has failed nothing is tried
- * again: what a failed sync has written nobody knows.
+ * The local store. Reads are served from memory, and a single writer thread persists changes with
+ * group commit. An I/O failure is permanent, because the file's state after a failed fsync is
+ * unknown.
  */
 final class DurableStore implements LocalStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DurableStore.class);
     private static final long IDLE_MILLIS = 1000;
 
-    private final RecordFolder folder;
+    private final RecordDirectory directory;
     private final ConcurrentHashMap<String, DurableMap> maps;
     private final WriteQueue queue;
     private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final StoreCounters counters = new StoreCounters();
-    private final Compaction compaction = new Compaction();
-    private final Backups backups = new Backups(counters);
+    private final CompactionPolicy compaction = new CompactionPolicy();
+    private final BackupRunner backups = new BackupRunner(counters);
     private final Thread thread = new Thread(this::run, "patchbay-store");
     private volatile StoreSettings settings;
     private volatile String incarnation;
     private volatile long fileBytes;
-    private volatile long weight;
+    private volatile long liveBytes;
     private volatile @Nullable Throwable failure;
 
-    private DurableStore(StoreSettings settings, RecordFolder folder, Loader loader) {
+    private DurableStore(StoreSettings settings, RecordDirectory directory, StoreLoader loader) {
         this.settings = settings;
-        this.folder = folder;
+        this.directory = directory;
         this.maps = loader.maps();
-        this.queue = new WriteQueue(settings.waitingLimit());
-        this.incarnation = folder.incarnation();
-        counters.quarantined.add(loader.damaged());
-        measure();
+        this.queue = new WriteQueue(settings.writeQueueLimit());
+        this.incarnation = directory.incarnation();
+        counters.quarantined.add(loader.corruptCount());
+        updateSizes();
     }
 
     /**
-     * Loads all that is stored. Blocks.
+     * Opens the store and blocks until all records are loaded.
      *
-     * @throws io.patchbay.store.file.DamagedStore if more is damaged than single values
+     * @throws io.patchbay.store.file.CorruptStoreException if the corruption goes beyond individual
+     *     values
      */
     static DurableStore open(StoreSettings settings) throws IOException {
         return open(settings, "");
     }
 
     /**
-     * @param scheme put before file names, for a disk that is not the real one
+     * @param scheme an H2 file system prefix, used by tests to simulate a disk
      */
     static DurableStore open(StoreSettings settings, String scheme) throws IOException {
-        var loader = new Loader();
-        RecordFolder folder = RecordFolder.open(settings.folder(), scheme, loader);
+        var loader = new StoreLoader();
+        RecordDirectory directory = RecordDirectory.open(settings.directory(), scheme, loader);
         try {
-            loader.quarantine(folder);
-            var store = new DurableStore(settings, folder, loader);
+            loader.quarantine(directory);
+            var store = new DurableStore(settings, directory, loader);
             store.thread.start();
             return store;
         } catch (IOException | RuntimeException e) {
-            folder.abandon();
+            directory.closeImmediately();
             throw e;
         }
     }
 
-    /** Takes over limits and key; the folder stays. */
+    /** Applies new limits and the backup key. The directory does not change. */
     void configure(StoreSettings changed) {
         settings = changed;
-        queue.limit(changed.waitingLimit());
+        queue.setLimit(changed.writeQueueLimit());
     }
 
     @Override
     public RecordMap map(String name) {
-        Commit.checkMap(name);
+        Commit.checkMapName(name);
         return maps.computeIfAbsent(name, DurableMap::new);
     }
 
     @Override
     public Set<String> maps() {
-        return maps.keySet().stream().filter(Commit::isMap).collect(Collectors.toUnmodifiableSet());
+        return maps.keySet().stream()
+                .filter(Commit::isValidMapName)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     @Override
@@ -124,28 +127,28 @@ final class DurableStore implements LocalStore, AutoCloseable {
 
     private CompletionStage<Void> commit(Commit commit) {
         switch (queue.offer(commit)) {
-            case TAKEN -> {}
-            case CLOSED -> commit.refuse(stopped());
+            case ACCEPTED -> {}
+            case CLOSED -> commit.reject(stoppedException());
             case FULL -> {
                 counters.overloaded.increment();
-                commit.refuse(overloaded());
+                commit.reject(overloadedException());
             }
         }
         return commit.done().minimalCompletionStage();
     }
 
-    private StoreFailure overloaded() {
-        return new StoreFailure(
-                StoreFailure.Reason.OVERLOADED,
-                "%d bytes wait to be written; waiting.limit.bytes is %d"
-                        .formatted(queue.bytes(), settings.waitingLimit()),
+    private StoreException overloadedException() {
+        return new StoreException(
+                StoreException.Reason.OVERLOADED,
+                "the write queue is full with %d bytes; waiting.limit.bytes is %d"
+                        .formatted(queue.bytes(), settings.writeQueueLimit()),
                 null);
     }
 
-    private StoreFailure stopped() {
+    private StoreException stoppedException() {
         Throwable cause = failure;
-        return new StoreFailure(
-                StoreFailure.Reason.STOPPED,
+        return new StoreException(
+                StoreException.Reason.STOPPED,
                 cause == null
                         ? "the store is closed"
                         : "the store has failed: " + cause.getMessage(),
@@ -153,7 +156,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
     }
 
     @Override
-    public Listening listen(ChangeListener listener) {
+    public ListenerRegistration listen(ChangeListener listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
@@ -164,27 +167,27 @@ final class DurableStore implements LocalStore, AutoCloseable {
     }
 
     private void run() {
-        List<Work> work = List.of();
+        List<StoreTask> tasks = List.of();
         try {
-            while (!queue.isOver()) {
-                work = queue.take(IDLE_MILLIS);
-                perform(work);
-                compactIfDue(work.isEmpty());
-                measure();
+            while (!queue.isTerminated()) {
+                tasks = queue.take(IDLE_MILLIS);
+                process(tasks);
+                compactIfDue(tasks.isEmpty());
+                updateSizes();
             }
-            folder.close();
+            directory.close();
         } catch (Throwable e) {
-            // Whatever it is, what is on the disk is no longer known.
-            fail(e, work);
+            // After any failure, the state of the file is unknown.
+            fail(e, tasks);
         }
     }
 
-    private void perform(List<Work> work) throws Exception {
-        var commits = new ArrayList<Commit>(work.size());
-        for (Work piece : work) {
-            switch (piece) {
+    private void process(List<StoreTask> tasks) throws Exception {
+        var commits = new ArrayList<Commit>(tasks.size());
+        for (StoreTask task : tasks) {
+            switch (task) {
                 case Commit commit -> commits.add(commit);
-                case Job<?> job -> job.run();
+                case ExclusiveTask<?> exclusiveTask -> exclusiveTask.run();
             }
         }
         if (!commits.isEmpty()) {
@@ -195,17 +198,17 @@ final class DurableStore implements LocalStore, AutoCloseable {
     private void write(List<Commit> commits) throws IOException {
         var changes = new LinkedHashMap<String, byte @Nullable []>();
         commits.forEach(commit -> changes.putAll(commit.contents()));
-        Loader.release(changes, maps);
-        folder.commit(changes);
+        StoreLoader.releaseQuarantined(changes, maps);
+        directory.commit(changes);
         for (Commit commit : commits) {
-            show(commit.contents());
-            counters.committed(commit);
-            tell(commit.changes());
+            applyToMemory(commit.contents());
+            counters.recordCommit(commit);
+            notifyListeners(commit.changes());
             commit.done().complete(null);
         }
     }
 
-    private void show(Map<String, byte @Nullable []> contents) {
+    private void applyToMemory(Map<String, byte @Nullable []> contents) {
         contents.forEach(
                 (name, content) -> {
                     var record = new StoredRecord(name, new byte[0]);
@@ -216,49 +219,51 @@ final class DurableStore implements LocalStore, AutoCloseable {
                 });
     }
 
-    private void tell(List<Change> changes) {
+    private void notifyListeners(List<Change> changes) {
         for (ChangeListener listener : listeners) {
             try {
                 listener.committed(changes);
             } catch (RuntimeException | LinkageError e) {
-                // It is no fault of the store, and the others want to know.
-                LOG.error("A listener of the store failed", e);
+                // A failing listener must not stop the store or the other listeners.
+                LOG.error("A store listener failed", e);
             }
         }
     }
 
     private void compactIfDue(boolean idle) throws IOException {
-        long before = folder.fileBytes();
-        if (!compaction.isDue(before, folder.weight(), idle)) {
+        long before = directory.fileBytes();
+        if (!compaction.isDue(before, directory.liveBytes(), idle)) {
             return;
         }
-        Optional<String> trouble = folder.compact();
-        if (trouble.isEmpty()) {
+        Optional<String> error = directory.compact();
+        if (error.isEmpty()) {
             counters.compactions.increment();
         } else {
-            LOG.error("The file of records could not be written anew: {}", trouble.get());
+            LOG.error(
+                    "Store compaction failed; continuing with the current data file: {}",
+                    error.get());
         }
-        compaction.tried(folder.fileBytes());
+        compaction.recordAttempt(directory.fileBytes());
     }
 
-    private void measure() {
-        fileBytes = folder.fileBytes();
-        weight = folder.weight();
+    private void updateSizes() {
+        fileBytes = directory.fileBytes();
+        liveBytes = directory.liveBytes();
     }
 
-    private void fail(Throwable cause, List<Work> underWay) {
+    private void fail(Throwable cause, List<StoreTask> inFlight) {
         failure = cause;
         queue.close();
-        LOG.error("The store has failed and takes no more changes until it is restarted", cause);
+        LOG.error("The store has failed and rejects all writes until it is restarted", cause);
         try {
-            folder.abandon();
+            directory.closeImmediately();
         } catch (IOException | RuntimeException e) {
-            LOG.debug("The files could not even be closed", e);
+            LOG.debug("Failed to close the store files after a failure", e);
         }
-        StoreFailure stopped = stopped();
-        underWay.forEach(work -> work.refuse(stopped));
-        while (!queue.isOver()) {
-            queue.take(0).forEach(work -> work.refuse(stopped));
+        StoreException stopped = stoppedException();
+        inFlight.forEach(task -> task.reject(stopped));
+        while (!queue.isTerminated()) {
+            queue.take(0).forEach(task -> task.reject(stopped));
         }
     }
 
@@ -269,49 +274,50 @@ final class DurableStore implements LocalStore, AutoCloseable {
 
     private BackupFile.Contents writeBackup(Path file) throws Exception {
         var records = new ArrayList<StoredRecord>();
-        String history =
-                alone(
+        String snapshotIncarnation =
+                runExclusive(
                         () -> {
                             maps.values().forEach(map -> map.copyTo(records));
                             return incarnation;
                         });
-        return BackupFile.write(file, history, Instant.now(), records, settings.backupKey());
+        return BackupFile.write(
+                file, snapshotIncarnation, Instant.now(), records, settings.backupKey());
     }
 
     @Override
     public CompletionStage<BackupSummary> restore(Path file) {
-        return backups.run(file, () -> readBackup(file));
+        return backups.run(file, () -> restoreBackup(file));
     }
 
-    private BackupFile.Contents readBackup(Path file) throws Exception {
+    private BackupFile.Contents restoreBackup(Path file) throws Exception {
         var records = new LinkedHashMap<String, byte @Nullable []>();
         var contents =
                 BackupFile.read(
                         file,
                         settings.backupKey(),
                         record -> records.put(record.name(), record.content()));
-        return alone(
+        return runExclusive(
                 () -> {
-                    become(records);
+                    replaceAll(records);
                     return contents;
                 });
     }
 
-    /** Does it on the store's thread between two commits, and waits for it. */
-    private <T> T alone(Callable<T> action) throws Exception {
-        var job = new Job<>(action);
-        if (!queue.offer(job)) {
-            throw stopped();
+    /** Runs an action on the writer thread between commits and waits for its result. */
+    private <T> T runExclusive(Callable<T> action) throws Exception {
+        var exclusiveTask = new ExclusiveTask<>(action);
+        if (!queue.offer(exclusiveTask)) {
+            throw stoppedException();
         }
-        return job.done().get();
+        return exclusiveTask.done().get();
     }
 
-    /** Lets these be all the records. */
-    private void become(Map<String, byte @Nullable []> records) throws IOException {
+    /** Replaces all records in one commit and starts a new incarnation. */
+    private void replaceAll(Map<String, byte @Nullable []> records) throws IOException {
         var changes = new LinkedHashMap<String, byte @Nullable []>();
-        var present = new ArrayList<StoredRecord>();
-        maps.values().forEach(map -> map.copyTo(present));
-        for (StoredRecord record : present) {
+        var current = new ArrayList<StoredRecord>();
+        maps.values().forEach(map -> map.copyTo(current));
+        for (StoredRecord record : current) {
             byte[] next = records.get(record.name());
             if (next == null) {
                 changes.put(record.name(), null);
@@ -321,62 +327,62 @@ final class DurableStore implements LocalStore, AutoCloseable {
         }
         changes.putAll(records);
         for (DurableMap map : maps.values()) {
-            map.damaged()
+            map.corruptKeys()
                     .forEach(key -> changes.putIfAbsent(StoredRecord.name(map.name(), key), null));
         }
-        Loader.release(changes, maps);
-        folder.commitAnew(changes);
-        incarnation = folder.incarnation();
-        show(changes);
-        tell(told(changes));
+        StoreLoader.releaseQuarantined(changes, maps);
+        directory.commitWithNewIncarnation(changes);
+        incarnation = directory.incarnation();
+        applyToMemory(changes);
+        notifyListeners(toChanges(changes));
     }
 
-    private static List<Change> told(Map<String, byte @Nullable []> changes) {
-        var told = new ArrayList<Change>(changes.size());
+    private static List<Change> toChanges(Map<String, byte @Nullable []> changes) {
+        var result = new ArrayList<Change>(changes.size());
         changes.forEach(
                 (name, content) -> {
                     var record = new StoredRecord(name, content == null ? new byte[0] : content);
-                    if (Commit.isMap(record.map())) {
+                    if (Commit.isValidMapName(record.map())) {
                         byte[] value = content == null ? null : record.value();
-                        told.add(new Change(record.map(), record.key(), value));
+                        result.add(new Change(record.map(), record.key(), value));
                     }
                 });
-        return told;
+        return result;
     }
 
     StoreCounters counters() {
         return counters;
     }
 
-    Tally tally() {
-        return folder.tally();
+    IoStats ioStats() {
+        return directory.ioStats();
     }
 
     long fileBytes() {
         return fileBytes;
     }
 
-    long weight() {
-        return weight;
+    long liveBytes() {
+        return liveBytes;
     }
 
-    long waitingBytes() {
+    long queuedBytes() {
         return queue.bytes();
     }
 
-    long records() {
+    long recordCount() {
         return maps.values().stream().mapToLong(DurableMap::size).sum();
     }
 
-    long damaged() {
-        return maps.values().stream().mapToLong(DurableMap::damagedCount).sum();
+    long corruptCount() {
+        return maps.values().stream().mapToLong(DurableMap::corruptCount).sum();
     }
 
     Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
     }
 
-    /** Writes what waits, and closes the file. Blocks until that is done. */
+    /** Writes the queued commits and closes the file, blocking until that is done. */
     @Override
     public void close() {
         queue.close();

@@ -1,10 +1,10 @@
 package io.patchbay.store;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.store.LocalStore;
-import io.patchbay.store.file.DamagedStore;
+import io.patchbay.store.file.CorruptStoreException;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The store as OSGi sees it. It is loaded on a thread of its own; the {@link LocalStore} service
- * comes once that is done, and not at all if what is stored is damaged or in use.
+ * The Declarative Services component of the store. Loads the store on a separate thread and then
+ * registers the {@link LocalStore} service, unless the store is corrupt or locked.
  */
 @Component(
         name = StoreComponent.PID,
@@ -37,22 +37,25 @@ import java.util.Optional;
 public final class StoreComponent implements ReadyCheck, MetricSource {
     static final String PID = "io.patchbay.store";
 
-    /** {@code etc/io.patchbay.store.cfg}. */
+    /** The settings in {@code etc/io.patchbay.store.cfg}. */
     @ObjectClassDefinition(name = "Patchbay store")
     @interface Config {
-        @AttributeDefinition(description = "Where the files are, relative to the base directory")
+        @AttributeDefinition(
+                description = "Directory of the store files, relative to the base directory")
         String folder() default "data/store";
 
-        @AttributeDefinition(description = "The largest value, in bytes")
+        @AttributeDefinition(description = "Maximum size of a value, in bytes")
         int value_limit_bytes() default 4 << 20;
 
-        @AttributeDefinition(description = "What may wait to be written, in bytes")
+        @AttributeDefinition(description = "Maximum size of the write queue, in bytes")
         long waiting_limit_bytes() default 64 << 20;
 
-        @AttributeDefinition(description = "Where backups are, relative to the base directory")
+        @AttributeDefinition(
+                description = "Directory of the backups, relative to the base directory")
         String backup_folder() default "data/backup";
 
-        @AttributeDefinition(description = "A key of 64 hexadecimal digits, to encrypt backups")
+        @AttributeDefinition(
+                description = "File with the backup encryption key, as 64 hexadecimal digits")
         String backup_key_file() default "";
     }
 
@@ -60,10 +63,10 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
 
     private final BundleContext bundle;
     private final Path base;
-    private Thread loading = new Thread();
+    private Thread loaderThread = new Thread();
     private @Nullable StoreSettings settings;
     private volatile @Nullable DurableStore store;
-    private volatile @Nullable String trouble;
+    private volatile @Nullable String notReadyReason;
     private volatile @Nullable ServiceRegistration<LocalStore> registration;
 
     @Activate
@@ -72,26 +75,29 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
         this.base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
         try {
             load(StoreSettings.of(properties, base));
-        } catch (InvalidSetting e) {
-            trouble = e.getMessage();
+        } catch (InvalidSettingException e) {
+            notReadyReason = e.getMessage();
             LOG.error("{}; the store is not opened", e.getMessage());
         }
     }
 
-    /** Limits and key change at once. A store that could not be opened is tried again. */
+    /**
+     * Applies the limits and backup key immediately, or retries opening the store if that had
+     * failed.
+     */
     @Modified
     void modified(Map<String, Object> properties) throws InterruptedException {
         try {
             StoreSettings changed = StoreSettings.of(properties, base);
-            loading.join();
+            loaderThread.join();
             configure(changed);
-        } catch (InvalidSetting e) {
+        } catch (InvalidSettingException e) {
             LOG.error(
                     "{}; {}",
                     e.getMessage(),
                     store == null
                             ? "the store is not opened"
-                            : "the previous configuration stays in force");
+                            : "keeping the previous configuration");
         }
     }
 
@@ -102,40 +108,44 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
             return;
         }
         opened.configure(changed);
-        if (settings != null && !settings.folder().equals(changed.folder())) {
-            LOG.warn("{}: another folder takes effect at the next start", PID);
+        if (settings != null && !settings.directory().equals(changed.directory())) {
+            LOG.warn("{}: the new store directory takes effect after a restart", PID);
         }
     }
 
-    private void load(StoreSettings wanted) {
-        trouble = "the store is being loaded";
-        settings = wanted;
-        loading = new Thread(() -> open(wanted), "patchbay-store-load");
-        loading.start();
+    private void load(StoreSettings newSettings) {
+        notReadyReason = "the store is being loaded";
+        settings = newSettings;
+        loaderThread = new Thread(() -> open(newSettings), "patchbay-store-load");
+        loaderThread.start();
     }
 
-    private void open(StoreSettings wanted) {
+    private void open(StoreSettings newSettings) {
         try {
             long start = System.nanoTime();
-            DurableStore opened = DurableStore.open(wanted);
+            DurableStore opened = DurableStore.open(newSettings);
             LOG.info(
                     "Store of {} records loaded in {} ms",
-                    opened.records(),
+                    opened.recordCount(),
                     (System.nanoTime() - start) / 1_000_000);
             store = opened;
-            trouble = null;
+            notReadyReason = null;
             registration = bundle.registerService(LocalStore.class, opened, new Hashtable<>());
-        } catch (DamagedStore e) {
-            refuse("the store in " + wanted.folder() + " is damaged; the log says more", e);
+        } catch (CorruptStoreException e) {
+            onOpenFailed(
+                    "the store in "
+                            + newSettings.directory()
+                            + " is corrupt; see the log for details",
+                    e);
         } catch (IOException | RuntimeException e) {
-            refuse("the store cannot be opened: " + e.getMessage(), e);
+            onOpenFailed("the store cannot be opened: " + e.getMessage(), e);
         }
     }
 
-    private void refuse(String reason, Exception cause) {
-        trouble = reason;
-        LOG.error("{}", cause.getMessage());
-        LOG.debug("details", cause);
+    private void onOpenFailed(String reason, Exception cause) {
+        notReadyReason = reason;
+        LOG.error("Failed to open the store: {}", cause.getMessage());
+        LOG.debug("Failed to open the store", cause);
     }
 
     @Override
@@ -144,7 +154,7 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
         if (opened != null) {
             return opened.failure().map(e -> "the store has failed: " + e.getMessage());
         }
-        return Optional.ofNullable(trouble);
+        return Optional.ofNullable(notReadyReason);
     }
 
     @Override
@@ -155,10 +165,13 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
         }
     }
 
-    /** Waits until it is loaded, too: whoever comes next must find the files unused. */
+    /**
+     * Waits for loading to finish and closes the store, so that the next instance can lock the
+     * files.
+     */
     @Deactivate
     void deactivate() throws InterruptedException {
-        loading.join();
+        loaderThread.join();
         ServiceRegistration<LocalStore> registered = registration;
         if (registered != null) {
             registered.unregister();

@@ -2,7 +2,7 @@ package io.patchbay.store;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the store has done since it was opened. Any thread. */
+/** Counters of store activity since the store was opened. Thread-safe. */
 final class StoreCounters {
     final LongAdder commits = new LongAdder();
     final LongAdder commitNanos = new LongAdder();
@@ -13,9 +13,9 @@ final class StoreCounters {
     final LongAdder backups = new LongAdder();
     final LongAdder backupFailures = new LongAdder();
 
-    void committed(Commit commit) {
+    void recordCommit(Commit commit) {
         commits.increment();
-        commitNanos.add(commit.nanos());
+        commitNanos.add(commit.elapsedNanos());
         changedBytes.add(commit.bytes());
     }
 }

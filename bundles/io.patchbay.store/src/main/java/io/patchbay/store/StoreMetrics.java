@@ -2,9 +2,9 @@ package io.patchbay.store;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 
-/** The figures of a store. */
+/** Reports store metrics. */
 final class StoreMetrics {
-    private static final double NANOS = 1e9;
+    private static final double NANOS_PER_SECOND = 1e9;
 
     private final Sink sink;
 
@@ -14,71 +14,75 @@ final class StoreMetrics {
 
     static void collect(DurableStore store, Sink sink) {
         var metrics = new StoreMetrics(sink);
-        metrics.contents(store);
-        metrics.writes(store);
-        metrics.disk(store);
+        metrics.collectContents(store);
+        metrics.collectWrites(store);
+        metrics.collectIo(store);
     }
 
-    private void contents(DurableStore store) {
+    private void collectContents(DurableStore store) {
         var counters = store.counters();
-        sink.gauge("patchbay_store_records", "Records in the store", store.records());
-        sink.gauge("patchbay_store_records_bytes", "What records take", store.weight());
-        sink.gauge("patchbay_store_file_bytes", "Size of the file of records", store.fileBytes());
+        sink.gauge("patchbay_store_records", "Records in the store", store.recordCount());
+        sink.gauge(
+                "patchbay_store_records_bytes",
+                "Approximate size of all records",
+                store.liveBytes());
+        sink.gauge("patchbay_store_file_bytes", "Size of the data file", store.fileBytes());
         sink.gauge(
                 "patchbay_store_damaged_records",
-                "Records whose value is damaged and kept aside",
-                store.damaged());
+                "Corrupt records in quarantine",
+                store.corruptCount());
         sink.counter(
                 "patchbay_store_quarantined_total",
-                "Values found damaged at start",
+                "Corrupt values found at startup",
                 counters.quarantined.sum());
         sink.counter(
                 "patchbay_store_backups_total",
-                "Backups made and restored",
+                "Backup and restore operations",
                 counters.backups.sum(),
                 "outcome",
                 "done");
         sink.counter(
                 "patchbay_store_backups_total",
-                "Backups made and restored",
+                "Backup and restore operations",
                 counters.backupFailures.sum(),
                 "outcome",
                 "failed");
     }
 
-    private void writes(DurableStore store) {
+    private void collectWrites(DurableStore store) {
         var counters = store.counters();
         sink.counter(
                 "patchbay_store_commits_total", "Commits made durable", counters.commits.sum());
         sink.counter(
                 "patchbay_store_commit_seconds_total",
-                "From commit to durable, over all commits",
-                counters.commitNanos.sum() / NANOS);
+                "Total commit latency, from submission until durable",
+                counters.commitNanos.sum() / NANOS_PER_SECOND);
         sink.counter(
                 "patchbay_store_changed_bytes_total",
-                "Keys and values of changes that were made durable",
+                "Bytes of keys and values committed",
                 counters.changedBytes.sum());
         sink.counter(
                 "patchbay_store_overloaded_total",
-                "Commits refused because too much waited",
+                "Commits rejected because the write queue was full",
                 counters.overloaded.sum());
-        sink.gauge(
-                "patchbay_store_waiting_bytes", "What waits to be written", store.waitingBytes());
+        sink.gauge("patchbay_store_waiting_bytes", "Size of the write queue", store.queuedBytes());
         sink.counter(
                 "patchbay_store_compactions_total",
-                "How often the file was made smaller",
+                "Compactions of the data file",
                 counters.compactions.sum());
     }
 
-    private void disk(DurableStore store) {
-        var tally = store.tally();
-        sink.counter("patchbay_store_writes_total", "Writes to the file", tally.writes());
+    private void collectIo(DurableStore store) {
+        var ioStats = store.ioStats();
+        sink.counter("patchbay_store_writes_total", "Writes to the data file", ioStats.writes());
         sink.counter(
-                "patchbay_store_written_bytes_total", "Bytes written to the file", tally.bytes());
-        sink.counter("patchbay_store_syncs_total", "Syncs of the file", tally.syncs());
+                "patchbay_store_written_bytes_total",
+                "Bytes written to the data file",
+                ioStats.bytes());
+        sink.counter("patchbay_store_syncs_total", "Fsync calls on the data file", ioStats.syncs());
         sink.counter(
                 "patchbay_store_sync_seconds_total",
-                "Time that syncs took",
-                tally.syncNanos() / NANOS);
+                "Time spent in fsync",
+                ioStats.syncNanos() / NANOS_PER_SECOND);
     }
 }

@@ -9,48 +9,51 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What an operator configured.
+ * Validated store configuration.
  *
- * @param folder where its files are
- * @param valueLimit the largest value, in bytes
- * @param waitingLimit what may wait to be written, in bytes
- * @param backupFolder where backups are that calls make and restore
- * @param backupKey what backups are encrypted with
+ * @param directory the directory of the store files
+ * @param valueLimit the maximum size of a value, in bytes
+ * @param writeQueueLimit the maximum size of the write queue, in bytes
+ * @param backupDirectory the directory used by the backup procedures
+ * @param backupKey the backup encryption key, if any
  */
 record StoreSettings(
-        Path folder,
+        Path directory,
         int valueLimit,
-        long waitingLimit,
-        Path backupFolder,
+        long writeQueueLimit,
+        Path backupDirectory,
         Optional<BackupKey> backupKey) {
-    private static final String FOLDER = "folder";
-    private static final String BACKUP_FOLDER = "backup.folder";
+    private static final String DATA_DIR = "folder";
+    private static final String BACKUP_DIR = "backup.folder";
     private static final String KEY_FILE = "backup.key.file";
-    private static final int LIMIT_LEAST = 1024;
+    private static final int MIN_LIMIT = 1024;
 
-    /** What a page of the file takes with reason. */
-    private static final int VALUE_LIMIT_MOST = 64 << 20;
+    /** A practical upper bound for one MVStore page. */
+    private static final int MAX_VALUE_LIMIT = 64 << 20;
 
-    private static final long WAITING_LIMIT_MOST = 1L << 40;
+    private static final long MAX_WRITE_QUEUE_LIMIT = 1L << 40;
 
     /**
-     * @param base what paths are relative to
-     * @throws io.patchbay.api.config.InvalidSetting naming file, key, value and what is expected
+     * Parses and validates the configuration.
+     *
+     * @param base the directory against which relative paths are resolved
+     * @throws io.patchbay.api.config.InvalidSettingException if a value is invalid
      */
     static StoreSettings of(Map<String, ?> properties, Path base) {
         var settings = Settings.of(StoreComponent.PID, StoreComponent.Config.class, properties);
-        Path folder = settings.path(FOLDER).orElseThrow(() -> settings.invalid(FOLDER, "a path"));
+        Path directory =
+                settings.getPath(DATA_DIR).orElseThrow(() -> settings.invalid(DATA_DIR, "a path"));
         return new StoreSettings(
-                base.resolve(folder),
-                settings.integer("value.limit.bytes", LIMIT_LEAST, VALUE_LIMIT_MOST),
-                settings.number("waiting.limit.bytes", LIMIT_LEAST, WAITING_LIMIT_MOST),
+                base.resolve(directory),
+                settings.getInt("value.limit.bytes", MIN_LIMIT, MAX_VALUE_LIMIT),
+                settings.getLong("waiting.limit.bytes", MIN_LIMIT, MAX_WRITE_QUEUE_LIMIT),
                 base.resolve(
-                        settings.path(BACKUP_FOLDER)
-                                .orElseThrow(() -> settings.invalid(BACKUP_FOLDER, "a path"))),
-                settings.path(KEY_FILE).map(file -> key(base.resolve(file), settings)));
+                        settings.getPath(BACKUP_DIR)
+                                .orElseThrow(() -> settings.invalid(BACKUP_DIR, "a path"))),
+                settings.getPath(KEY_FILE).map(file -> readKey(base.resolve(file), settings)));
     }
 
-    private static BackupKey key(Path file, Settings settings) {
+    private static BackupKey readKey(Path file, Settings settings) {
         try {
             return BackupKey.read(file);
         } catch (IOException e) {

@@ -2,8 +2,8 @@ package io.patchbay.store;
 
 import io.patchbay.store.backup.BackupFile;
 import io.patchbay.store.backup.BackupKey;
-import io.patchbay.store.file.DamagedStore;
-import io.patchbay.store.file.RecordFolder;
+import io.patchbay.store.file.CorruptStoreException;
+import io.patchbay.store.file.RecordDirectory;
 import io.patchbay.store.file.Salvage;
 import io.patchbay.store.file.StoredRecord;
 
@@ -14,17 +14,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What can be done with a store while the router is stopped: {@code patchbay store}. */
+/**
+ * The {@code patchbay store} command, which checks, salvages or restores a store while the router
+ * is stopped.
+ */
 public final class StoreTool {
     private static final String USAGE =
             """
             Usage: patchbay store COMMAND
 
-              check FOLDER                         open it as the router would, and say whether it is whole
-              salvage FOLDER                       write a new file of what can be read; the old one is kept
-              restore FOLDER BACKUP [KEYFILE]      let the store be what a backup holds; the old file is kept
+              check FOLDER                         open the store as the router would and verify its integrity
+              salvage FOLDER                       copy the readable records to a new file; the old one is kept
+              restore FOLDER BACKUP [KEYFILE]      replace all records with those of a backup; the old file is kept
 
-            Exit code 0: done, 1: not done, 2: wrong arguments, 3: the store is damaged
+            Exit code 0: success, 1: failure, 2: invalid arguments, 3: the store is corrupt
             """;
 
     private final PrintStream out;
@@ -39,7 +42,7 @@ public final class StoreTool {
         System.exit(new StoreTool(System.out, System.err).run(List.of(arguments)));
     }
 
-    /** The exit code. */
+    /** Runs the command and returns the exit code. */
     int run(List<String> arguments) {
         try {
             return switch (arguments.isEmpty() ? "" : arguments.getFirst()) {
@@ -48,7 +51,7 @@ public final class StoreTool {
                 case "restore" -> restore(arguments);
                 default -> usage();
             };
-        } catch (DamagedStore e) {
+        } catch (CorruptStoreException e) {
             err.println(e.getMessage());
             return 3;
         } catch (IOException e) {
@@ -66,52 +69,53 @@ public final class StoreTool {
         return 2;
     }
 
-    private int check(Path folder) throws IOException {
-        existing(folder);
-        var damaged = new ArrayList<StoredRecord>();
+    private int check(Path directory) throws IOException {
+        requireStore(directory);
+        var corrupt = new ArrayList<StoredRecord>();
         int[] records = {0};
         try (var opened =
-                RecordFolder.open(
-                        folder,
+                RecordDirectory.open(
+                        directory,
                         record -> {
                             records[0]++;
-                            if (!record.intact()) {
-                                damaged.add(record);
+                            if (!record.isIntact()) {
+                                corrupt.add(record);
                             }
                         })) {
-            damaged.forEach(this::report);
+            corrupt.forEach(this::reportCorrupt);
             out.printf(
-                    "%d records, %d of them damaged, in %d bytes%n",
-                    records[0], damaged.size(), opened.fileBytes());
+                    "%d records, %d of them corrupt, in %d bytes%n",
+                    records[0], corrupt.size(), opened.fileBytes());
         }
-        return damaged.isEmpty() ? 0 : 3;
+        return corrupt.isEmpty() ? 0 : 3;
     }
 
-    private int salvage(Path folder) throws IOException {
-        existing(folder);
+    private int salvage(Path directory) throws IOException {
+        requireStore(directory);
         var records = new ArrayList<StoredRecord>();
-        int[] damaged = {0};
-        List<String> findings =
+        int[] corrupt = {0};
+        List<String> problems =
                 Salvage.read(
-                        folder,
+                        directory,
                         record -> {
-                            if (record.intact()) {
+                            if (record.isIntact()) {
                                 records.add(record);
                             } else {
-                                damaged[0]++;
-                                report(record);
+                                corrupt[0]++;
+                                reportCorrupt(record);
                                 records.add(record.quarantined());
                             }
                         });
-        findings.forEach(out::println);
-        if (records.isEmpty() && !findings.isEmpty()) {
-            err.println("nothing can be read; what is there was left as it is: restore a backup");
+        problems.forEach(out::println);
+        if (records.isEmpty() && !problems.isEmpty()) {
+            err.println(
+                    "no records are readable, and the store was left unchanged; restore a backup");
             return 3;
         }
-        Path file = Salvage.replace(folder, records);
+        Path file = Salvage.replace(directory, records);
         out.printf(
-                "%d records, %d of them damaged, are in %s now%n",
-                records.size(), damaged[0], file.getFileName());
+                "%d records, %d of them corrupt, written to %s%n",
+                records.size(), corrupt[0], file.getFileName());
         return 0;
     }
 
@@ -126,25 +130,25 @@ public final class StoreTool {
         };
     }
 
-    private int restore(Path folder, Path backup, Optional<BackupKey> key) throws IOException {
+    private int restore(Path directory, Path backup, Optional<BackupKey> key) throws IOException {
         var records = new ArrayList<StoredRecord>();
         try {
             BackupFile.read(backup, key, records::add);
         } catch (IOException e) {
             throw new IOException(backup + " cannot be restored: " + e.getMessage(), e);
         }
-        Path file = Salvage.replace(folder, records);
-        out.printf("%d records are in %s now%n", records.size(), file.getFileName());
+        Path file = Salvage.replace(directory, records);
+        out.printf("%d records restored to %s%n", records.size(), file.getFileName());
         return 0;
     }
 
-    private static void existing(Path folder) throws IOException {
-        if (!Salvage.isStore(folder)) {
-            throw new IOException("there is no store in " + folder);
+    private static void requireStore(Path directory) throws IOException {
+        if (!Salvage.isStore(directory)) {
+            throw new IOException("there is no store in " + directory);
         }
     }
 
-    private void report(StoredRecord record) {
-        out.printf("damaged: map %s, key %s%n", record.map(), record.key());
+    private void reportCorrupt(StoredRecord record) {
+        out.printf("corrupt: map %s, key %s%n", record.map(), record.key());
     }
 }

@@ -8,14 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** What waits for the store's thread, in order and bounded in bytes. Any thread. */
+/** The FIFO queue of the writer thread, bounded in bytes. Thread-safe. */
 final class WriteQueue {
-    /** What is written at once: enough to share the cost of a sync, not so much as to delay it. */
-    private static final long GROUP_BYTES = 4 << 20;
+    /**
+     * The size of a group commit: large enough to amortize an fsync, small enough not to delay it.
+     */
+    private static final long MAX_BATCH_BYTES = 4 << 20;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final Queue<Work> waiting = new ArrayDeque<>();
+    private final Queue<StoreTask> tasks = new ArrayDeque<>();
     private volatile long limitBytes;
     private long bytes;
     private boolean closed;
@@ -24,42 +26,45 @@ final class WriteQueue {
         this.limitBytes = limitBytes;
     }
 
-    void limit(long limitBytes) {
+    void setLimit(long limitBytes) {
         this.limitBytes = limitBytes;
     }
 
-    /** How an offer ended. */
-    enum Offered {
-        TAKEN,
+    /** The result of offering a commit. */
+    enum OfferResult {
+        ACCEPTED,
         FULL,
         CLOSED
     }
 
-    /** A single commit that is larger than the limit is taken when nothing else waits. */
-    Offered offer(Commit commit) {
+    /**
+     * Queues a commit. One that exceeds the limit by itself is accepted if no other commit is
+     * queued.
+     */
+    OfferResult offer(Commit commit) {
         lock.lock();
         try {
             if (closed) {
-                return Offered.CLOSED;
+                return OfferResult.CLOSED;
             }
-            if (bytes > 0 && bytes + commit.weight() > limitBytes) {
-                return Offered.FULL;
+            if (bytes > 0 && bytes + commit.estimatedHeapBytes() > limitBytes) {
+                return OfferResult.FULL;
             }
-            bytes += commit.weight();
-            waiting.add(commit);
+            bytes += commit.estimatedHeapBytes();
+            tasks.add(commit);
             changed.signal();
-            return Offered.TAKEN;
+            return OfferResult.ACCEPTED;
         } finally {
             lock.unlock();
         }
     }
 
-    /** Something to do between what was offered before and what comes after. False if closed. */
-    boolean offer(Job<?> job) {
+    /** Queues an exclusive task. Returns {@code false} if the queue is closed. */
+    boolean offer(ExclusiveTask<?> task) {
         lock.lock();
         try {
             if (!closed) {
-                waiting.add(job);
+                tasks.add(task);
                 changed.signal();
             }
             return !closed;
@@ -69,45 +74,45 @@ final class WriteQueue {
     }
 
     /**
-     * Waits for something to do, for so long at most.
+     * Waits for tasks up to the timeout.
      *
-     * @return one job alone, or all commits up to the next job that make a group; empty if the time
-     *     is over or the queue is closed
+     * @return one exclusive task or a batch of consecutive commits; empty on timeout or if the
+     *     queue is closed and drained
      */
-    List<Work> take(long millis) {
+    List<StoreTask> take(long timeoutMillis) {
         lock.lock();
         try {
-            long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
-            while (waiting.isEmpty() && !closed && nanos > 0) {
+            long nanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+            while (tasks.isEmpty() && !closed && nanos > 0) {
                 nanos = changed.awaitNanos(nanos);
             }
-            return group();
+            return nextBatch();
         } catch (InterruptedException e) {
-            throw new IllegalStateException("nobody interrupts this thread", e);
+            throw new IllegalStateException("the store writer thread was interrupted", e);
         } finally {
             lock.unlock();
         }
     }
 
-    private List<Work> group() {
-        var group = new ArrayList<Work>();
-        long taken = 0;
-        while (!waiting.isEmpty() && taken < GROUP_BYTES) {
-            if (waiting.peek() instanceof Job<?> && !group.isEmpty()) {
+    private List<StoreTask> nextBatch() {
+        var batch = new ArrayList<StoreTask>();
+        long batchBytes = 0;
+        while (!tasks.isEmpty() && batchBytes < MAX_BATCH_BYTES) {
+            if (tasks.peek() instanceof ExclusiveTask<?> && !batch.isEmpty()) {
                 break;
             }
-            Work next = waiting.remove();
-            group.add(next);
+            StoreTask next = tasks.remove();
+            batch.add(next);
             if (!(next instanceof Commit commit)) {
                 break;
             }
-            taken += commit.weight();
+            batchBytes += commit.estimatedHeapBytes();
         }
-        bytes -= taken;
-        return group;
+        bytes -= batchBytes;
+        return batch;
     }
 
-    /** Takes nothing more; what waits is still given out. */
+    /** Rejects further tasks. Queued tasks can still be taken. */
     void close() {
         lock.lock();
         try {
@@ -118,10 +123,10 @@ final class WriteQueue {
         }
     }
 
-    boolean isOver() {
+    boolean isTerminated() {
         lock.lock();
         try {
-            return closed && waiting.isEmpty();
+            return closed && tasks.isEmpty();
         } finally {
             lock.unlock();
         }

@@ -1,5 +1,5 @@
 /**
- * The store: records in memory, made durable by one thread in one file.
+ * The local store: in-memory records that one writer thread persists to one data file.
  *
  * <p>Private to its bundle.
  */

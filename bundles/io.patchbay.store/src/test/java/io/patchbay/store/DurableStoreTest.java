@@ -15,8 +15,8 @@ import java.util.Optional;
 
 class DurableStoreTest extends StoreContract {
     @Override
-    protected Store open(Path folder) throws Exception {
-        return DurableStore.open(settings(folder));
+    protected Store open(Path directory) throws Exception {
+        return DurableStore.open(settings(directory));
     }
 
     @Override
@@ -24,10 +24,11 @@ class DurableStoreTest extends StoreContract {
         ((DurableStore) store).close();
     }
 
-    /** As when the bundle of the listener was replaced. */
+    /** Simulates a listener whose bundle was replaced. */
     @Test
-    void aListenerWhoseClassesAreGoneHarmsNobody(@TempDir Path other) throws Exception {
-        try (var store = DurableStore.open(settings(other))) {
+    void staysWritableWhenListenerThrowsLinkageError(@TempDir Path storeDirectory)
+            throws Exception {
+        try (var store = DurableStore.open(settings(storeDirectory))) {
             store.listen(
                     changes -> {
                         throw new NoClassDefFoundError("on purpose");
@@ -43,8 +44,8 @@ class DurableStoreTest extends StoreContract {
         }
     }
 
-    static StoreSettings settings(Path folder) {
+    static StoreSettings settings(Path directory) {
         return new StoreSettings(
-                folder, 4 << 20, 64 << 20, folder.resolve("backup"), Optional.empty());
+                directory, 4 << 20, 64 << 20, directory.resolve("backup"), Optional.empty());
     }
 }

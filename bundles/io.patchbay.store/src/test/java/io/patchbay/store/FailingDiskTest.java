@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.store.Change;
-import io.patchbay.api.store.StoreFailure;
+import io.patchbay.api.store.StoreException;
 import io.patchbay.store.file.LossyDisk;
 
 import org.junit.jupiter.api.AfterEach;
@@ -22,16 +22,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 class FailingDiskTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private DurableStore store;
 
     @BeforeEach
     void open() throws IOException {
-        store = DurableStore.open(DurableStoreTest.settings(folder), LossyDisk.SCHEME);
+        store = DurableStore.open(DurableStoreTest.settings(directory), LossyDisk.SCHEME);
         put("kept").toCompletableFuture().join();
-        store.backup(folder.resolve("backup")).toCompletableFuture().join();
-        LossyDisk.loseAfter(0);
+        store.backup(directory.resolve("backup")).toCompletableFuture().join();
+        LossyDisk.losePowerAfter(0);
     }
 
     @AfterEach
@@ -41,25 +41,25 @@ class FailingDiskTest {
     }
 
     @Test
-    void nothingIsWrittenAnyMoreAndEverythingReadOn() {
+    void rejectsWritesButServesReadsAfterDiskFailure() {
         assertStopped(put("lost"));
         assertStopped(put("later"));
-        assertStopped(store.restore(folder.resolve("backup")));
+        assertStopped(store.restore(directory.resolve("backup")));
 
         assertThat(store.failure().orElseThrow())
-                .hasMessageContaining("cannot be written: power is lost");
+                .hasMessageContaining("cannot be written: simulated power loss");
         assertThat(store.map("m").get("kept")).isPresent();
         assertThat(store.map("m").get("lost")).isEmpty();
-        assertThat(store.waitingBytes()).isZero();
+        assertThat(store.queuedBytes()).isZero();
     }
 
     @Test
-    void whatWasAcknowledgedBeforeIsThereAfterARestart() throws IOException {
+    void preservesAcknowledgedWritesAfterRestart() throws IOException {
         assertStopped(put("lost"));
         store.close();
-        LossyDisk.recover(DamageTest.files(folder).getFirst(), new Random(1));
+        LossyDisk.recover(CorruptionTest.dataFiles(directory).getFirst(), new Random(1));
 
-        try (var reopened = DurableStore.open(DurableStoreTest.settings(folder))) {
+        try (var reopened = DurableStore.open(DurableStoreTest.settings(directory))) {
             assertThat(reopened.map("m").get("kept")).isPresent();
             put(reopened, "next").toCompletableFuture().join();
             assertThat(reopened.map("m").get("next")).isPresent();
@@ -67,8 +67,8 @@ class FailingDiskTest {
     }
 
     @Test
-    void aFolderThatCannotBeMadeIsNamed() throws IOException {
-        Path file = Files.createFile(folder.resolve("file"));
+    void reportsDirectoryThatCannotBeCreated() throws IOException {
+        Path file = Files.createFile(directory.resolve("file"));
 
         assertThatThrownBy(() -> DurableStore.open(DurableStoreTest.settings(file.resolve("data"))))
                 .isInstanceOf(IOException.class)
@@ -76,10 +76,10 @@ class FailingDiskTest {
     }
 
     @Test
-    void aStoreThatIsInUseIsNotTouched() {
-        assertThatThrownBy(() -> DurableStore.open(DurableStoreTest.settings(folder)))
+    void rejectsLockedStore() {
+        assertThatThrownBy(() -> DurableStore.open(DurableStoreTest.settings(directory)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(folder.toString())
+                .hasMessageContaining(directory.toString())
                 .hasMessageContaining("in use");
     }
 
@@ -97,9 +97,9 @@ class FailingDiskTest {
                 .isInstanceOf(CompletionException.class)
                 .cause()
                 .isInstanceOfSatisfying(
-                        StoreFailure.class,
+                        StoreException.class,
                         failure ->
                                 assertThat(failure.reason())
-                                        .isEqualTo(StoreFailure.Reason.STOPPED));
+                                        .isEqualTo(StoreException.Reason.STOPPED));
     }
 }

@@ -16,8 +16,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that writes is killed again and again, at any moment: what it was told to be durable is
- * there, and nothing is there that was never written. Two hundred times:
+ * Repeatedly kills a writing process at random times and verifies that all acknowledged writes
+ * survive and no unwritten value appears. To run 200 rounds:
  *
  * <pre>
  * mvn -pl bundles/io.patchbay.store -am -Dtest=KillTest -Dsurefire.failIfNoSpecifiedTests=false \
@@ -26,20 +26,20 @@ import java.util.concurrent.TimeUnit;
 class KillTest {
     private static final int ROUNDS = Integer.getInteger("kill.rounds", 4);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void noAcknowledgedWriteIsLostAndNoneInvented() throws Exception {
+    void preservesAcknowledgedWritesWhenKilled() throws Exception {
         var random = new Random();
-        Path journal = folder.resolve("journal");
-        Path store = folder.resolve("store");
+        Path journal = directory.resolve("journal");
+        Path store = directory.resolve("store");
         for (int round = 0; round < ROUNDS; round++) {
             Process writer = start(store, journal, round);
             awaitFirstWrite(journal, round, writer);
             writer.waitFor(random.nextInt(400), TimeUnit.MILLISECONDS);
             writer.destroyForcibly().waitFor();
 
-            assertKept(store, journal, round);
+            assertDurable(store, journal, round);
         }
     }
 
@@ -55,7 +55,7 @@ class KillTest {
                         journal.toString(),
                         Integer.toString(round))
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("output").toFile())
+                .redirectOutput(directory.resolve("output").toFile())
                 .start();
     }
 
@@ -67,38 +67,42 @@ class KillTest {
 
     private String output() {
         try {
-            return Files.readString(folder.resolve("output"));
+            return Files.readString(directory.resolve("output"));
         } catch (IOException e) {
             return e.toString();
         }
     }
 
-    private static void assertKept(Path store, Path journal, int round) throws IOException {
-        Map<String, Long> begun = new HashMap<>();
+    private static void assertDurable(Path store, Path journal, int round) throws IOException {
+        Map<String, Long> submitted = new HashMap<>();
         Map<String, Long> acknowledged = new HashMap<>();
-        read(journal, begun, acknowledged);
+        read(journal, submitted, acknowledged);
         try (var opened = DurableStore.open(DurableStoreTest.settings(store))) {
-            assertThat(opened.damaged()).isZero();
+            assertThat(opened.corruptCount()).isZero();
             var map = opened.map("m");
-            for (String key : begun.keySet()) {
-                long found = map.get(key).map(KillTest::number).orElse(0L);
-                assertThat(found)
+            for (String key : submitted.keySet()) {
+                long actual = map.get(key).map(KillTest::number).orElse(0L);
+                assertThat(actual)
                         .as("%s after round %d", key, round)
-                        .isBetween(acknowledged.getOrDefault(key, 0L), begun.get(key));
+                        .isBetween(acknowledged.getOrDefault(key, 0L), submitted.get(key));
             }
-            map.forEach("", (key, value) -> assertThat(begun).containsKey(key));
+            map.forEach("", (key, value) -> assertThat(submitted).containsKey(key));
         }
-        assertThat(DamageTest.files(store)).as("after round %d", round).hasSize(1);
+        assertThat(CorruptionTest.dataFiles(store)).as("after round %d", round).hasSize(1);
     }
 
-    /** Lines of two kinds: -round:key:number was begun, +round:key:number was acknowledged. */
-    private static void read(Path journal, Map<String, Long> begun, Map<String, Long> acknowledged)
+    /**
+     * Parses the journal: {@code -round:key:number} is a submitted write, {@code +round:key:number}
+     * an acknowledged one.
+     */
+    private static void read(
+            Path journal, Map<String, Long> submitted, Map<String, Long> acknowledged)
             throws IOException {
         String text = Files.readString(journal, StandardCharsets.ISO_8859_1);
         List<String> lines = text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
         for (String line : lines) {
             String[] parts = line.substring(1).split(":");
-            var numbers = line.startsWith("+") ? acknowledged : begun;
+            var numbers = line.startsWith("+") ? acknowledged : submitted;
             numbers.merge(parts[1], Long.parseLong(parts[2]), Math::max);
         }
     }

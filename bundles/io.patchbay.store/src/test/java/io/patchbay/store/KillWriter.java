@@ -11,10 +11,13 @@ import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes as fast as it can until it is killed, and keeps a journal of what it was told. */
+/**
+ * A process that writes continuously until it is killed and journals each submission and
+ * acknowledgment.
+ */
 final class KillWriter {
     private static final int KEYS = 500;
-    private static final int UNDER_WAY = 50;
+    private static final int MAX_IN_FLIGHT = 50;
 
     private KillWriter() {}
 
@@ -23,27 +26,27 @@ final class KillWriter {
         String round = arguments[2];
         var store = DurableStore.open(DurableStoreTest.settings(Path.of(arguments[0])));
         var random = new Random();
-        // Numbers rise over all rounds.
+        // Numbers increase across rounds.
         var number = new AtomicLong(Long.parseLong(round) * 1_000_000_000L);
-        var permits = new Semaphore(UNDER_WAY);
+        var permits = new Semaphore(MAX_IN_FLIGHT);
         while (true) {
             permits.acquire();
             String entry = round + ":key" + random.nextInt(KEYS) + ":" + number.incrementAndGet();
             String[] parts = entry.split(":");
-            note(journal, "-" + entry);
+            append(journal, "-" + entry);
             String value = parts[2] + " ".repeat(random.nextInt(2000));
             var change = Change.put("m", parts[1], value.getBytes(StandardCharsets.US_ASCII));
             store.commit(List.of(change))
                     .thenRun(
                             () -> {
-                                note(journal, "+" + entry);
+                                append(journal, "+" + entry);
                                 permits.release();
                             });
         }
     }
 
-    /** One write each: what was written before the kill is in the file. */
-    private static void note(FileOutputStream journal, String line) {
+    /** Appends a line with a single unbuffered write, so that it survives the kill. */
+    private static void append(FileOutputStream journal, String line) {
         try {
             journal.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {

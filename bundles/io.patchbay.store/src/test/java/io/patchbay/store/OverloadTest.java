@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.store.Change;
-import io.patchbay.api.store.StoreFailure;
+import io.patchbay.api.store.StoreException;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,16 +19,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 
-/** More is written than the disk takes. */
+/** Tests back-pressure when commits arrive faster than they can be written. */
 class OverloadTest {
     private static final long LIMIT = 100_000;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
-    private final CountDownLatch disk = new CountDownLatch(1);
+    private final CountDownLatch releaseWriter = new CountDownLatch(1);
     private DurableStore store;
 
-    /** A disk that takes its time: the store's thread waits in a listener. */
+    /** Simulates a slow disk by blocking the writer thread in a listener. */
     @BeforeEach
     void stall() throws Exception {
         store = DurableStore.open(settings(LIMIT));
@@ -36,7 +36,7 @@ class OverloadTest {
         store.listen(
                 changes -> {
                     stalled.countDown();
-                    await(disk);
+                    await(releaseWriter);
                 });
         store.commit(List.of(Change.put("m", "first", new byte[1])));
         await(stalled);
@@ -44,37 +44,37 @@ class OverloadTest {
 
     @AfterEach
     void close() {
-        disk.countDown();
+        releaseWriter.countDown();
         store.close();
     }
 
     @Test
-    void whatIsTooMuchIsRefusedAtOnceAndTheRestIsWritten() {
-        List<CompletableFuture<Void>> taken = fill(Change.put("m", "key", new byte[1000]));
-        assertThat(taken.size()).isBetween(50, 100);
-        assertThat(store.waitingBytes()).isLessThanOrEqualTo(LIMIT);
+    void rejectsExcessCommitsAndWritesQueuedOnes() {
+        List<CompletableFuture<Void>> accepted = fill(Change.put("m", "key", new byte[1000]));
+        assertThat(accepted.size()).isBetween(50, 100);
+        assertThat(store.queuedBytes()).isLessThanOrEqualTo(LIMIT);
         assertThat(store.counters().overloaded.sum()).isEqualTo(1);
         assertThat(store.map("m").get("key")).isEmpty();
 
-        disk.countDown();
+        releaseWriter.countDown();
 
-        CompletableFuture.allOf(taken.toArray(CompletableFuture[]::new)).join();
+        CompletableFuture.allOf(accepted.toArray(CompletableFuture[]::new)).join();
         store.commit(List.of(Change.put("m", "later", new byte[1000])))
                 .toCompletableFuture()
                 .join();
         assertThat(store.map("m").get("later")).isPresent();
-        assertThat(store.waitingBytes()).isZero();
+        assertThat(store.queuedBytes()).isZero();
     }
 
     @Test
-    void smallChangesAndEmptyCommitsAreBoundedToo() {
+    void countsSmallAndEmptyCommitsTowardsLimit() {
         assertThat(fill(Change.remove("m", "k"))).hasSizeLessThan(1000);
 
-        assertRefused(store.commit(List.of()).toCompletableFuture(), LIMIT);
+        assertRejected(store.commit(List.of()).toCompletableFuture(), LIMIT);
     }
 
     @Test
-    void aLimitThatIsChangedIsInForceAtOnce() {
+    void appliesNewLimitImmediately() {
         fill(Change.put("m", "key", new byte[1000]));
 
         store.configure(settings(2 * LIMIT));
@@ -86,35 +86,35 @@ class OverloadTest {
         return fill(change, LIMIT);
     }
 
-    /** Commits it until it is refused; what was taken. */
+    /** Commits the change until it is rejected and returns the accepted commits. */
     private List<CompletableFuture<Void>> fill(Change change, long limit) {
-        var taken = new ArrayList<CompletableFuture<Void>>();
+        var accepted = new ArrayList<CompletableFuture<Void>>();
         while (true) {
             var stage = store.commit(List.of(change)).toCompletableFuture();
             if (stage.isDone()) {
-                assertRefused(stage, limit);
-                return taken;
+                assertRejected(stage, limit);
+                return accepted;
             }
-            taken.add(stage);
+            accepted.add(stage);
         }
     }
 
-    private static void assertRefused(CompletableFuture<Void> stage, long limit) {
+    private static void assertRejected(CompletableFuture<Void> stage, long limit) {
         assertThat(stage).isDone();
         assertThatThrownBy(stage::join)
                 .isInstanceOf(CompletionException.class)
                 .cause()
                 .hasMessageContaining("waiting.limit.bytes is " + limit)
                 .isInstanceOfSatisfying(
-                        StoreFailure.class,
+                        StoreException.class,
                         failure ->
                                 assertThat(failure.reason())
-                                        .isEqualTo(StoreFailure.Reason.OVERLOADED));
+                                        .isEqualTo(StoreException.Reason.OVERLOADED));
     }
 
-    private StoreSettings settings(long waitingLimit) {
+    private StoreSettings settings(long writeQueueLimit) {
         return new StoreSettings(
-                folder, 4 << 20, waitingLimit, folder.resolve("backup"), Optional.empty());
+                directory, 4 << 20, writeQueueLimit, directory.resolve("backup"), Optional.empty());
     }
 
     private static void await(CountDownLatch latch) {

@@ -17,64 +17,71 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 
-/** What records cost. {@code distribution/docs/store.md} says how to ask for more. */
+/**
+ * Measures heap use and write amplification. See {@code distribution/docs/store.md} for larger
+ * runs.
+ */
 class ScaleTest {
     private static final Logger LOG = LoggerFactory.getLogger(ScaleTest.class);
     private static final int RECORDS = Integer.getInteger("scale.records", 20_000);
     private static final int COMMITS = Integer.getInteger("scale.commits", 500);
     private static final int VALUE_BYTES = Integer.getInteger("scale.value.bytes", 200);
-    private static final int TOGETHER = 64;
+    private static final int CONCURRENCY = 64;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private final Random random = new Random(1);
 
     @Test
-    void aRecordTakesLittleMemory() throws IOException {
+    void boundsHeapPerRecord() throws IOException {
         fillAndClose();
         long before = usedHeap();
         long start = System.nanoTime();
 
         try (var store = open()) {
             long millis = (System.nanoTime() - start) / 1_000_000;
-            long each = (usedHeap() - before) / RECORDS;
-            LOG.info("{} records: {} ms to load, {} bytes of heap each", RECORDS, millis, each);
-            assertThat(store.records()).isEqualTo(RECORDS);
-            assertThat(each).isLessThan(600);
+            long bytesPerRecord = (usedHeap() - before) / RECORDS;
+            LOG.info(
+                    "{} records: {} ms to load, {} bytes of heap each",
+                    RECORDS,
+                    millis,
+                    bytesPerRecord);
+            assertThat(store.recordCount()).isEqualTo(RECORDS);
+            assertThat(bytesPerRecord).isLessThan(600);
         }
     }
 
     @Test
-    void aCommitWritesLittleMoreThanWhatIsChanged() throws IOException {
+    void boundsWriteAmplification() throws IOException {
         try (var store = open()) {
             fill(store);
 
             assertThat(writtenPerCommit(store, 1)).isLessThan(50_000);
-            assertThat(writtenPerCommit(store, TOGETHER)).isLessThan(15_000);
+            assertThat(writtenPerCommit(store, CONCURRENCY)).isLessThan(15_000);
         }
     }
 
-    /** Commits that change one record each, so many under way at a time. */
-    private long writtenPerCommit(DurableStore store, int together) {
-        long before = store.tally().bytes();
+    /** Returns the bytes written per single-record commit at the given concurrency. */
+    private long writtenPerCommit(DurableStore store, int concurrency) {
+        long before = store.ioStats().bytes();
         long start = System.nanoTime();
-        int commits = COMMITS * together;
+        int commits = COMMITS * concurrency;
         for (int i = 0; i < COMMITS; i++) {
             var stages = new ArrayList<CompletableFuture<Void>>();
-            for (int j = 0; j < together; j++) {
+            for (int j = 0; j < concurrency; j++) {
                 stages.add(put(store, random.nextInt(RECORDS)));
             }
             CompletableFuture.allOf(stages.toArray(CompletableFuture[]::new)).join();
         }
         double seconds = (System.nanoTime() - start) / 1e9;
-        long each = (store.tally().bytes() - before) / commits;
+        long bytesPerCommit = (store.ioStats().bytes() - before) / commits;
         LOG.info(
-                "{} records, {} commits under way: {} bytes written for each, {} a second",
+                "{} records, {} commits in flight: {} bytes written per commit, {} commits/s",
                 RECORDS,
-                together,
-                each,
+                concurrency,
+                bytesPerCommit,
                 Math.round(commits / seconds));
-        return each;
+        return bytesPerCommit;
     }
 
     private void fillAndClose() throws IOException {
@@ -102,7 +109,7 @@ class ScaleTest {
     }
 
     private DurableStore open() throws IOException {
-        return DurableStore.open(DurableStoreTest.settings(folder));
+        return DurableStore.open(DurableStoreTest.settings(directory));
     }
 
     private static long usedHeap() {

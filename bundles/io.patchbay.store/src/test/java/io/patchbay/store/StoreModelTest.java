@@ -25,11 +25,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Whatever is done with the store, it says what a map in memory would. */
+/** A model-based test that compares the store with in-memory maps. */
 class StoreModelTest {
     private static final List<String> MAPS = List.of("users", "grants");
 
-    /** One thing to do: commits that are sent without waiting for each other, then maybe more. */
+    /**
+     * A batch of pipelined commits, optionally followed by a backup and restore, and by a reopen.
+     */
     record Step(List<List<Change>> commits, boolean reopen, boolean backup) {}
 
     @Provide
@@ -54,25 +56,25 @@ class StoreModelTest {
     }
 
     @Property(tries = 20)
-    void theStoreSaysWhatAMapWould(@ForAll("steps") List<Step> steps) throws Exception {
-        Path folder = Files.createTempDirectory("store");
+    void matchesInMemoryModel(@ForAll("steps") List<Step> steps) throws Exception {
+        Path directory = Files.createTempDirectory("store");
         Map<String, TreeMap<String, byte[]>> model = model();
-        var store = open(folder);
+        var store = open(directory);
         try {
             for (Step step : steps) {
                 commit(store, step.commits(), model);
                 if (step.backup()) {
-                    backUpSpoilAndRestore(store, folder);
+                    backUpModifyAndRestore(store, directory);
                 }
                 if (step.reopen()) {
                     store.close();
-                    store = open(folder);
+                    store = open(directory);
                 }
-                assertSame(store, model);
+                assertMatchesModel(store, model);
             }
         } finally {
             store.close();
-            delete(folder);
+            delete(directory);
         }
     }
 
@@ -91,8 +93,9 @@ class StoreModelTest {
         }
     }
 
-    private static void backUpSpoilAndRestore(DurableStore store, Path folder) throws IOException {
-        Path backup = folder.resolve("backup");
+    private static void backUpModifyAndRestore(DurableStore store, Path directory)
+            throws IOException {
+        Path backup = directory.resolve("backup");
         store.backup(backup).toCompletableFuture().join();
         store.commit(
                 List.of(Change.put("users", "key0", new byte[9]), Change.remove("users", "key1")));
@@ -100,14 +103,15 @@ class StoreModelTest {
         Files.delete(backup);
     }
 
-    private static void assertSame(DurableStore store, Map<String, TreeMap<String, byte[]>> model) {
+    private static void assertMatchesModel(
+            DurableStore store, Map<String, TreeMap<String, byte[]>> model) {
         for (String name : MAPS) {
             RecordMap map = store.map(name);
-            var found = new TreeMap<String, String>();
-            map.forEach("", (key, value) -> found.put(key, Arrays.toString(value)));
+            var actual = new TreeMap<String, String>();
+            map.forEach("", (key, value) -> actual.put(key, Arrays.toString(value)));
             var expected = new TreeMap<String, String>();
             model.get(name).forEach((key, value) -> expected.put(key, Arrays.toString(value)));
-            assertThat(found).isEqualTo(expected);
+            assertThat(actual).isEqualTo(expected);
             assertThat(map.size()).isEqualTo(expected.size());
         }
     }
@@ -116,12 +120,12 @@ class StoreModelTest {
         return Map.of("users", new TreeMap<>(), "grants", new TreeMap<>());
     }
 
-    private static DurableStore open(Path folder) throws IOException {
-        return DurableStore.open(DurableStoreTest.settings(folder.resolve("store")));
+    private static DurableStore open(Path directory) throws IOException {
+        return DurableStore.open(DurableStoreTest.settings(directory.resolve("store")));
     }
 
-    static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }

@@ -3,7 +3,7 @@ package io.patchbay.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,17 +19,17 @@ class StoreSettingsTest {
     @TempDir Path base;
 
     @Test
-    void whatIsNotConfiguredHasItsDefault() {
+    void usesDefaultsForMissingKeys() {
         var settings = StoreSettings.of(Map.of(), base);
 
-        assertThat(settings.folder()).isEqualTo(base.resolve("data/store"));
+        assertThat(settings.directory()).isEqualTo(base.resolve("data/store"));
         assertThat(settings.valueLimit()).isEqualTo(4 << 20);
-        assertThat(settings.waitingLimit()).isEqualTo(64 << 20);
+        assertThat(settings.writeQueueLimit()).isEqualTo(64 << 20);
         assertThat(settings.backupKey()).isEmpty();
     }
 
     @Test
-    void valuesMayBeTextOrOfTheirType() throws IOException {
+    void acceptsStringAndTypedValues() throws IOException {
         Files.writeString(base.resolve("key"), "ab".repeat(32));
         var settings =
                 StoreSettings.of(
@@ -44,34 +44,34 @@ class StoreSettingsTest {
                                 "key"),
                         base);
 
-        assertThat(settings.folder()).isEqualTo(base.resolve("elsewhere"));
+        assertThat(settings.directory()).isEqualTo(base.resolve("elsewhere"));
         assertThat(settings.valueLimit()).isEqualTo(2048);
-        assertThat(settings.waitingLimit()).isEqualTo(4096);
+        assertThat(settings.writeQueueLimit()).isEqualTo(4096);
         assertThat(settings.backupKey()).isPresent();
     }
 
     @ParameterizedTest
     @CsvSource({
         "folder,              '',            a path",
-        "value.limit.bytes,   big,           a whole number from 1024 to 67108864",
-        "value.limit.bytes,   1023,          a whole number from 1024",
-        "value.limit.bytes,   67108865,      a whole number from 1024 to 67108864",
-        "waiting.limit.bytes, -1,            a whole number from 1024 to 1099511627776",
-        "waiting.limit.bytes, 1099511627777, a whole number from 1024 to 1099511627776",
+        "value.limit.bytes,   big,           an integer from 1024 to 67108864",
+        "value.limit.bytes,   1023,          an integer from 1024",
+        "value.limit.bytes,   67108865,      an integer from 1024 to 67108864",
+        "waiting.limit.bytes, -1,            an integer from 1024 to 1099511627776",
+        "waiting.limit.bytes, 1099511627777, an integer from 1024 to 1099511627776",
         "backup.key.file,     missing,       a readable file with a key: ",
     })
-    void aBadValueIsToldWithFileKeyValueAndExpectation(String key, String value, String expected) {
-        assertTold(key, value, expected);
+    void reportsInvalidValueWithKeyAndExpectation(String key, String value, String expected) {
+        assertInvalid(key, value, expected);
     }
 
     @Test
-    void aPathThatIsNoneIsTold() {
-        assertTold("folder", "a\0b", "a path");
-        assertTold("backup.key.file", "a\0b", "a path");
+    void rejectsInvalidPath() {
+        assertInvalid("folder", "a\0b", "a path");
+        assertInvalid("backup.key.file", "a\0b", "a path");
     }
 
     @Test
-    void aKeyFileThatHoldsNoKeyIsNamedAndNotQuoted() throws IOException {
+    void reportsInvalidKeyFileWithoutItsContent() throws IOException {
         Files.writeString(base.resolve("key"), "my password");
 
         assertThatThrownBy(() -> settings("backup.key.file", "key"))
@@ -80,9 +80,9 @@ class StoreSettingsTest {
                 .hasMessageNotContaining("my password");
     }
 
-    private void assertTold(String key, String value, String expected) {
+    private void assertInvalid(String key, String value, String expected) {
         assertThatThrownBy(() -> settings(key, value))
-                .isInstanceOf(InvalidSetting.class)
+                .isInstanceOf(InvalidSettingException.class)
                 .hasMessageStartingWith("io.patchbay.store: " + key + " = " + value + ": ")
                 .hasMessageContaining("expected " + expected);
     }

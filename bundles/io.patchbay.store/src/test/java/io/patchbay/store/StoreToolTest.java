@@ -21,12 +21,12 @@ import java.util.Map;
 class StoreToolTest {
     @TempDir Path base;
 
-    private final ByteArrayOutputStream said = new ByteArrayOutputStream();
-    private Path folder = Path.of("");
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private Path directory = Path.of("");
 
     @BeforeEach
     void writeStore() throws IOException {
-        folder = base.resolve("store");
+        directory = base.resolve("store");
         Files.writeString(base.resolve("key"), "ab".repeat(32));
         try (var store = open()) {
             put(store, "1");
@@ -34,78 +34,78 @@ class StoreToolTest {
     }
 
     @Test
-    void aStoreThatIsWholeIsFoundWhole() {
-        assertThat(run("check", folder)).isZero();
+    void checkPassesForIntactStore() {
+        assertThat(run("check", directory)).isZero();
 
-        assertThat(said()).contains("1 records, 0 of them damaged");
+        assertThat(output()).contains("1 records, 0 of them corrupt");
     }
 
     @Test
-    void aBackupIsRestoredAndWhatWasThereIsKept() throws IOException {
+    void restoresBackupAndKeepsOldFile() throws IOException {
         Path backup = backUpAndChange();
-        Path before = DamageTest.files(folder).getFirst();
-        byte[] kept = Files.readAllBytes(before);
+        Path originalFile = CorruptionTest.dataFiles(directory).getFirst();
+        byte[] originalBytes = Files.readAllBytes(originalFile);
 
-        assertThat(run("restore", folder, backup, base.resolve("key"))).isZero();
+        assertThat(run("restore", directory, backup, base.resolve("key"))).isZero();
 
-        assertThat(said()).contains("1 records are in store-");
-        assertThat(before).hasBinaryContent(kept);
+        assertThat(output()).contains("1 records restored to store-");
+        assertThat(originalFile).hasBinaryContent(originalBytes);
         assertThat(value()).isEqualTo("1");
-        assertThat(before).hasBinaryContent(kept);
+        assertThat(originalFile).hasBinaryContent(originalBytes);
     }
 
     @Test
-    void aBackupIsRestoredToAnEmptyFolder() throws IOException {
+    void restoresBackupIntoEmptyDirectory() throws IOException {
         Path backup = backUpAndChange();
-        folder = base.resolve("elsewhere");
+        directory = base.resolve("elsewhere");
 
-        assertThat(run("restore", folder, backup, base.resolve("key"))).isZero();
+        assertThat(run("restore", directory, backup, base.resolve("key"))).isZero();
 
         assertThat(value()).isEqualTo("1");
     }
 
     @Test
-    void aBackupThatCannotBeReadChangesNothing() throws IOException {
+    void leavesStoreUnchangedWhenBackupIsUnreadable() throws IOException {
         Path backup = backUpAndChange();
 
-        assertThat(run("restore", folder, backup)).isEqualTo(1);
-        assertThat(said()).contains(backup + " cannot be restored", "encrypted", "no key");
-        assertThat(run("restore", folder, base.resolve("missing"))).isEqualTo(1);
-        assertThat(said()).contains("missing cannot be restored");
-        assertThat(run("restore", folder, backup, base.resolve("nokey"))).isEqualTo(1);
-        assertThat(said()).contains("nokey does not exist");
+        assertThat(run("restore", directory, backup)).isEqualTo(1);
+        assertThat(output()).contains(backup + " cannot be restored", "encrypted", "no key");
+        assertThat(run("restore", directory, base.resolve("missing"))).isEqualTo(1);
+        assertThat(output()).contains("missing cannot be restored");
+        assertThat(run("restore", directory, backup, base.resolve("nokey"))).isEqualTo(1);
+        assertThat(output()).contains("nokey does not exist");
 
         assertThat(value()).isEqualTo("2");
     }
 
     @Test
-    void aStoreThatIsInUseIsNotTouched() throws IOException {
+    void rejectsLockedStore() throws IOException {
         Path backup = backUpAndChange();
         try (var store = open()) {
             for (String command : List.of("check", "salvage")) {
-                assertThat(run(command, folder)).isEqualTo(1);
-                assertThat(said()).contains("in use");
+                assertThat(run(command, directory)).isEqualTo(1);
+                assertThat(output()).contains("in use");
             }
-            assertThat(run("restore", folder, backup, base.resolve("key"))).isEqualTo(1);
-            assertThat(said()).contains("in use");
+            assertThat(run("restore", directory, backup, base.resolve("key"))).isEqualTo(1);
+            assertThat(output()).contains("in use");
             put(store, "3");
         }
         assertThat(value()).isEqualTo("3");
     }
 
     @Test
-    void whereThereIsNoStoreNoneIsMade() {
-        folder = base.resolve("nothing");
+    void doesNotCreateMissingStore() {
+        directory = base.resolve("nothing");
         for (String command : List.of("check", "salvage")) {
-            assertThat(run(command, folder)).isEqualTo(1);
-            assertThat(said()).contains("there is no store in " + folder);
+            assertThat(run(command, directory)).isEqualTo(1);
+            assertThat(output()).contains("there is no store in " + directory);
         }
-        assertThat(folder).doesNotExist();
+        assertThat(directory).doesNotExist();
     }
 
     @Test
-    void wrongArgumentsAreAnsweredWithTheRightOnes() {
-        for (List<String> wrong :
+    void printsUsageForInvalidArguments() {
+        for (List<String> invalid :
                 List.of(
                         List.<String>of(),
                         List.of("help"),
@@ -113,8 +113,9 @@ class StoreToolTest {
                         List.of("salvage", "a", "b"),
                         List.of("restore", "a"),
                         List.of("restore", "a", "b", "c", "d"))) {
-            assertThat(tool().run(wrong)).as("%s", wrong).isEqualTo(2);
-            assertThat(said()).contains("check FOLDER", "salvage FOLDER", "restore FOLDER BACKUP");
+            assertThat(tool().run(invalid)).as("%s", invalid).isEqualTo(2);
+            assertThat(output())
+                    .contains("check FOLDER", "salvage FOLDER", "restore FOLDER BACKUP");
         }
     }
 
@@ -136,18 +137,18 @@ class StoreToolTest {
     }
 
     private StoreTool tool() {
-        said.reset();
-        var stream = new PrintStream(said, true, StandardCharsets.UTF_8);
+        output.reset();
+        var stream = new PrintStream(output, true, StandardCharsets.UTF_8);
         return new StoreTool(stream, stream);
     }
 
-    private String said() {
-        return said.toString(StandardCharsets.UTF_8);
+    private String output() {
+        return output.toString(StandardCharsets.UTF_8);
     }
 
     private DurableStore open() throws IOException {
         Map<String, Object> properties =
-                Map.of("folder", folder.toString(), "backup.key.file", "key");
+                Map.of("folder", directory.toString(), "backup.key.file", "key");
         return DurableStore.open(StoreSettings.of(properties, base));
     }
 

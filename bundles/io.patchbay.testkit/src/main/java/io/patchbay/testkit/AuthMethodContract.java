@@ -3,15 +3,15 @@ package io.patchbay.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.auth.Conversation;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
@@ -21,48 +21,48 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 import java.util.Map;
 
-/** What holds for every method that challenges its clients. */
+/** Contract tests for authentication methods that send a challenge. */
 public abstract class AuthMethodContract {
-    /** The session that clients would have. */
+    /** The session ID in all authentication requests. */
     protected static final long SESSION = 4711;
 
-    /** The method, as it is deployed. */
+    /** Returns the method under test, configured as in production. */
     protected abstract AuthMethod method();
 
-    /** What it is called. */
+    /** Returns the expected {@code authmethod} name. */
     protected abstract String name();
 
-    /** A user of the name {@code joe} with all that the method needs. */
+    /** Returns a user named {@code joe} with all credentials that the method requires. */
     protected abstract TestPrincipal user();
 
-    /** A user of that name that does not have it. */
-    protected TestPrincipal userWithout() {
-        return user().having(List.of());
+    /** Returns the same user without those credentials. */
+    protected TestPrincipal userWithoutCredentials() {
+        return user().withCredentials(List.of());
     }
 
-    /** {@code HELLO.Details} of a client that wants to be that user. */
+    /** Returns the {@code HELLO.Details} of a client that claims to be that user. */
     protected Dict hello() {
         return Dict.of("authid", "joe");
     }
 
-    /** What the client of that user says to a challenge. */
-    protected abstract Answer answer(Dict challenge);
+    /** Computes that user's correct response to a challenge. */
+    protected abstract AuthResponse respond(Dict challenge);
 
-    /** AUTHENTICATE. */
-    public record Answer(String signature, Dict extra) {}
+    /** The contents of an AUTHENTICATE message. */
+    public record AuthResponse(String signature, Dict extra) {}
 
-    protected final Conversation begin(Principal principal) {
+    protected final AuthExchange begin(Principal principal) {
         return begin(principal, hello());
     }
 
-    protected final Conversation begin(Principal principal, Dict details) {
+    protected final AuthExchange begin(Principal principal, Dict details) {
         return method().begin(
                         new AuthRequest(
                                 Uri.of("realm1"), SESSION, details, TestClient.local(), principal));
     }
 
-    /** Of a client over TLS. */
-    protected final Conversation overTls(Dict details, String binding, byte[] channel) {
+    /** Begins an exchange on a TLS connection with the given channel binding. */
+    protected final AuthExchange beginOverTls(Dict details, String binding, byte[] bindingData) {
         ConnectionInfo local = TestClient.local();
         var connection =
                 new ConnectionInfo(
@@ -71,34 +71,41 @@ public abstract class AuthMethodContract {
                         local.remote(),
                         true,
                         List.of(),
-                        Map.of(binding, channel));
+                        Map.of(binding, bindingData));
         return method().begin(
                         new AuthRequest(Uri.of("realm1"), SESSION, details, connection, user()));
     }
 
-    /** Nobody is asked anything who says that in HELLO. */
-    protected final void assertInvalid(Dict details, String... told) {
+    /**
+     * Asserts that the HELLO details are rejected before any challenge, with a message that
+     * contains all fragments.
+     */
+    protected final void assertInvalid(Dict details, String... expectedFragments) {
         assertThatThrownBy(() -> begin(user(), details))
-                .isInstanceOf(InvalidOption.class)
-                .hasMessageContainingAll(told);
+                .isInstanceOf(InvalidOptionException.class)
+                .hasMessageContainingAll(expectedFragments);
     }
 
-    /** The challenge that a client gets. */
-    protected static Dict challenge(Conversation conversation) {
-        AuthOutcome outcome = conversation.start().toCompletableFuture().join();
+    /**
+     * Starts the exchange, asserts that it sends a challenge and returns {@code CHALLENGE.Extra}.
+     */
+    protected static Dict challenge(AuthExchange exchange) {
+        AuthOutcome outcome = exchange.start().toCompletableFuture().join();
         assertThat(outcome).isInstanceOf(AuthOutcome.Challenge.class);
         return ((AuthOutcome.Challenge) outcome).extra();
     }
 
-    protected static AuthOutcome outcome(Conversation conversation, Answer answer) {
-        return conversation.answer(answer.signature(), answer.extra()).toCompletableFuture().join();
+    protected static AuthOutcome outcome(AuthExchange exchange, AuthResponse response) {
+        return exchange.authenticate(response.signature(), response.extra())
+                .toCompletableFuture()
+                .join();
     }
 
     @Test
-    void theRightAnswerLetsInTheUserByThisMethod() {
-        Conversation conversation = begin(user());
+    void acceptsCorrectResponse() {
+        AuthExchange exchange = begin(user());
 
-        AuthOutcome outcome = outcome(conversation, answer(challenge(conversation)));
+        AuthOutcome outcome = outcome(exchange, respond(challenge(exchange)));
 
         assertThat(outcome).isInstanceOf(AuthOutcome.Accepted.class);
         Identity identity = ((AuthOutcome.Accepted) outcome).identity();
@@ -109,35 +116,36 @@ public abstract class AuthMethodContract {
     }
 
     @Test
-    void theAnswerOfAnotherUserProvesNothing() {
-        TestPrincipal stranger = TestPrincipal.named("joe").having(method().needs());
-        Conversation conversation = begin(stranger);
+    void rejectsResponseForOtherCredentials() {
+        TestPrincipal otherUser =
+                TestPrincipal.named("joe").withCredentials(method().requiredCredentials());
+        AuthExchange exchange = begin(otherUser);
 
-        AuthOutcome outcome = outcome(conversation, answer(challenge(conversation)));
+        AuthOutcome outcome = outcome(exchange, respond(challenge(exchange)));
 
-        assertThat(outcome).isEqualTo(new AuthOutcome.Unproven());
+        assertThat(outcome).isEqualTo(new AuthOutcome.Rejected());
     }
 
     @Test
-    void aUserWithoutTheCredentialProvesNothing() {
-        Conversation conversation = begin(userWithout());
+    void rejectsUserWithoutCredentials() {
+        AuthExchange exchange = begin(userWithoutCredentials());
 
-        AuthOutcome outcome = outcome(conversation, answer(challenge(conversation)));
+        AuthOutcome outcome = outcome(exchange, respond(challenge(exchange)));
 
-        assertThat(outcome).isEqualTo(new AuthOutcome.Unproven());
+        assertThat(outcome).isEqualTo(new AuthOutcome.Rejected());
     }
 
     @Test
-    void whoIsMadeUpIsChallengedLikeAUser() {
+    void challengesUnknownUserLikeRealUser() {
         Dict real = challenge(begin(user()));
-        Dict decoy = challenge(begin(TestPrincipal.named("nobody")));
+        Dict dummy = challenge(begin(TestPrincipal.named("nobody")));
 
-        assertThat(decoy.asMap()).containsOnlyKeys(real.asMap().keySet());
+        assertThat(dummy.asMap()).containsOnlyKeys(real.asMap().keySet());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", " ", "=", "AAAA", "00", "not/base64!", "ÿ", "🔑"})
-    void anyOtherAnswerProvesNothing(String signature) {
+    void rejectsMalformedResponse(String signature) {
         for (Dict extra :
                 List.of(
                         Dict.EMPTY,
@@ -145,11 +153,11 @@ public abstract class AuthMethodContract {
                         Dict.of("nonce", Map.of()),
                         Dict.of("cbind_data", "!"),
                         Dict.of("channel_binding", true))) {
-            Conversation conversation = begin(user());
-            challenge(conversation);
+            AuthExchange exchange = begin(user());
+            challenge(exchange);
 
-            assertThat(outcome(conversation, new Answer(signature, extra)))
-                    .isEqualTo(new AuthOutcome.Unproven());
+            assertThat(outcome(exchange, new AuthResponse(signature, extra)))
+                    .isEqualTo(new AuthOutcome.Rejected());
         }
     }
 }

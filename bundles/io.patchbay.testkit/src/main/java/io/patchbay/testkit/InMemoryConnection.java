@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Peer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +14,9 @@ import java.util.Arrays;
 import java.util.Queue;
 
 /**
- * A connection without a network, on a {@link ManualLoop}. As strict as a real one may be: a
- * message is only lent to the router and overwritten as soon as it has returned, and nothing is
- * delivered while the router does not read.
+ * An in-memory connection on a {@link ManualLoop} that enforces the {@link Connection} contract
+ * strictly: message buffers are overwritten as soon as the handler returns, and nothing is
+ * delivered while reading is disabled.
  */
 public final class InMemoryConnection implements Connection {
     private static final byte POISON = (byte) 0xee;
@@ -24,14 +24,14 @@ public final class InMemoryConnection implements Connection {
     private final ManualLoop loop;
     private final ConnectionInfo info;
     private final int maxMessageBytes;
-    private final Queue<byte[]> inbox = new ArrayDeque<>();
+    private final Queue<byte[]> inbound = new ArrayDeque<>();
     private final Queue<byte[]> sent = new ArrayDeque<>();
-    private @Nullable Peer peer;
+    private @Nullable ConnectionHandler handler;
     private @Nullable CloseReason closeReason;
     private boolean reading = true;
     private boolean ordered = true;
     private boolean stalled;
-    private boolean gone;
+    private boolean closed;
     private long pendingBytes;
     private long writtenBytes;
 
@@ -41,38 +41,38 @@ public final class InMemoryConnection implements Connection {
         this.maxMessageBytes = maxMessageBytes;
     }
 
-    void attach(Peer accepted) {
-        peer = accepted;
+    void attach(ConnectionHandler accepted) {
+        handler = accepted;
     }
 
-    /** The router's end. */
-    public Peer peer() {
-        assertThat(peer).as("the router took the connection").isNotNull();
-        return peer;
+    /** Returns the router's handler for this connection. */
+    public ConnectionHandler handler() {
+        assertThat(handler).as("the router accepted the connection").isNotNull();
+        return handler;
     }
 
-    /** The client sends a message, which the router gets in a turn of the loop. */
+    /** Queues a client message, which the router receives when the event loop runs. */
     public void deliver(byte[] message) {
         loop.execute(
                 () -> {
-                    inbox.add(message);
-                    pump();
+                    inbound.add(message);
+                    deliverQueued();
                 });
     }
 
-    private void pump() {
-        while (reading && closeReason == null && !gone && !inbox.isEmpty()) {
-            byte[] message = inbox.remove();
-            byte[] lent = new byte[message.length + 7];
-            Arrays.fill(lent, POISON);
-            System.arraycopy(message, 0, lent, 3, message.length);
-            peer().receive(lent, 3, message.length);
-            Arrays.fill(lent, POISON);
+    private void deliverQueued() {
+        while (reading && closeReason == null && !closed && !inbound.isEmpty()) {
+            byte[] message = inbound.remove();
+            byte[] buffer = new byte[message.length + 7];
+            Arrays.fill(buffer, POISON);
+            System.arraycopy(message, 0, buffer, 3, message.length);
+            handler().receive(buffer, 3, message.length);
+            Arrays.fill(buffer, POISON);
         }
     }
 
-    /** Messages may come in another order than the client sends them. To be said before HELLO. */
-    public void mix() {
+    /** Makes {@link #isOrdered} return {@code false}. Must be called before HELLO. */
+    public void markUnordered() {
         ordered = false;
     }
 
@@ -81,7 +81,7 @@ public final class InMemoryConnection implements Connection {
         return ordered;
     }
 
-    /** The client stops reading: what is sent from now on is pending. */
+    /** Simulates a client that stops reading: subsequent messages count as pending bytes. */
     public void stall() {
         stalled = true;
     }
@@ -94,39 +94,41 @@ public final class InMemoryConnection implements Connection {
                     writtenBytes += read;
                     pendingBytes -= read;
                     if (read > 0 && pendingBytes == 0) {
-                        peer().drained();
+                        handler().drained();
                     }
                 });
     }
 
-    /** The client reads again, all that is pending and what follows. */
+    /** Simulates a client that resumes reading, which clears the pending bytes. */
     public void drain() {
         stalled = false;
         loop.execute(
                 () -> {
                     boolean drained = pendingBytes > 0;
                     pendingBytes = 0;
-                    if (drained && !gone) {
-                        peer().drained();
+                    if (drained && !closed) {
+                        handler().drained();
                     }
                 });
     }
 
-    /** The client is gone without a word. */
+    /** Simulates an abrupt client disconnect. */
     public void disconnect() {
         loop.execute(this::end);
     }
 
     private void end() {
-        if (!gone) {
-            gone = true;
+        if (!closed) {
+            closed = true;
             pendingBytes = 0;
-            peer().closed();
+            handler().closed();
         }
     }
 
-    /** Takes the oldest message that was sent to the client and not taken yet. */
-    public byte @Nullable [] take() {
+    /**
+     * Removes and returns the oldest message sent to the client, or {@code null} if there is none.
+     */
+    public byte @Nullable [] pollSent() {
         return sent.poll();
     }
 
@@ -134,14 +136,16 @@ public final class InMemoryConnection implements Connection {
         return reading;
     }
 
-    /** Why the router closed the connection; null while it has not. */
+    /**
+     * Returns the reason for which the router closed the connection, or {@code null} if it has not.
+     */
     public @Nullable CloseReason closeReason() {
         return closeReason;
     }
 
-    /** Whether the connection has ended, whoever ended it. */
-    public boolean isGone() {
-        return gone;
+    /** Returns whether either side has closed the connection. */
+    public boolean isClosed() {
+        return closed;
     }
 
     @Override
@@ -162,12 +166,12 @@ public final class InMemoryConnection implements Connection {
     @Override
     public void send(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
         checkLoop();
-        if (closeReason != null || gone) {
+        if (closeReason != null || closed) {
             return;
         }
         byte[] message = Arrays.copyOf(head, headLength + tailLength);
         System.arraycopy(tail, tailOffset, message, headLength, tailLength);
-        assertThat(message.length).as("bytes of a message").isLessThanOrEqualTo(maxMessageBytes);
+        assertThat(message.length).as("message size in bytes").isLessThanOrEqualTo(maxMessageBytes);
         sent.add(message);
         if (stalled) {
             pendingBytes += message.length;
@@ -186,18 +190,18 @@ public final class InMemoryConnection implements Connection {
     }
 
     @Override
-    public void setReading(boolean on) {
+    public void setReading(boolean enabled) {
         checkLoop();
-        reading = on;
-        if (on) {
-            loop.execute(this::pump);
+        reading = enabled;
+        if (enabled) {
+            loop.execute(this::deliverQueued);
         }
     }
 
     @Override
     public void close(CloseReason reason) {
         checkLoop();
-        if (closeReason == null && !gone) {
+        if (closeReason == null && !closed) {
             closeReason = reason;
             loop.execute(this::end);
         }

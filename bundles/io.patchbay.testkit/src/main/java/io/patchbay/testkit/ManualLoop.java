@@ -1,6 +1,6 @@
 package io.patchbay.testkit;
 
-import io.patchbay.api.transport.Loop;
+import io.patchbay.api.transport.EventLoopExecutor;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,23 +13,26 @@ import java.util.Queue;
 import java.util.stream.IntStream;
 
 /**
- * A loop that a test turns by hand: tasks run and time passes when the test says so, and never by
- * themselves. Tasks may be given by any thread; one thread at a time turns the loop. What a task
- * throws is thrown at who turns.
+ * A deterministic event loop with a virtual clock. Tasks run and time advances only when the test
+ * drives the loop.
+ *
+ * <p>Any thread may submit tasks, but only one thread at a time may drive the loop. Exceptions from
+ * tasks propagate to that thread.
  */
-public final class ManualLoop implements Loop {
+public final class ManualLoop implements EventLoopExecutor {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final PriorityQueue<Waiting> timers =
+    private final PriorityQueue<ScheduledTask> timers =
             new PriorityQueue<>(
-                    Comparator.comparing(Waiting::due).thenComparing(Waiting::sequence));
+                    Comparator.comparing(ScheduledTask::due)
+                            .thenComparing(ScheduledTask::sequence));
     private List<ManualLoop> group = List.of(this);
     private Duration now = Duration.ZERO;
     private long sequence;
-    private volatile @Nullable Thread turning;
+    private volatile @Nullable Thread runningThread;
 
-    private record Waiting(Duration due, long sequence, Runnable task) {}
+    private record ScheduledTask(Duration due, long sequence, Runnable task) {}
 
-    /** Loops that settle together. */
+    /** Creates event loops that run and advance their clocks together. */
     public static List<ManualLoop> group(int size) {
         List<ManualLoop> loops =
                 IntStream.range(0, size).mapToObj(index -> new ManualLoop()).toList();
@@ -44,7 +47,7 @@ public final class ManualLoop implements Loop {
 
     @Override
     public boolean inLoop() {
-        return Thread.currentThread() == turning;
+        return Thread.currentThread() == runningThread;
     }
 
     @Override
@@ -54,27 +57,27 @@ public final class ManualLoop implements Loop {
 
     @Override
     public synchronized Timer schedule(Runnable task, Duration delay) {
-        var waiting = new Waiting(now.plus(delay), sequence++, task);
-        timers.add(waiting);
-        return () -> cancel(waiting);
+        var scheduled = new ScheduledTask(now.plus(delay), sequence++, task);
+        timers.add(scheduled);
+        return () -> cancel(scheduled);
     }
 
-    private synchronized void cancel(Waiting waiting) {
-        timers.remove(waiting);
+    private synchronized void cancel(ScheduledTask scheduled) {
+        timers.remove(scheduled);
     }
 
-    /** Runs one task, if there is one, and says whether there was. */
+    /** Runs the next task, or returns {@code false} if there is none. */
     public boolean step() {
         Runnable task = nextTask();
         if (task == null) {
             return false;
         }
-        Thread before = turning;
-        turning = Thread.currentThread();
+        Thread previous = runningThread;
+        runningThread = Thread.currentThread();
         try {
             task.run();
         } finally {
-            turning = before;
+            runningThread = previous;
         }
         return true;
     }
@@ -83,8 +86,8 @@ public final class ManualLoop implements Loop {
         return tasks.poll();
     }
 
-    /** Runs all tasks of all loops of the group, those that come up meanwhile included. */
-    public void settle() {
+    /** Runs tasks on all loops of the group until none remain, including newly submitted ones. */
+    public void runUntilIdle() {
         boolean idle = false;
         while (!idle) {
             idle = true;
@@ -96,47 +99,47 @@ public final class ManualLoop implements Loop {
         }
     }
 
-    /** Lets time pass for all loops of the group and runs what is due, in its order. */
+    /** Advances the clock of all loops in the group and runs the due timers in deadline order. */
     public void advance(Duration time) {
-        settle();
+        runUntilIdle();
         Duration end = now.plus(time);
-        Waiting next;
-        while ((next = firstUntil(end)) != null) {
+        ScheduledTask next;
+        while ((next = nextTimerDueBy(end)) != null) {
             Runnable task = next.task;
             for (ManualLoop loop : group) {
                 loop.now = next.due;
             }
             owner(next).fire(next, task);
-            settle();
+            runUntilIdle();
         }
         for (ManualLoop loop : group) {
             loop.now = end;
         }
     }
 
-    private @Nullable Waiting firstUntil(Duration end) {
+    private @Nullable ScheduledTask nextTimerDueBy(Duration end) {
         return group.stream()
                 .map(ManualLoop::firstTimer)
                 .filter(timer -> timer != null && timer.due.compareTo(end) <= 0)
-                .min(Comparator.comparing(Waiting::due))
+                .min(Comparator.comparing(ScheduledTask::due))
                 .orElse(null);
     }
 
-    private synchronized @Nullable Waiting firstTimer() {
+    private synchronized @Nullable ScheduledTask firstTimer() {
         return timers.peek();
     }
 
-    private ManualLoop owner(Waiting timer) {
+    private ManualLoop owner(ScheduledTask timer) {
         return group.stream().filter(loop -> loop.firstTimer() == timer).findFirst().orElseThrow();
     }
 
-    private synchronized void fire(Waiting timer, Runnable task) {
+    private synchronized void fire(ScheduledTask timer, Runnable task) {
         timers.remove(timer);
         tasks.add(task);
     }
 
-    /** How many tasks wait for their time. */
-    public synchronized int timers() {
+    /** Returns the number of scheduled tasks that have not fired yet. */
+    public synchronized int pendingTimers() {
         return timers.size();
     }
 }

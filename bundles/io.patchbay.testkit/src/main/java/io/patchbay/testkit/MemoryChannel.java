@@ -1,12 +1,12 @@
 package io.patchbay.testkit;
 
-import io.patchbay.api.cluster.ChannelUser;
+import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Loop;
-import io.patchbay.api.transport.Peer;
+import io.patchbay.api.transport.EventLoopExecutor;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,116 +18,116 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * One end of a connection in this process, as between two nodes. What arrives is only lent to the
- * peer, as on a real one.
+ * One end of an in-process connection, such as a channel between two nodes. As on a real
+ * connection, a message buffer is valid only until the handler returns.
  */
 public final class MemoryChannel implements Connection {
-    private static final int LARGEST = 1 << 24;
+    private static final int MAX_MESSAGE_BYTES = 1 << 24;
     private static final byte POISON = (byte) 0xee;
 
-    private final Loop loop;
-    private final Queue<byte[]> arrived = new ArrayDeque<>();
+    private final EventLoopExecutor loop;
+    private final Queue<byte[]> inbound = new ArrayDeque<>();
     private @Nullable MemoryChannel opposite;
-    private @Nullable Peer peer;
+    private @Nullable ConnectionHandler handler;
     private boolean reading = true;
     private boolean frozen;
-    private boolean gone;
+    private boolean closed;
     private final AtomicLong pending = new AtomicLong();
 
-    private MemoryChannel(Loop loop) {
+    private MemoryChannel(EventLoopExecutor loop) {
         this.loop = loop;
     }
 
-    /** Opens a channel between two nodes and yields the end of the first. */
+    /** Opens a channel between two nodes and returns the first node's end. */
     public static MemoryChannel open(
-            Loop loop,
-            ChannelUser user,
+            EventLoopExecutor loop,
+            ClusterProtocol protocol,
             Node node,
-            Loop otherLoop,
-            ChannelUser otherUser,
+            EventLoopExecutor otherLoop,
+            ClusterProtocol otherProtocol,
             Node otherNode,
             int index) {
         return open(
                 loop,
-                end -> user.open(end, otherNode, index),
+                end -> protocol.open(end, otherNode, index),
                 otherLoop,
-                end -> otherUser.open(end, node, index));
+                end -> otherProtocol.open(end, node, index));
     }
 
-    /** Connects two peers and yields the end of the first. */
+    /** Connects two handlers and returns the first handler's end. */
     public static MemoryChannel open(
-            Loop loop,
-            Function<Connection, Peer> peer,
-            Loop otherLoop,
-            Function<Connection, Peer> otherPeer) {
+            EventLoopExecutor loop,
+            Function<Connection, ConnectionHandler> handlerFactory,
+            EventLoopExecutor otherLoop,
+            Function<Connection, ConnectionHandler> otherHandlerFactory) {
         var end = new MemoryChannel(loop);
         var otherEnd = new MemoryChannel(otherLoop);
         end.opposite = otherEnd;
         otherEnd.opposite = end;
-        loop.execute(() -> end.begin(peer));
-        otherLoop.execute(() -> otherEnd.begin(otherPeer));
+        loop.execute(() -> end.begin(handlerFactory));
+        otherLoop.execute(() -> otherEnd.begin(otherHandlerFactory));
         return end;
     }
 
-    private void begin(Function<Connection, Peer> accept) {
-        if (!gone) {
-            peer = accept.apply(this);
-            pump();
+    private void begin(Function<Connection, ConnectionHandler> handlerFactory) {
+        if (!closed) {
+            handler = handlerFactory.apply(this);
+            deliverQueued();
         }
     }
 
-    /** The node at this end reads nothing until it is thawed. Any thread. */
+    /** Stops delivering messages at this end until {@link #unfreeze} is called. Thread-safe. */
     public void freeze() {
         loop.execute(() -> frozen = true);
     }
 
-    public void thaw() {
+    public void unfreeze() {
         loop.execute(
                 () -> {
                     frozen = false;
-                    pump();
+                    deliverQueued();
                 });
     }
 
-    /** The end at the other node. */
+    /** Returns the opposite end. */
     public MemoryChannel other() {
         return Objects.requireNonNull(opposite);
     }
 
-    /** Breaks at both ends. Any thread. */
-    public void cut() {
+    /** Closes both ends. Thread-safe. */
+    public void disconnect() {
         loop.execute(this::end);
         other().loop.execute(other()::end);
     }
 
     private void end() {
-        if (!gone) {
-            gone = true;
-            if (peer != null) {
-                peer.closed();
+        if (!closed) {
+            closed = true;
+            if (handler != null) {
+                handler.closed();
             }
         }
     }
 
-    private void pump() {
-        while (peer != null && reading && !frozen && !gone && !arrived.isEmpty()) {
-            byte[] message = arrived.remove();
-            byte[] lent = new byte[message.length + 5];
-            System.arraycopy(message, 0, lent, 2, message.length);
-            peer.receive(lent, 2, message.length);
-            Arrays.fill(lent, POISON);
-            other().loop.execute(() -> other().read(message.length));
+    private void deliverQueued() {
+        while (handler != null && reading && !frozen && !closed && !inbound.isEmpty()) {
+            byte[] message = inbound.remove();
+            byte[] buffer = new byte[message.length + 5];
+            System.arraycopy(message, 0, buffer, 2, message.length);
+            handler.receive(buffer, 2, message.length);
+            Arrays.fill(buffer, POISON);
+            other().loop.execute(() -> other().onRemoteRead(message.length));
         }
     }
 
-    private void read(int bytes) {
-        if (pending.addAndGet(-bytes) == 0 && !gone && peer != null) {
-            peer.drained();
+    private void onRemoteRead(int bytes) {
+        if (pending.addAndGet(-bytes) == 0 && !closed && handler != null) {
+            handler.drained();
         }
     }
 
     @Override
-    public Loop loop() {
+    public EventLoopExecutor loop() {
         return loop;
     }
 
@@ -138,7 +138,7 @@ public final class MemoryChannel implements Connection {
 
     @Override
     public int maxMessageBytes() {
-        return LARGEST;
+        return MAX_MESSAGE_BYTES;
     }
 
     @Override
@@ -146,11 +146,11 @@ public final class MemoryChannel implements Connection {
         if (!loop.inLoop()) {
             throw new AssertionError("not on the connection's loop");
         }
-        if (gone) {
+        if (closed) {
             return;
         }
-        if (headLength + tailLength > LARGEST) {
-            throw new AssertionError("longer than the other end takes");
+        if (headLength + tailLength > MAX_MESSAGE_BYTES) {
+            throw new AssertionError("message exceeds the maximum size");
         }
         byte[] message = Arrays.copyOf(head, headLength + tailLength);
         System.arraycopy(tail, tailOffset, message, headLength, tailLength);
@@ -158,8 +158,8 @@ public final class MemoryChannel implements Connection {
         MemoryChannel other = other();
         other.loop.execute(
                 () -> {
-                    other.arrived.add(message);
-                    other.pump();
+                    other.inbound.add(message);
+                    other.deliverQueued();
                 });
     }
 
@@ -169,13 +169,13 @@ public final class MemoryChannel implements Connection {
     }
 
     @Override
-    public void setReading(boolean on) {
-        reading = on;
-        loop.execute(this::pump);
+    public void setReading(boolean enabled) {
+        reading = enabled;
+        loop.execute(this::deliverQueued);
     }
 
     @Override
     public void close(CloseReason reason) {
-        cut();
+        disconnect();
     }
 }

@@ -4,7 +4,7 @@ import io.patchbay.api.store.BackupSummary;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.RecordMap;
-import io.patchbay.api.store.StoreFailure;
+import io.patchbay.api.store.StoreException;
 
 import java.nio.file.Path;
 import java.time.Instant;
@@ -20,9 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A store that lasts as long as its object, where each commit is done when it returns. */
+/** A non-persistent store whose commits complete synchronously. */
 public final class MemoryStore implements LocalStore {
-    private final Map<String, Records> maps = new ConcurrentHashMap<>();
+    private final Map<String, MemoryRecordMap> maps = new ConcurrentHashMap<>();
     private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final Map<Path, List<Change>> backups = new ConcurrentHashMap<>();
     private volatile int commits;
@@ -33,11 +33,12 @@ public final class MemoryStore implements LocalStore {
         return records(name);
     }
 
-    private Records records(String name) {
-        return maps.computeIfAbsent(name, key -> new Records(key, new ConcurrentSkipListMap<>()));
+    private MemoryRecordMap records(String name) {
+        return maps.computeIfAbsent(
+                name, key -> new MemoryRecordMap(key, new ConcurrentSkipListMap<>()));
     }
 
-    /** How many commits there have been. */
+    /** Returns the number of commits so far. */
     public int commits() {
         return commits;
     }
@@ -53,7 +54,7 @@ public final class MemoryStore implements LocalStore {
             int length = change.key().length();
             if (!change.map().matches("[a-z][a-z0-9._-]{0,63}") || length == 0 || length > 1024) {
                 throw new IllegalArgumentException(
-                        "no record can be in %s under a key of %d characters"
+                        "invalid map name or key length: map %s, key of %d characters"
                                 .formatted(change.map(), length));
             }
         }
@@ -81,7 +82,7 @@ public final class MemoryStore implements LocalStore {
     }
 
     @Override
-    public Listening listen(ChangeListener listener) {
+    public ListenerRegistration listen(ChangeListener listener) {
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
@@ -91,7 +92,7 @@ public final class MemoryStore implements LocalStore {
         return "memory" + restores;
     }
 
-    /** Keeps the records in memory, under that name. */
+    /** Saves a snapshot in memory under the given path. No file is written. */
     @Override
     public synchronized CompletionStage<BackupSummary> backup(Path file) {
         var records = new ArrayList<Change>();
@@ -111,7 +112,8 @@ public final class MemoryStore implements LocalStore {
         List<Change> records = backups.get(file);
         if (records == null) {
             return CompletableFuture.failedStage(
-                    new StoreFailure(StoreFailure.Reason.BACKUP, "there is no " + file, null));
+                    new StoreException(
+                            StoreException.Reason.BACKUP, "no such backup: " + file, null));
         }
         var changes = new ArrayList<Change>();
         maps.values()
@@ -131,7 +133,7 @@ public final class MemoryStore implements LocalStore {
         return new BackupSummary(file, Instant.EPOCH, incarnation(), records, 0);
     }
 
-    private record Records(String name, NavigableMap<String, byte[]> contents)
+    private record MemoryRecordMap(String name, NavigableMap<String, byte[]> contents)
             implements RecordMap {
         @Override
         public Optional<byte[]> get(String key) {
@@ -154,7 +156,7 @@ public final class MemoryStore implements LocalStore {
         }
 
         @Override
-        public Set<String> damaged() {
+        public Set<String> corruptKeys() {
             return Set.of();
         }
     }

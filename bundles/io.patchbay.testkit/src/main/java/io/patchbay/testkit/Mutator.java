@@ -5,15 +5,16 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Damages documents as hostile peers would: bytes flipped, cut out, repeated, taken from others.
+ * A mutation fuzzer that flips, deletes and duplicates bytes, and splices in fragments of other
+ * documents.
  */
 final class Mutator {
     private final Random random;
-    private final List<byte[]> others;
+    private final List<byte[]> corpus;
 
-    Mutator(Random random, List<byte[]> others) {
+    Mutator(Random random, List<byte[]> corpus) {
         this.random = random;
-        this.others = others;
+        this.corpus = corpus;
     }
 
     byte[] mutate(byte[] document) {
@@ -32,20 +33,20 @@ final class Mutator {
             case 1 -> bytes[at] = (byte) random.nextInt(256);
             case 2 -> bytes[at] = (byte) (bytes[at] + (random.nextBoolean() ? 1 : -1));
             case 3 -> {
-                return replaced(bytes, at, count, new byte[0]);
+                return splice(bytes, at, count, new byte[0]);
             }
             case 4 -> {
-                return replaced(bytes, at, 0, Arrays.copyOfRange(bytes, at, at + count));
+                return splice(bytes, at, 0, Arrays.copyOfRange(bytes, at, at + count));
             }
             default -> {
-                return replaced(bytes, at, count, piece());
+                return splice(bytes, at, count, randomFragment());
             }
         }
         return bytes;
     }
 
-    private byte[] piece() {
-        byte[] other = others.get(random.nextInt(others.size()));
+    private byte[] randomFragment() {
+        byte[] other = corpus.get(random.nextInt(corpus.size()));
         if (other.length == 0) {
             return other;
         }
@@ -53,11 +54,12 @@ final class Mutator {
         return Arrays.copyOfRange(other, from, Math.min(other.length, from + random.nextInt(12)));
     }
 
-    private static byte[] replaced(byte[] bytes, int at, int count, byte[] by) {
-        byte[] result = new byte[bytes.length - count + by.length];
+    private static byte[] splice(byte[] bytes, int at, int count, byte[] replacement) {
+        byte[] result = new byte[bytes.length - count + replacement.length];
         System.arraycopy(bytes, 0, result, 0, at);
-        System.arraycopy(by, 0, result, at, by.length);
-        System.arraycopy(bytes, at + count, result, at + by.length, bytes.length - at - count);
+        System.arraycopy(replacement, 0, result, at, replacement.length);
+        System.arraycopy(
+                bytes, at + count, result, at + replacement.length, bytes.length - at - count);
         return result;
     }
 }

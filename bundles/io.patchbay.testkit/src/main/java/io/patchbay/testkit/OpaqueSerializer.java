@@ -4,7 +4,10 @@ import io.patchbay.api.serializer.Serializer;
 import io.patchbay.wamp.codec.ValueReader;
 import io.patchbay.wamp.codec.ValueWriter;
 
-/** A serializer by name only: for transports, which never look into a message. */
+/**
+ * A stub serializer without a reader or writer, for testing transports, which never decode
+ * messages.
+ */
 public record OpaqueSerializer(String name, int rawSocketId, boolean isText) implements Serializer {
     public static final OpaqueSerializer JSON = new OpaqueSerializer("json", 1, true);
     public static final OpaqueSerializer MSGPACK = new OpaqueSerializer("msgpack", 2, false);
@@ -12,11 +15,11 @@ public record OpaqueSerializer(String name, int rawSocketId, boolean isText) imp
 
     @Override
     public ValueReader newReader() {
-        throw new UnsupportedOperationException("messages are opaque here");
+        throw new UnsupportedOperationException("OpaqueSerializer cannot read messages");
     }
 
     @Override
     public ValueWriter newWriter() {
-        throw new UnsupportedOperationException("messages are opaque here");
+        throw new UnsupportedOperationException("OpaqueSerializer cannot write messages");
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.Connection;
-import io.patchbay.api.transport.Peer;
-import io.patchbay.api.transport.RouterDoor;
+import io.patchbay.api.transport.ConnectionAcceptor;
+import io.patchbay.api.transport.ConnectionHandler;
 
 import java.util.Collection;
 import java.util.List;
@@ -15,54 +15,59 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/** A door behind which every connection finds a {@link RecordingPeer}. Any thread. */
-public final class RecordingRouter implements RouterDoor {
-    private static final int PATIENCE_S = 10;
+/**
+ * A connection acceptor that attaches a {@link RecordingConnectionHandler} to every connection.
+ * Thread-safe.
+ */
+public final class RecordingRouter implements ConnectionAcceptor {
+    private static final int TIMEOUT_S = 10;
 
     private final List<Serializer> serializers;
-    private final BlockingQueue<RecordingPeer> opened = new LinkedBlockingQueue<>();
-    private volatile BiConsumer<RecordingPeer, byte[]> onMessage = (peer, message) -> {};
+    private final BlockingQueue<RecordingConnectionHandler> opened = new LinkedBlockingQueue<>();
+    private volatile BiConsumer<RecordingConnectionHandler, byte[]> onMessage =
+            (handler, message) -> {};
     private volatile boolean full;
-    private volatile boolean trusting = true;
+    private volatile boolean autoAuthenticate = true;
 
     public RecordingRouter(Serializer... serializers) {
         this.serializers = List.of(serializers);
     }
 
-    /** What the peers of connections that come from now on do with a message, on their loop. */
-    public void onMessage(BiConsumer<RecordingPeer, byte[]> reaction) {
-        onMessage = reaction;
+    /** Sets the message callback for subsequent connections. It runs on their event loops. */
+    public void onMessage(BiConsumer<RecordingConnectionHandler, byte[]> callback) {
+        onMessage = callback;
     }
 
-    /** Every message is sent back. */
+    /** Makes subsequent connections echo every message. */
     public void echo() {
         onMessage(
-                (peer, message) -> peer.connection().send(message, 0, message, 0, message.length));
+                (handler, message) ->
+                        handler.connection().send(message, 0, message, 0, message.length));
     }
 
-    /** From now on no connection is accepted. */
-    public void fill() {
+    /** Rejects all subsequent connections, as a router at capacity does. */
+    public void rejectConnections() {
         full = true;
     }
 
-    /** Whoever connects from now on stays a stranger. */
-    public void distrust() {
-        trusting = false;
+    /** Stops marking new connections as authenticated. */
+    public void leaveUnauthenticated() {
+        autoAuthenticate = false;
     }
 
-    /** The peer of the next connection, waited for. */
-    public RecordingPeer nextPeer() {
+    /** Waits up to ten seconds for the next connection and returns its handler. */
+    public RecordingConnectionHandler nextHandler() {
         try {
-            RecordingPeer peer = opened.poll(PATIENCE_S, TimeUnit.SECONDS);
-            assertThat(peer).as("a connection").isNotNull();
-            return peer;
+            RecordingConnectionHandler handler = opened.poll(TIMEOUT_S, TimeUnit.SECONDS);
+            assertThat(handler).as("a connection").isNotNull();
+            return handler;
         } catch (InterruptedException e) {
             throw new AssertionError("interrupted while waiting for a connection", e);
         }
     }
 
-    /** Connections that nobody asked for by {@link #nextPeer}. */
-    public int waitingPeers() {
+    /** Returns the number of handlers not yet consumed by {@link #nextHandler}. */
+    public int queuedHandlers() {
         return opened.size();
     }
 
@@ -72,16 +77,16 @@ public final class RecordingRouter implements RouterDoor {
     }
 
     @Override
-    public Optional<Peer> open(Connection connection, Serializer serializer) {
+    public Optional<ConnectionHandler> open(Connection connection, Serializer serializer) {
         assertThat(connection.loop().inLoop()).as("on the connection's loop").isTrue();
         if (full) {
             return Optional.empty();
         }
-        if (trusting) {
-            connection.trust();
+        if (autoAuthenticate) {
+            connection.markAuthenticated();
         }
-        var peer = new RecordingPeer(connection, serializer, onMessage);
-        opened.add(peer);
-        return Optional.of(peer);
+        var handler = new RecordingConnectionHandler(connection, serializer, onMessage);
+        opened.add(handler);
+        return Optional.of(handler);
     }
 }

@@ -4,7 +4,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 
-/** Messages made from others. */
+/** Factories for test messages. */
 final class SampleMessages {
     private SampleMessages() {}
 
@@ -12,22 +12,22 @@ final class SampleMessages {
         return new Message.Event(1, 2, Dict.EMPTY, payload);
     }
 
-    /** The same message with its payload held as values, which must be encoded anew. */
+    /** Returns the message with its payload decoded, which forces the codec to re-encode it. */
     static Message withValues(Message message) {
         return switch (message) {
-            case Message.Carrier carrier when carrier.payload().count() > 0 ->
-                    with(carrier, valuesOf(carrier.payload()));
+            case Message.WithPayload carrier when carrier.payload().count() > 0 ->
+                    withPayload(carrier, valuesOf(carrier.payload()));
             default -> message;
         };
     }
 
-    /** What was sent as an empty element stays one. */
+    /** Decodes a payload, unless that would drop an explicitly empty element. */
     private static Payload valuesOf(Payload payload) {
         Payload values = payload.decoded();
         return values.count() == payload.count() ? values : payload;
     }
 
-    private static Message with(Message.Carrier message, Payload payload) {
+    private static Message withPayload(Message.WithPayload message, Payload payload) {
         return switch (message) {
             case Message.Abort m -> new Message.Abort(m.details(), m.reason(), payload);
             case Message.Error m ->

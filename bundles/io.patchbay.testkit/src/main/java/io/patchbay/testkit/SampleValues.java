@@ -12,14 +12,14 @@ import java.util.Random;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
 
-/** Values that every serializer can express: the borders of all ranges, and random ones. */
+/** Boundary values and random values that every serializer can represent. */
 public final class SampleValues {
-    /** A number that most formats cannot express. */
+    /** An integer too large for most formats. */
     public static final BigInteger HUGE = BigInteger.TEN.pow(60).add(BigInteger.ONE);
 
-    private static final BigInteger LARGEST_UNSIGNED =
+    private static final BigInteger MAX_UNSIGNED_LONG =
             BigInteger.ONE.shiftLeft(Long.SIZE).subtract(BigInteger.ONE);
-    private static final List<String> PARTS =
+    private static final List<String> STRING_FRAGMENTS =
             List.of(
                     "a",
                     "Z",
@@ -48,9 +48,12 @@ public final class SampleValues {
         this.random = random;
     }
 
-    /** Always the same values: the borders of ranges and some random ones. */
+    /**
+     * Returns the boundary values followed by {@code randomCount} deterministic pseudo-random
+     * values.
+     */
     public static List<@Nullable Object> all(int randomCount) {
-        List<@Nullable Object> values = new ArrayList<>(borders());
+        List<@Nullable Object> values = new ArrayList<>(boundaryValues());
         var samples = new SampleValues(new Random(randomCount));
         for (int i = 0; i < randomCount; i++) {
             values.add(samples.value(4));
@@ -58,12 +61,12 @@ public final class SampleValues {
         return values;
     }
 
-    /** A random value, the same for the same seed. */
+    /** Returns a pseudo-random value determined by the seed. */
     public static @Nullable Object random(long seed) {
         return new SampleValues(new Random(seed)).value(4);
     }
 
-    private static List<@Nullable Object> borders() {
+    private static List<@Nullable Object> boundaryValues() {
         List<@Nullable Object> values =
                 new ArrayList<>(Arrays.asList(null, true, false, 0.0, -0.0, 1.0, 0.1, 1e300));
         values.addAll(List.of(Double.MIN_VALUE, Double.MAX_VALUE, (double) Float.MIN_VALUE));
@@ -71,9 +74,9 @@ public final class SampleValues {
             long power = 1L << bits;
             values.addAll(List.of(power - 1, power, -power, -power - 1));
         }
-        values.addAll(List.of(Long.MAX_VALUE, Long.MIN_VALUE, LARGEST_UNSIGNED));
+        values.addAll(List.of(Long.MAX_VALUE, Long.MIN_VALUE, MAX_UNSIGNED_LONG));
         values.add(BigInteger.ONE.shiftLeft(Long.SIZE - 1));
-        values.addAll(PARTS);
+        values.addAll(STRING_FRAGMENTS);
         values.addAll(List.of("", "null", "[1]", new byte[0], new byte[300], List.of(), Map.of()));
         return values;
     }
@@ -96,7 +99,7 @@ public final class SampleValues {
     private String text() {
         var text = new StringJoiner("");
         for (int i = random.nextInt(8); i > 0; i--) {
-            text.add(PARTS.get(random.nextInt(PARTS.size())));
+            text.add(STRING_FRAGMENTS.get(random.nextInt(STRING_FRAGMENTS.size())));
         }
         return text.toString();
     }

@@ -13,9 +13,9 @@ import io.patchbay.wamp.codec.Codecs;
 import io.patchbay.wamp.codec.DecodeBudget;
 import io.patchbay.wamp.codec.DecodeLimitException;
 import io.patchbay.wamp.codec.InternTable;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
 import io.patchbay.wamp.codec.MessageCodec;
-import io.patchbay.wamp.codec.ProtocolViolation;
+import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.codec.ValueReader;
 import io.patchbay.wamp.codec.ValueWriter;
 
@@ -37,8 +37,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What every {@link Serializer} must do, whatever its format. A test class of a serializer extends
- * this and adds what is special about its format.
+ * Contract tests for every {@link Serializer}. A serializer's test class extends this class and
+ * adds format-specific tests.
  */
 @Timeout(120)
 public abstract class SerializerContract {
@@ -79,25 +79,25 @@ public abstract class SerializerContract {
         return dynamicTest(
                 vector.name(),
                 () -> {
-                    if (vector.isRefused()) {
-                        refuses(vector);
+                    if (vector.isRejected()) {
+                        assertVectorRejected(vector);
                     } else {
-                        reads(vector);
+                        assertVectorDecodes(vector);
                     }
                 });
     }
 
-    private void refuses(Vector vector) {
+    private void assertVectorRejected(Vector vector) {
         assertThatThrownBy(() -> decode(vector.bytes()))
-                .isInstanceOf(ProtocolViolation.class)
+                .isInstanceOf(ProtocolViolationException.class)
                 .hasMessageContaining(vector.expected());
     }
 
-    private void reads(Vector vector) {
+    private void assertVectorDecodes(Vector vector) {
         Message message = decode(vector.bytes());
 
         assertThat(WireText.of(message)).isEqualTo(vector.expected());
-        if (vector.isWritten()) {
+        if (vector.isCanonical()) {
             assertThat(encode(message)).isEqualTo(vector.bytes());
             assertThat(encode(SampleMessages.withValues(message))).isEqualTo(vector.bytes());
         }
@@ -146,41 +146,41 @@ public abstract class SerializerContract {
                 .allSatisfy(
                         file ->
                                 assertThat(vectors(file))
-                                        .anyMatch(Vector::isRefused)
+                                        .anyMatch(Vector::isRejected)
                                         .anyMatch(
-                                                v -> !v.isRefused() || file.equals("no_message")));
+                                                v -> !v.isRejected() || file.equals("no_message")));
     }
 
     @Test
-    void nameMakesTheSubprotocol() {
+    void derivesSubprotocolFromName() {
         assertThat(serializer.name()).matches("[a-z][a-z0-9_.-]*");
         assertThat(serializer.subprotocol()).isEqualTo("wamp.2." + serializer.name());
         assertThat(serializer.rawSocketId()).isBetween(0, 15);
     }
 
     @Test
-    void valuesSurvive() {
+    void roundTripsValues() {
         for (Object value : SampleValues.all(RANDOM_VALUES)) {
             assertThat(WireText.of(read(write(value)))).isEqualTo(WireText.of(value));
         }
     }
 
     @Test
-    void valuesSurviveBeingCopied() {
+    void copyPreservesValues() {
         for (Object value : SampleValues.all(RANDOM_VALUES)) {
             assertThat(WireText.of(read(copy(write(value))))).isEqualTo(WireText.of(value));
         }
     }
 
     @Test
-    void sizesMayBeUnknownBeforehand() {
+    void writesContainersOfUnknownSize() {
         for (Object value : SampleValues.all(RANDOM_VALUES)) {
             assertThat(WireText.of(read(writeWithoutSizes(value)))).isEqualTo(WireText.of(value));
         }
     }
 
     @Test
-    void unknownSizesMayBeLargeAndNested() {
+    void writesLargeNestedContainersOfUnknownSize() {
         for (int size : new int[] {15, 16, 23, 24, 255, 256, 65_535, 65_536, 70_000}) {
             Object list = Collections.nCopies(size, 1L);
             Object nested = List.of("before", List.of(list, "between", list), "behind");
@@ -190,7 +190,7 @@ public abstract class SerializerContract {
     }
 
     @Test
-    void largeStringsAndBinariesSurvive() {
+    void roundTripsLargeStringsAndBinaries() {
         for (int size : new int[] {255, 256, 65_535, 65_536, 300_000}) {
             List<Object> value =
                     List.of("x".repeat(size), "é".repeat(size / 2), "日".repeat(size / 3));
@@ -201,7 +201,7 @@ public abstract class SerializerContract {
     }
 
     @Test
-    void numbersThatTheFormatLacksBecomeTheNearestThing() {
+    void approximatesUnsupportedNumbers() {
         assertThat(read(write(SampleValues.HUGE)))
                 .isIn(SampleValues.HUGE, SampleValues.HUGE.doubleValue());
         assertThat(read(write(List.of(Double.NaN, 1 / 0.0, -1 / 0.0))))
@@ -215,7 +215,7 @@ public abstract class SerializerContract {
     }
 
     @Test
-    void keyThatIsGivenTwiceHasItsLastValue() {
+    void lastValueWinsForDuplicateKey() {
         ValueWriter writer = serializer.newWriter();
         writer.beginMap(2);
         writer.writeKey("a");
@@ -228,7 +228,7 @@ public abstract class SerializerContract {
     }
 
     @Test
-    void nestsToTheLimitButNotBeyond() {
+    void enforcesMaxDepth() {
         byte[] deepest = write(nested(ValueReader.MAX_DEPTH));
 
         assertThat(WireText.of(read(deepest)))
@@ -239,10 +239,10 @@ public abstract class SerializerContract {
     }
 
     @Test
-    void tailNestsAsDeepAsTheMessageAroundItAllows() {
+    void readsTailAtMaxDepth() {
         byte[] bytes = write(List.of(70L, 1L, Map.of(), nested(ValueReader.MAX_DEPTH - 1)));
 
-        Payload payload = ((Message.Carrier) listed(bytes)).payload();
+        Payload payload = ((Message.WithPayload) decodeList(bytes)).payload();
 
         assertThat(WireText.of(payload.args()))
                 .isEqualTo(WireText.of(nested(ValueReader.MAX_DEPTH - 1)));
@@ -250,7 +250,7 @@ public abstract class SerializerContract {
     }
 
     @Test
-    void documentMayStandAnywhereInAnArray() {
+    void readsDocumentAtNonZeroOffset() {
         for (byte[] bytes : documents()) {
             byte[] larger = new byte[bytes.length + 40];
             new Random(1).nextBytes(larger);
@@ -264,9 +264,9 @@ public abstract class SerializerContract {
         }
     }
 
-    /** Whether the bytes that are missing are there behind the end, or are not. */
+    /** Tests both a truncated array and a complete array with a shorter length. */
     @Test
-    void documentThatEndsEarlyIsMalformed() {
+    void rejectsTruncatedDocument() {
         for (byte[] bytes : documents()) {
             for (int length = 0; length < endOfValue(bytes); length += 1 + length / 500) {
                 byte[] prefix = Arrays.copyOf(bytes, length);
@@ -277,7 +277,7 @@ public abstract class SerializerContract {
         }
     }
 
-    /** Text may have white space at its end, which can go without harm. */
+    /** Returns the document length, excluding the trailing whitespace that text formats allow. */
     private int endOfValue(byte[] bytes) {
         return serializer.isText()
                 ? new String(bytes, StandardCharsets.ISO_8859_1).stripTrailing().length()
@@ -285,33 +285,33 @@ public abstract class SerializerContract {
     }
 
     @Test
-    void documentWithSomethingBehindIsMalformed() {
+    void rejectsTrailingData() {
         for (byte[] bytes : documents()) {
             assertMalformed(Arrays.copyOf(bytes, bytes.length + 1), bytes.length + 1);
         }
     }
 
     @Test
-    void mutatedMessagesAreMessagesOrViolations() {
+    void mutatedMessagesDecodeOrViolateProtocol() {
         List<byte[]> messages = messages();
         var mutator = new Mutator(new Random(2), messages);
         int read = 0;
         for (int i = 0; i < MUTATIONS; i++) {
             byte[] bytes = mutator.mutate(messages.get(i % messages.size()));
-            read += isMessage(bytes) ? 1 : 0;
+            read += decodesAndRoundTrips(bytes) ? 1 : 0;
         }
 
         assertThat(read).isBetween(MUTATIONS / 100, MUTATIONS);
     }
 
     @Test
-    void noiseIsMalformedOrNot() {
+    void handlesRandomInputWithoutUnexpectedExceptions() {
         var random = new Random(3);
         for (int i = 0; i < MUTATIONS; i++) {
             byte[] bytes = new byte[random.nextInt(40)];
             random.nextBytes(bytes);
-            isMessage(bytes);
-            assertSkippedAsRead(bytes);
+            decodesAndRoundTrips(bytes);
+            assertSkipReadAndCopyAgree(bytes);
         }
     }
 
@@ -320,30 +320,33 @@ public abstract class SerializerContract {
         List<byte[]> documents = documents();
         var mutator = new Mutator(new Random(4), documents);
         for (int i = 0; i < MUTATIONS; i++) {
-            assertSkippedAsRead(mutator.mutate(documents.get(i % documents.size())));
+            assertSkipReadAndCopyAgree(mutator.mutate(documents.get(i % documents.size())));
         }
     }
 
-    private void assertSkippedAsRead(byte[] bytes) {
-        boolean isSkipped = passes(bytes, ValueReader::skip);
-        boolean isRead = passes(bytes, ValueReader::read);
-        boolean isCopied = passes(bytes, reader -> reader.copyTo(serializer.newWriter()));
+    private void assertSkipReadAndCopyAgree(byte[] bytes) {
+        boolean isSkipped = succeeds(bytes, ValueReader::skip);
+        boolean isRead = succeeds(bytes, ValueReader::read);
+        boolean isCopied = succeeds(bytes, reader -> reader.copyTo(serializer.newWriter()));
 
         assertThat(isRead).as(() -> "read " + Arrays.toString(bytes)).isEqualTo(isSkipped);
         assertThat(isCopied).as(() -> "copied " + Arrays.toString(bytes)).isEqualTo(isSkipped);
     }
 
-    /** Checks besides that whatever comes through can be decoded, transcoded and passed on. */
-    private boolean isMessage(byte[] bytes) {
+    /**
+     * Returns whether the bytes decode to a message and, if so, asserts that it can be re-encoded
+     * and transcoded.
+     */
+    private boolean decodesAndRoundTrips(byte[] bytes) {
         Message message;
         try {
             message = decode(bytes);
-        } catch (ProtocolViolation e) {
+        } catch (ProtocolViolationException e) {
             return false;
         }
         byte[] encoded = encode(message);
         assertThat(WireText.of(decode(encoded))).isEqualTo(WireText.of(message));
-        if (message instanceof Message.Carrier carrier) {
+        if (message instanceof Message.WithPayload carrier) {
             String args = WireText.of(carrier.payload().args());
             assertThat(transcoded(carrier.payload())).isEqualTo(args);
         }
@@ -353,12 +356,12 @@ public abstract class SerializerContract {
     @Test
     void payloadPassesThroughUnchanged() {
         for (byte[] bytes : messages()) {
-            if (decode(bytes) instanceof Message.Carrier carrier) {
+            if (decode(bytes) instanceof Message.WithPayload carrier) {
                 Payload payload = carrier.payload();
                 byte[] encoded = encode(SampleMessages.event(payload));
                 var received = (Message.Event) decode(encoded);
 
-                assertThat(received.payload().kept().bytes()).isEqualTo(payload.kept().bytes());
+                assertThat(received.payload().detach().bytes()).isEqualTo(payload.detach().bytes());
                 assertThat(received.payload().count()).isEqualTo(payload.count());
                 assertThat(received.payload()).hasToString(payload.toString());
             }
@@ -366,9 +369,9 @@ public abstract class SerializerContract {
     }
 
     @Test
-    void tailIsReadLikeAnOpenList() {
+    void readsTailAsOpenList() {
         byte[] bytes = write(List.of(70L, 1L, Map.of(), List.of("a", 1L), Map.of("k", List.of())));
-        Payload payload = ((Message.Yield) listed(bytes)).payload();
+        Payload payload = ((Message.Yield) decodeList(bytes)).payload();
         ValueReader reader = serializer.newReader();
 
         reader.resetToTail(payload.bytes(), payload.offset(), payload.length(), payload.count());
@@ -382,29 +385,29 @@ public abstract class SerializerContract {
     }
 
     @Test
-    void valueOfAnotherKindThanAskedForIsMalformed() {
+    void rejectsReadOfWrongType() {
         List<Object> values =
                 Arrays.asList(null, true, 1L, 1.5, "text", new byte[2], List.of(), Map.of());
-        List<Consumer<ValueReader>> readings = readings();
+        List<Consumer<ValueReader>> readOperations = readOperations();
         for (int i = 0; i < values.size(); i++) {
-            for (int k = 0; k < readings.size(); k++) {
+            for (int k = 0; k < readOperations.size(); k++) {
                 ValueReader reader = reader(write(Collections.singletonList(values.get(i))));
-                Consumer<ValueReader> reading = readings.get(k);
+                Consumer<ValueReader> operation = readOperations.get(k);
                 reader.beginList();
                 reader.hasNext();
                 boolean isText = values.get(i) instanceof byte[] && serializer.isText() && k == 4;
                 if (i == k || isText) {
-                    reading.accept(reader);
+                    operation.accept(reader);
                 } else {
-                    assertThatThrownBy(() -> reading.accept(reader))
-                            .as("%s by reading %s", values.get(i), k)
-                            .isInstanceOf(MalformedDocument.class);
+                    assertThatThrownBy(() -> operation.accept(reader))
+                            .as("%s with read operation %s", values.get(i), k)
+                            .isInstanceOf(MalformedDocumentException.class);
                 }
             }
         }
     }
 
-    private static List<Consumer<ValueReader>> readings() {
+    private static List<Consumer<ValueReader>> readOperations() {
         return List.of(
                 ValueReader::readNull,
                 ValueReader::readBoolean,
@@ -417,12 +420,12 @@ public abstract class SerializerContract {
     }
 
     @Test
-    void integersAreBigIntegersToo() {
+    void readsSmallIntegerAsBigInteger() {
         assertThat(reader(write(42L)).readBigInteger()).isEqualTo(42);
     }
 
     @Test
-    void stringsComeFromATable() {
+    void internsStrings() {
         var table = new InternTable<>(16, Function.identity());
         for (String text : List.of("com.example", "", "\"\\\n\u0001", "é日\ud83d\ude00")) {
             byte[] bytes = write(text);
@@ -434,7 +437,7 @@ public abstract class SerializerContract {
     }
 
     @Test
-    void largeBufferIsGivenBack() {
+    void releasesLargeBufferOnReset() {
         ValueWriter writer = serializer.newWriter();
         writer.writeString("x".repeat(5_000_000));
         writer.reset();
@@ -445,29 +448,31 @@ public abstract class SerializerContract {
 
     @Test
     void readersAreIndependent() {
-        ValueReader one = reader(write(List.of("a", "b\n")));
-        ValueReader other = reader(write(List.of("c\n", "d")));
+        ValueReader first = reader(write(List.of("a", "b\n")));
+        ValueReader second = reader(write(List.of("c\n", "d")));
 
-        one.beginList();
-        other.beginList();
-        assertThat(one.hasNext() && other.hasNext()).isTrue();
-        assertThat(one.readString()).isEqualTo("a");
-        assertThat(other.readString()).isEqualTo("c\n");
-        assertThat(one.hasNext() && other.hasNext()).isTrue();
-        assertThat(one.readString()).isEqualTo("b\n");
-        assertThat(other.readString()).isEqualTo("d");
+        first.beginList();
+        second.beginList();
+        assertThat(first.hasNext() && second.hasNext()).isTrue();
+        assertThat(first.readString()).isEqualTo("a");
+        assertThat(second.readString()).isEqualTo("c\n");
+        assertThat(first.hasNext() && second.hasNext()).isTrue();
+        assertThat(first.readString()).isEqualTo("b\n");
+        assertThat(second.readString()).isEqualTo("d");
     }
 
     private void assertMalformed(byte[] bytes, int length) {
-        assertThatThrownBy(() -> skip(bytes, 0, length)).isInstanceOf(MalformedDocument.class);
-        assertThatThrownBy(() -> readAll(bytes, length)).isInstanceOf(MalformedDocument.class);
+        assertThatThrownBy(() -> skip(bytes, 0, length))
+                .isInstanceOf(MalformedDocumentException.class);
+        assertThatThrownBy(() -> readAll(bytes, length))
+                .isInstanceOf(MalformedDocumentException.class);
     }
 
-    /** Lists, so that no part of one is one. */
+    /** Returns sample documents. All are lists, so no proper prefix is a valid document. */
     private List<byte[]> documents() {
         var codecs = new Codecs();
-        boolean areMessages = serializer.codec(codecs) == codecs.of(serializer);
-        List<byte[]> documents = new ArrayList<>(areMessages ? messages() : List.of());
+        boolean usesListCodec = serializer.codec(codecs) == codecs.of(serializer);
+        List<byte[]> documents = new ArrayList<>(usesListCodec ? messages() : List.of());
         for (Object value : SampleValues.all(40)) {
             documents.add(write(Collections.singletonList(value)));
         }
@@ -477,7 +482,7 @@ public abstract class SerializerContract {
     private List<byte[]> messages() {
         return WireVectors.FILES.stream()
                 .flatMap(file -> vectors(file).stream())
-                .filter(vector -> !vector.isRefused())
+                .filter(vector -> !vector.isRejected())
                 .map(Vector::bytes)
                 .toList();
     }
@@ -490,13 +495,13 @@ public abstract class SerializerContract {
         return value;
     }
 
-    private boolean passes(byte[] bytes, Consumer<ValueReader> way) {
+    private boolean succeeds(byte[] bytes, Consumer<ValueReader> operation) {
         ValueReader reader = reader(bytes);
         try {
-            way.accept(reader);
+            operation.accept(reader);
             reader.end();
             return true;
-        } catch (MalformedDocument e) {
+        } catch (MalformedDocumentException e) {
             return false;
         }
     }
@@ -516,19 +521,19 @@ public abstract class SerializerContract {
         return value;
     }
 
-    /** The value that is the whole document. */
+    /** Decodes a complete document. */
     protected final @Nullable Object read(byte[] bytes) {
         return readAll(bytes, bytes.length);
     }
 
-    /** A reader at the start of a document. */
+    /** Returns a reader positioned at the start of a document. */
     protected final ValueReader reader(byte[] bytes) {
         ValueReader reader = serializer.newReader();
         reader.reset(bytes, 0, bytes.length);
         return reader;
     }
 
-    /** The document that is this value. */
+    /** Encodes a value as a document. */
     protected final byte[] write(@Nullable Object value) {
         ValueWriter writer = serializer.newWriter();
         writer.reset();
@@ -536,7 +541,7 @@ public abstract class SerializerContract {
         return bytes(writer);
     }
 
-    /** The same, by a writer that is not told how many elements lists and maps have. */
+    /** Encodes a value without passing container sizes to the writer. */
     protected final byte[] writeWithoutSizes(@Nullable Object value) {
         ValueWriter writer = serializer.newWriter();
         writer.reset();
@@ -571,7 +576,7 @@ public abstract class SerializerContract {
         return bytes(writer);
     }
 
-    /** The args of a payload, after a copy value by value. */
+    /** Copies a payload value by value and returns its positional arguments as text. */
     private String transcoded(Payload payload) {
         ValueWriter writer = serializer.newWriter();
         writer.reset();
@@ -586,17 +591,17 @@ public abstract class SerializerContract {
         return Arrays.copyOf(writer.buffer(), writer.length());
     }
 
-    /** The message that a list of this format is. */
-    private Message listed(byte[] document) {
+    /** Decodes a message with the list codec, even if the serializer has its own codec. */
+    private Message decodeList(byte[] document) {
         return new Codecs().of(serializer).decode(document, 0, document.length);
     }
 
-    /** The message that came as these bytes. */
+    /** Decodes a message with the serializer's codec. */
     protected final Message decode(byte[] bytes) {
         return serializer.codec(new Codecs()).decode(bytes, 0, bytes.length);
     }
 
-    /** The bytes of a message. */
+    /** Encodes a message with the serializer's codec. */
     protected final byte[] encode(Message message) {
         MessageCodec codec = serializer.codec(new Codecs());
         codec.encode(message);

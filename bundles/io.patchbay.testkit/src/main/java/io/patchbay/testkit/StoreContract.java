@@ -7,7 +7,7 @@ import io.patchbay.api.store.BackupSummary;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.RecordMap;
 import io.patchbay.api.store.Store;
-import io.patchbay.api.store.StoreFailure;
+import io.patchbay.api.store.StoreException;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,20 +23,20 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** What every {@link Store} keeps. */
+/** Contract tests for every {@link Store}. */
 public abstract class StoreContract {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private Store store;
 
-    /** Opens the store in that folder, which is empty or was used by a store that was closed. */
-    protected abstract Store open(Path folder) throws Exception;
+    /** Opens a store in the directory, which is empty or holds the data of a closed store. */
+    protected abstract Store open(Path directory) throws Exception;
 
     protected abstract void close(Store store) throws Exception;
 
     @BeforeEach
     void openStore() throws Exception {
-        store = open(folder.resolve("store"));
+        store = open(directory.resolve("store"));
     }
 
     @AfterEach
@@ -45,7 +45,7 @@ public abstract class StoreContract {
     }
 
     @Test
-    void anAcknowledgedRecordIsReadAndOutlivesTheStore() throws Exception {
+    void committedRecordSurvivesReopen() throws Exception {
         commit(Change.put("users", "alice", bytes("1")));
 
         assertThat(read("users", "alice")).isEqualTo("1");
@@ -55,7 +55,7 @@ public abstract class StoreContract {
     }
 
     @Test
-    void aRecordThatIsRemovedIsGoneForGood() throws Exception {
+    void removalSurvivesReopen() throws Exception {
         commit(Change.put("users", "alice", bytes("1")), Change.put("users", "bob", bytes("2")));
 
         commit(Change.remove("users", "alice"), Change.remove("users", "nobody"));
@@ -67,7 +67,7 @@ public abstract class StoreContract {
     }
 
     @Test
-    void ofSeveralChangesToOneKeyTheLastCounts() throws Exception {
+    void lastChangeToKeyWins() throws Exception {
         commit(
                 Change.put("users", "alice", bytes("1")),
                 Change.remove("users", "alice"),
@@ -79,7 +79,7 @@ public abstract class StoreContract {
     }
 
     @Test
-    void mapsDoNotSeeEachOther() throws Exception {
+    void mapsAreIsolated() throws Exception {
         commit(Change.put("a", "key", bytes("1")), Change.put("b", "key", bytes("2")));
 
         reopen();
@@ -89,7 +89,7 @@ public abstract class StoreContract {
     }
 
     @Test
-    void anyTextIsAKeyAndAnyBytesAreAValue() throws Exception {
+    void supportsArbitraryKeysAndValues() throws Exception {
         String key = "\0\ud800/ü\u20ac\ud83d\ude00";
         byte[] value = {0, -1, 127, -128};
 
@@ -101,7 +101,7 @@ public abstract class StoreContract {
     }
 
     @Test
-    void recordsAreVisitedByRisingKeyFromAPrefixOn() throws Exception {
+    void iteratesPrefixInAscendingKeyOrder() throws Exception {
         for (String key : List.of("b/2", "a/1", "b/1", "c", "b")) {
             commit(Change.put("m", key, bytes(key)));
         }
@@ -111,7 +111,7 @@ public abstract class StoreContract {
     }
 
     @Test
-    void aValueThatWasReadBelongsToTheReader() throws Exception {
+    void returnsCopiesOfValues() throws Exception {
         commit(Change.put("m", "key", bytes("1")));
 
         store.map("m").get("key").orElseThrow()[0] = 'x';
@@ -120,28 +120,29 @@ public abstract class StoreContract {
     }
 
     @Test
-    void listenersLearnOfCommitsInOrderOnceTheyAreSeen() throws Exception {
-        var told = new ArrayList<String>();
-        var listening =
+    void notifiesListenersInOrderAfterCommitIsVisible() throws Exception {
+        var notified = new ArrayList<String>();
+        var registration =
                 store.listen(
                         changes ->
                                 changes.forEach(
                                         change ->
-                                                told.add(change.key() + read("m", change.key()))));
+                                                notified.add(
+                                                        change.key() + read("m", change.key()))));
 
         commit(Change.put("m", "a", bytes("1")));
         commit(Change.put("m", "a", bytes("2")));
-        listening.close();
+        registration.close();
         commit(Change.put("m", "a", bytes("3")));
 
-        assertThat(told).containsExactly("a1", "a2");
+        assertThat(notified).containsExactly("a1", "a2");
     }
 
     @Test
-    void aListenerThatFailsHarmsNobody() throws Exception {
+    void failingListenerDoesNotAffectCommits() throws Exception {
         store.listen(
                 changes -> {
-                    throw new IllegalStateException("on purpose");
+                    throw new IllegalStateException("simulated failure");
                 });
 
         commit(Change.put("m", "a", bytes("1")));
@@ -151,10 +152,10 @@ public abstract class StoreContract {
     }
 
     @Test
-    void namesKeysAndValuesThatAreNotAllowedAreRefusedWhole() {
-        var good = Change.put("m", "good", bytes("1"));
+    void rejectsEntireCommitWithInvalidChange() {
+        var valid = Change.put("m", "good", bytes("1"));
 
-        for (Change bad :
+        for (Change invalid :
                 List.of(
                         Change.put("", "key", bytes("1")),
                         Change.put("Users", "key", bytes("1")),
@@ -162,7 +163,7 @@ public abstract class StoreContract {
                         Change.put("m", "", bytes("1")),
                         Change.put("m", "k".repeat(1025), bytes("1")),
                         Change.put("m", "key", new byte[65 << 20]))) {
-            assertThatThrownBy(() -> store.commit(List.of(good, bad)))
+            assertThatThrownBy(() -> store.commit(List.of(valid, invalid)))
                     .isInstanceOf(IllegalArgumentException.class);
         }
         assertThatThrownBy(() -> store.map("No map")).isInstanceOf(IllegalArgumentException.class);
@@ -170,7 +171,7 @@ public abstract class StoreContract {
     }
 
     @Test
-    void theIncarnationStaysWhileNothingIsLost() throws Exception {
+    void preservesIncarnationAcrossReopen() throws Exception {
         String incarnation = store.incarnation();
         commit(Change.put("m", "a", bytes("1")));
 
@@ -180,24 +181,24 @@ public abstract class StoreContract {
     }
 
     @Test
-    void aBackupBringsAllRecordsBackAsTheyWere() throws Exception {
+    void restoresAllRecordsFromBackup() throws Exception {
         commit(Change.put("m", "kept", bytes("1")), Change.put("m", "changed", bytes("1")));
-        Path file = folder.resolve("backup");
+        Path file = directory.resolve("backup");
         String incarnation = store.incarnation();
 
-        BackupSummary made = await(store.backup(file));
+        BackupSummary created = await(store.backup(file));
         commit(
                 Change.put("m", "changed", bytes("2")),
                 Change.put("n", "added", bytes("2")),
                 Change.remove("m", "kept"));
-        var told = new ArrayList<String>();
-        store.listen(changes -> changes.forEach(change -> told.add(change.key())));
+        var notified = new ArrayList<String>();
+        store.listen(changes -> changes.forEach(change -> notified.add(change.key())));
         BackupSummary restored = await(store.restore(file));
 
-        assertThat(restored).isEqualTo(made);
-        assertThat(made.records()).isEqualTo(2);
-        assertThat(made.incarnation()).isEqualTo(incarnation);
-        assertThat(told).containsExactlyInAnyOrder("kept", "changed", "added");
+        assertThat(restored).isEqualTo(created);
+        assertThat(created.records()).isEqualTo(2);
+        assertThat(created.incarnation()).isEqualTo(incarnation);
+        assertThat(notified).containsExactlyInAnyOrder("kept", "changed", "added");
         reopen();
         assertThat(read("m", "kept")).isEqualTo("1");
         assertThat(read("m", "changed")).isEqualTo("1");
@@ -206,9 +207,9 @@ public abstract class StoreContract {
     }
 
     @Test
-    void aBackupThatIsDamagedChangesNothing() throws Exception {
+    void rejectsCorruptBackupWithoutChanges() throws Exception {
         commit(Change.put("m", "a", bytes("1")));
-        Path file = folder.resolve("backup");
+        Path file = directory.resolve("backup");
         await(store.backup(file));
         byte[] backup = Files.readAllBytes(file);
         String incarnation = store.incarnation();
@@ -217,37 +218,37 @@ public abstract class StoreContract {
             byte[] flipped = backup.clone();
             flipped[i] ^= 0x10;
             Files.write(file, flipped);
-            assertRefused(store.restore(file), StoreFailure.Reason.BACKUP);
+            assertFailsWith(store.restore(file), StoreException.Reason.BACKUP);
         }
         for (int length = 0; length < backup.length; length++) {
             Files.write(file, Arrays.copyOf(backup, length));
-            assertRefused(store.restore(file), StoreFailure.Reason.BACKUP);
+            assertFailsWith(store.restore(file), StoreException.Reason.BACKUP);
         }
         assertThat(read("m", "a")).isEqualTo("1");
         assertThat(store.incarnation()).isEqualTo(incarnation);
     }
 
     @Test
-    void aBackupDoesNotReplaceAFile() throws Exception {
-        Path file = Files.writeString(folder.resolve("backup"), "mine");
+    void backupDoesNotOverwriteExistingFile() throws Exception {
+        Path file = Files.writeString(directory.resolve("backup"), "mine");
 
-        assertRefused(store.backup(file), StoreFailure.Reason.BACKUP);
+        assertFailsWith(store.backup(file), StoreException.Reason.BACKUP);
 
         assertThat(file).hasContent("mine");
     }
 
     @Test
-    void aClosedStoreTakesNoChanges() throws Exception {
+    void rejectsCommitAfterClose() throws Exception {
         close(store);
 
-        assertRefused(
+        assertFailsWith(
                 store.commit(List.of(Change.put("m", "a", bytes("1")))),
-                StoreFailure.Reason.STOPPED);
+                StoreException.Reason.STOPPED);
     }
 
     private void reopen() throws Exception {
         close(store);
-        store = open(folder.resolve("store"));
+        store = open(directory.resolve("store"));
     }
 
     private void commit(Change... changes) throws Exception {
@@ -269,11 +270,11 @@ public abstract class StoreContract {
         return keys;
     }
 
-    private static void assertRefused(CompletionStage<?> stage, StoreFailure.Reason reason) {
+    private static void assertFailsWith(CompletionStage<?> stage, StoreException.Reason reason) {
         assertThatThrownBy(() -> await(stage))
                 .cause()
                 .isInstanceOfSatisfying(
-                        StoreFailure.class,
+                        StoreException.class,
                         failure -> assertThat(failure.reason()).isEqualTo(reason));
     }
 

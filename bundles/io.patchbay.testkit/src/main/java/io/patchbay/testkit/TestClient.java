@@ -3,8 +3,8 @@ package io.patchbay.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.serializer.Serializer;
+import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.RouterDoor;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -21,14 +21,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A WAMP client over an {@link InMemoryConnection}. It speaks real bytes and checks nothing, so
- * that a test can also send what a client must not. Whatever reads lets the loops settle first.
+ * A WAMP test client on an {@link InMemoryConnection}. It uses a real serializer and does not
+ * validate outgoing messages, so tests can violate the protocol. Methods that read messages first
+ * run the event loops until they are idle.
  */
 public final class TestClient {
-    /** All roles with the features that the router knows. */
+    /**
+     * {@code HELLO.Details} that announce all client roles with the features that the router
+     * recognizes.
+     */
     public static final Dict ALL_ROLES = roles(true);
 
-    private static final int LARGEST = 1 << 24;
+    private static final int MAX_MESSAGE_BYTES = 1 << 24;
 
     private final InMemoryConnection connection;
     private final MessageCodec codec;
@@ -40,7 +44,11 @@ public final class TestClient {
         this.codec = serializer.codec(new Codecs());
     }
 
-    /** {@code HELLO.Details} of a client with all roles. */
+    /**
+     * Returns {@code HELLO.Details} that announce all client roles.
+     *
+     * @param interruptible whether the callee announces canceling, timeouts and progressive calls
+     */
     public static Dict roles(boolean interruptible) {
         return roles(
                 Set.of("progressive_call_results", "progressive_call_invocations"),
@@ -54,7 +62,8 @@ public final class TestClient {
     }
 
     /**
-     * {@code HELLO.Details} of a client with all roles and those features of a caller and callee.
+     * Returns {@code HELLO.Details} that announce all client roles, with the given caller and
+     * callee features.
      */
     public static Dict roles(Set<String> caller, Set<String> callee) {
         return Dict.of(
@@ -71,26 +80,27 @@ public final class TestClient {
                 "features", names.stream().collect(Collectors.toMap(name -> name, n -> true)));
     }
 
-    public static TestClient connect(RouterDoor door, ManualLoop loop, Serializer serializer) {
-        return connect(door, loop, serializer, LARGEST, local());
+    public static TestClient connect(
+            ConnectionAcceptor acceptor, ManualLoop loop, Serializer serializer) {
+        return connect(acceptor, loop, serializer, MAX_MESSAGE_BYTES, local());
     }
 
     /**
      * @param maxMessageBytes the largest message that the client accepts
      */
     public static TestClient connect(
-            RouterDoor door,
+            ConnectionAcceptor acceptor,
             ManualLoop loop,
             Serializer serializer,
             int maxMessageBytes,
             ConnectionInfo info) {
         var connection = new InMemoryConnection(loop, info, maxMessageBytes);
-        loop.execute(() -> connection.attach(door.open(connection, serializer).orElseThrow()));
-        loop.settle();
+        loop.execute(() -> connection.attach(acceptor.open(connection, serializer).orElseThrow()));
+        loop.runUntilIdle();
         return new TestClient(connection, serializer);
     }
 
-    /** A connection from the loopback address. */
+    /** Returns the metadata of a connection from the loopback address. */
     public static ConnectionInfo local() {
         return from(InetAddress.getLoopbackAddress());
     }
@@ -117,28 +127,28 @@ public final class TestClient {
         return welcome;
     }
 
-    /** The id of the session joined last. */
+    /** Returns the ID of the most recently joined session. */
     public long session() {
         return session;
     }
 
-    /** Sends a message; the router gets it when the loops turn. */
+    /** Sends a message, which the router receives when the event loops run. */
     public void send(Message message) {
         codec.encode(message);
         connection.deliver(codec.toBytes());
     }
 
-    /** Sends bytes as they are. */
+    /** Sends raw bytes as one message. */
     public void sendBytes(byte[] bytes) {
         connection.deliver(bytes);
     }
 
-    /** The next sequential request id. */
+    /** Allocates the next sequential request ID. */
     public long nextRequest() {
         return ++lastRequest;
     }
 
-    /** Subscribes and yields the id of the subscription. */
+    /** Subscribes and returns the subscription ID. */
     public long subscribe(String topic) {
         return subscribe(topic, Dict.EMPTY);
     }
@@ -148,7 +158,7 @@ public final class TestClient {
         return next(Message.Subscribed.class).subscription();
     }
 
-    /** Registers and yields the id of the registration. */
+    /** Registers and returns the registration ID. */
     public long register(String procedure) {
         return register(procedure, Dict.EMPTY);
     }
@@ -163,14 +173,14 @@ public final class TestClient {
         publish(topic, Dict.EMPTY, Payload.of(args));
     }
 
-    /** Publishes and yields the id of the request. */
+    /** Sends PUBLISH and returns the request ID. */
     public long publish(String topic, Dict options, Payload payload) {
         long request = nextRequest();
         send(new Message.Publish(request, options, Uri.of(topic), payload));
         return request;
     }
 
-    /** Calls and yields the id of the request. */
+    /** Sends CALL and returns the request ID. */
     public long call(String procedure, Object... args) {
         return call(procedure, Payload.of(args));
     }
@@ -193,12 +203,12 @@ public final class TestClient {
         send(new Message.Yield(invocation, Dict.EMPTY, Payload.of(args)));
     }
 
-    /** Answers a part of an invocation. */
-    public void yieldPart(long invocation, Object... args) {
+    /** Sends a progressive result for an invocation. */
+    public void yieldProgress(long invocation, Object... args) {
         send(new Message.Yield(invocation, Dict.of("progress", true), Payload.of(args)));
     }
 
-    /** Answers an invocation with ERROR. */
+    /** Responds to an invocation with ERROR. */
     public void fail(long invocation, String error, Object... args) {
         send(
                 new Message.Error(
@@ -209,50 +219,50 @@ public final class TestClient {
                         Payload.of(args)));
     }
 
-    /** Takes the next message, which must be of that type. */
+    /** Consumes the next message and asserts that it has the given type. */
     public <M extends Message> M next(Class<M> type) {
-        connection.loop().settle();
-        byte[] message = connection.take();
+        connection.loop().runUntilIdle();
+        byte[] message = connection.pollSent();
         assertThat(message).as("a message of type %s", type.getSimpleName()).isNotNull();
         Message decoded = decode(message);
         assertThat(decoded).isInstanceOf(type);
         return type.cast(decoded);
     }
 
-    /** Takes all messages that are there. */
+    /** Consumes all received messages. */
     public List<Message> received() {
-        connection.loop().settle();
+        connection.loop().runUntilIdle();
         var messages = new ArrayList<Message>();
         byte[] message;
-        while ((message = connection.take()) != null) {
+        while ((message = connection.pollSent()) != null) {
             messages.add(decode(message));
         }
         return messages;
     }
 
-    /** Takes all messages that are there, which must be of that type. */
+    /** Consumes all received messages and asserts that they have the given type. */
     public <M extends Message> List<M> received(Class<M> type) {
         List<Message> messages = received();
         assertThat(messages).hasOnlyElementsOfType(type);
         return messages.stream().map(type::cast).toList();
     }
 
-    /** Takes the next message as the bytes that came. */
+    /** Consumes the next message without decoding it. */
     public byte[] nextBytes() {
-        connection.loop().settle();
-        byte[] message = connection.take();
+        connection.loop().runUntilIdle();
+        byte[] message = connection.pollSent();
         assertThat(message).as("a message").isNotNull();
         return message;
     }
 
     /** Decodes a message that was sent to this client. */
     public Message decode(byte[] message) {
-        return codec.decodeOwn(message, 0, message.length);
+        return codec.decodeTrusted(message, 0, message.length);
     }
 
-    /** The client is gone without a word. */
+    /** Disconnects abruptly, without GOODBYE. */
     public void disconnect() {
         connection.disconnect();
-        connection.loop().settle();
+        connection.loop().runUntilIdle();
     }
 }

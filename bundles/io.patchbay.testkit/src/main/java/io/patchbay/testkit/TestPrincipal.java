@@ -1,7 +1,7 @@
 package io.patchbay.testkit;
 
 import io.patchbay.api.auth.CraKey;
-import io.patchbay.api.auth.Credential;
+import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.ScramKey;
 import io.patchbay.api.auth.TokenKind;
@@ -16,14 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A user for tests of authentication.
+ * A principal for authentication tests.
  *
- * @param credentials what it has; whatever else it is asked for is made up
- * @param tokens that it was given
+ * @param credentials the credential types that the user has; the other credentials are dummies
+ * @param tokens the tokens issued to the user
  */
 public record TestPrincipal(
         String username,
-        Set<Credential> credentials,
+        Set<CredentialType> credentials,
         String password,
         CraKey cra,
         ScramKey scram,
@@ -31,7 +31,7 @@ public record TestPrincipal(
         Map<TokenKind, String> tokens)
         implements Principal {
 
-    /** A user without anything. */
+    /** Returns a user without credentials. */
     public static TestPrincipal named(String username) {
         return new TestPrincipal(
                 username,
@@ -43,11 +43,11 @@ public record TestPrincipal(
                 Map.of());
     }
 
-    public TestPrincipal having(Credential... credentials) {
-        return having(List.of(credentials));
+    public TestPrincipal withCredentials(CredentialType... credentials) {
+        return withCredentials(List.of(credentials));
     }
 
-    public TestPrincipal having(Collection<Credential> credentials) {
+    public TestPrincipal withCredentials(Collection<CredentialType> credentials) {
         return new TestPrincipal(
                 username, Set.copyOf(credentials), password, cra, scram, authorizedKeys, tokens);
     }
@@ -55,7 +55,7 @@ public record TestPrincipal(
     public TestPrincipal withPassword(String password) {
         return new TestPrincipal(
                 username,
-                Set.of(Credential.PASSWORD),
+                Set.of(CredentialType.PASSWORD),
                 password,
                 cra,
                 scram,
@@ -65,39 +65,46 @@ public record TestPrincipal(
 
     public TestPrincipal with(CraKey cra) {
         return new TestPrincipal(
-                username, Set.of(Credential.CRA), password, cra, scram, authorizedKeys, tokens);
+                username, Set.of(CredentialType.CRA), password, cra, scram, authorizedKeys, tokens);
     }
 
     public TestPrincipal with(ScramKey scram) {
         return new TestPrincipal(
-                username, Set.of(Credential.SCRAM), password, cra, scram, authorizedKeys, tokens);
+                username,
+                Set.of(CredentialType.SCRAM),
+                password,
+                cra,
+                scram,
+                authorizedKeys,
+                tokens);
     }
 
     public TestPrincipal withKeys(byte[]... keys) {
         return new TestPrincipal(
-                username, Set.of(Credential.KEY), password, cra, scram, List.of(keys), tokens);
+                username, Set.of(CredentialType.KEY), password, cra, scram, List.of(keys), tokens);
     }
 
-    /** Who has been given a token. */
-    public TestPrincipal holding(TokenKind kind, String token) {
+    /** Returns a copy that has the given token as its only token. */
+    public TestPrincipal withToken(TokenKind kind, String token) {
         return new TestPrincipal(
                 username, credentials, password, cra, scram, authorizedKeys, Map.of(kind, token));
     }
 
     @Override
-    public CompletionStage<Optional<Identity>> redeem(TokenKind kind, String token, String method) {
+    public CompletionStage<Optional<Identity>> verifyToken(
+            TokenKind kind, String token, String method) {
         return CompletableFuture.completedStage(
                 Optional.of(identity(method)).filter(found -> token.equals(tokens.get(kind))));
     }
 
     @Override
-    public boolean has(Credential credential) {
+    public boolean has(CredentialType credential) {
         return credentials.contains(credential);
     }
 
     @Override
     public CompletionStage<Boolean> verifyPassword(String candidate) {
         return CompletableFuture.completedStage(
-                has(Credential.PASSWORD) && password.equals(candidate));
+                has(CredentialType.PASSWORD) && password.equals(candidate));
     }
 }

@@ -6,49 +6,52 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What holds for every method by which clients send something that the realm has issued. */
+/**
+ * Contract tests for authentication methods in which the client presents a token issued by the
+ * realm.
+ */
 public abstract class TokenMethodContract extends AuthMethodContract {
     private static final String TOKEN = "the token of joe";
 
-    /** What the realm has issued. */
+    /** Returns the kind of token that the method accepts. */
     protected abstract TokenKind kind();
 
     @Override
     protected TestPrincipal user() {
-        return userWithout().holding(kind(), TOKEN);
+        return userWithoutCredentials().withToken(kind(), TOKEN);
     }
 
     @Override
-    protected TestPrincipal userWithout() {
+    protected TestPrincipal userWithoutCredentials() {
         return TestPrincipal.named("joe");
     }
 
     @Override
-    protected Answer answer(Dict challenge) {
-        return new Answer(TOKEN, Dict.EMPTY);
+    protected AuthResponse respond(Dict challenge) {
+        return new AuthResponse(TOKEN, Dict.EMPTY);
     }
 
     @Test
-    void whoDoesNotSayWhoItIsIsToldTo() {
+    void rejectsHelloWithoutAuthid() {
         assertThatThrownBy(() -> begin(user(), Dict.EMPTY))
-                .isInstanceOf(InvalidOption.class)
-                .hasMessage("option 'authid' is missing, expected the name of a user");
+                .isInstanceOf(InvalidOptionException.class)
+                .hasMessage("option 'authid' is missing, expected a username");
     }
 
     @ParameterizedTest
     @EnumSource
-    void whatIsOfAnotherKindProvesNothing(TokenKind other) {
+    void rejectsTokenOfOtherKind(TokenKind other) {
         if (other != kind()) {
-            var conversation = begin(userWithout().holding(other, TOKEN));
+            var exchange = begin(userWithoutCredentials().withToken(other, TOKEN));
 
-            assertThat(outcome(conversation, answer(challenge(conversation))))
-                    .isEqualTo(new AuthOutcome.Unproven());
+            assertThat(outcome(exchange, respond(challenge(exchange))))
+                    .isEqualTo(new AuthOutcome.Rejected());
         }
     }
 }

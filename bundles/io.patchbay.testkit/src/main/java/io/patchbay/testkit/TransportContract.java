@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
-import io.patchbay.api.transport.RouterDoor;
+import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.wamp.WampError;
 
@@ -18,47 +18,53 @@ import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.IntStream;
 
-/** What every transport must do. Its test extends this and adds what is special about it. */
+/**
+ * Contract tests for every transport. A transport's test class extends this class and adds
+ * transport-specific tests.
+ */
 @Timeout(60)
 public abstract class TransportContract {
-    private static final int MANY = 500;
+    private static final int MESSAGE_COUNT = 500;
 
-    /** So few that the operating system takes them all although nobody reads them. */
-    private static final int FEW = 100;
+    /** Few enough messages to fit in the socket buffers while the server is not reading. */
+    private static final int SMALL_MESSAGE_COUNT = 100;
 
-    private static final int BIG_BYTES = 300_000;
+    private static final int LARGE_MESSAGE_BYTES = 300_000;
 
     protected final RecordingRouter router =
             new RecordingRouter(
                     OpaqueSerializer.JSON, OpaqueSerializer.MSGPACK, OpaqueSerializer.CBOR);
     private Transport transport;
 
-    /** A client on one connection that was accepted. */
+    /** The client side of an established connection. */
     public interface Client extends AutoCloseable {
         /** Sends one message. */
         void send(byte[] message) throws IOException;
 
-        /** The next message, waited for; fails when the connection is closed. */
+        /** Waits for the next message, and fails if the connection closes. */
         byte[] receive() throws IOException;
 
-        /** Waits until the other side has closed the connection; messages on the way are lost. */
+        /** Waits until the server closes the connection, discarding any messages. */
         void awaitClosed() throws IOException;
 
-        /** Closes without a word. */
+        /** Closes the connection without a WAMP GOODBYE. */
         @Override
         void close() throws IOException;
     }
 
-    /** Opens the transport on any free port. */
-    protected abstract Transport open(RouterDoor door) throws Exception;
+    /** Starts the transport on an ephemeral port. */
+    protected abstract Transport open(ConnectionAcceptor acceptor) throws Exception;
 
-    /** Does what happens when the bundle stops. */
+    /** Deactivates the transport, as when its bundle stops. */
     protected abstract void deactivate(Transport transport);
 
-    /** Connects with the serializer msgpack. */
+    /** Connects with the MessagePack serializer. */
     protected abstract Client connect(SocketAddress address) throws IOException;
 
-    /** Connects to a transport whose router is full, and checks that it says so and closes. */
+    /**
+     * Connects while the router is at capacity, and asserts that the transport reports this and
+     * closes the connection.
+     */
     protected abstract void assertRefused(SocketAddress address) throws IOException;
 
     @BeforeEach
@@ -76,101 +82,101 @@ public abstract class TransportContract {
     }
 
     @Test
-    void messagesArriveInOrderAndOneByOne() throws Exception {
+    void receivesMessagesInOrder() throws Exception {
         try (Client client = connect(address())) {
-            for (int i = 0; i < MANY; i++) {
+            for (int i = 0; i < MESSAGE_COUNT; i++) {
                 client.send(text(i));
             }
 
-            RecordingPeer peer = router.nextPeer();
-            for (int i = 0; i < MANY; i++) {
-                assertThat(peer.nextMessage()).isEqualTo(text(i));
+            RecordingConnectionHandler handler = router.nextHandler();
+            for (int i = 0; i < MESSAGE_COUNT; i++) {
+                assertThat(handler.nextMessage()).isEqualTo(text(i));
             }
         }
     }
 
     @Test
-    void messagesLeaveInOrderAndOneByOne() throws Exception {
+    void sendsMessagesInOrder() throws Exception {
         try (Client client = connect(address())) {
-            RecordingPeer peer = router.nextPeer();
-            for (int i = 0; i < MANY; i++) {
-                peer.send(text(i));
+            RecordingConnectionHandler handler = router.nextHandler();
+            for (int i = 0; i < MESSAGE_COUNT; i++) {
+                handler.send(text(i));
             }
 
-            for (int i = 0; i < MANY; i++) {
+            for (int i = 0; i < MESSAGE_COUNT; i++) {
                 assertThat(client.receive()).isEqualTo(text(i));
             }
         }
     }
 
     @Test
-    void bigMessagesPassBothWays() throws Exception {
+    void transfersLargeMessagesInBothDirections() throws Exception {
         router.echo();
-        byte[] big = big();
+        byte[] large = largeMessage();
         try (Client client = connect(address())) {
-            client.send(big);
+            client.send(large);
             client.send(text(1));
 
-            assertThat(client.receive()).isEqualTo(big);
+            assertThat(client.receive()).isEqualTo(large);
             assertThat(client.receive()).isEqualTo(text(1));
         }
     }
 
     @Test
-    void aMessageMayBeSentByAnotherConnectionOfTheLoop() throws Exception {
-        try (Client one = connect(address())) {
-            RecordingPeer first = router.nextPeer();
-            router.onMessage((peer, message) -> first.send(message));
-            try (Client other = connect(address())) {
-                other.send(text(7));
+    void sendsFromAnotherConnectionsHandler() throws Exception {
+        try (Client receiver = connect(address())) {
+            RecordingConnectionHandler first = router.nextHandler();
+            router.onMessage((handler, message) -> first.send(message));
+            try (Client sender = connect(address())) {
+                sender.send(text(7));
 
-                assertThat(one.receive()).isEqualTo(text(7));
+                assertThat(receiver.receive()).isEqualTo(text(7));
             }
         }
     }
 
     @Test
-    void nothingIsDeliveredWhileReadingIsOff() throws Exception {
-        router.onMessage((peer, message) -> peer.connection().setReading(false));
+    void deliversNothingWhileReadingIsDisabled() throws Exception {
+        router.onMessage((handler, message) -> handler.connection().setReading(false));
         try (Client client = connect(address())) {
-            RecordingPeer peer = router.nextPeer();
-            for (int i = 0; i < FEW; i++) {
+            RecordingConnectionHandler handler = router.nextHandler();
+            for (int i = 0; i < SMALL_MESSAGE_COUNT; i++) {
                 client.send(text(i));
             }
 
-            for (int i = 0; i < FEW; i++) {
-                assertThat(peer.nextMessage()).isEqualTo(text(i));
-                assertThat(peer.waitingMessages()).isZero();
-                peer.onLoop(TransportContract::read);
+            for (int i = 0; i < SMALL_MESSAGE_COUNT; i++) {
+                assertThat(handler.nextMessage()).isEqualTo(text(i));
+                assertThat(handler.queuedMessages()).isZero();
+                handler.onLoop(TransportContract::resumeReading);
             }
         }
     }
 
     @Test
-    void readingMayBeSwitchedOffAndOnInOneTurn() throws Exception {
+    void allowsTogglingReadingWithinOneCallback() throws Exception {
         router.onMessage(
-                (peer, message) -> {
-                    peer.connection().setReading(false);
-                    peer.connection().setReading(true);
+                (handler, message) -> {
+                    handler.connection().setReading(false);
+                    handler.connection().setReading(true);
                 });
         try (Client client = connect(address())) {
-            for (int i = 0; i < MANY; i++) {
+            for (int i = 0; i < MESSAGE_COUNT; i++) {
                 client.send(text(i));
             }
 
-            RecordingPeer peer = router.nextPeer();
-            for (int i = 0; i < MANY; i++) {
-                assertThat(peer.nextMessage()).isEqualTo(text(i));
+            RecordingConnectionHandler handler = router.nextHandler();
+            for (int i = 0; i < MESSAGE_COUNT; i++) {
+                assertThat(handler.nextMessage()).isEqualTo(text(i));
             }
         }
     }
 
     @Test
-    void nothingIsDeliveredOrSentAfterClose() throws Exception {
+    void dropsMessagesAfterClose() throws Exception {
         router.onMessage(
-                (peer, message) -> {
-                    peer.connection().close(CloseReason.NORMAL);
-                    peer.connection().send(message, message.length, message, 0, 0);
+                (handler, message) -> {
+                    handler.connection().close(CloseReason.NORMAL);
+                    handler.connection().send(message, message.length, message, 0, 0);
                 });
         try (Client client = connect(address())) {
             client.send(text(1));
@@ -178,81 +184,83 @@ public abstract class TransportContract {
             client.awaitClosed();
         }
 
-        RecordingPeer peer = router.nextPeer();
-        peer.awaitClosed();
-        assertThat(peer.nextMessage()).isEqualTo(text(1));
-        assertThat(peer.waitingMessages()).isZero();
+        RecordingConnectionHandler handler = router.nextHandler();
+        handler.awaitClosed();
+        assertThat(handler.nextMessage()).isEqualTo(text(1));
+        assertThat(handler.queuedMessages()).isZero();
     }
 
     @Test
-    void whatWasSentBeforeCloseArrives() throws Exception {
-        byte[] big = big();
+    void flushesPendingMessagesBeforeClose() throws Exception {
+        byte[] large = largeMessage();
         try (Client client = connect(address())) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler handler = router.nextHandler();
             for (int i = 0; i < 10; i++) {
-                peer.send(big);
+                handler.send(large);
             }
-            peer.connection().loop().execute(() -> peer.connection().close(CloseReason.NORMAL));
+            handler.connection()
+                    .loop()
+                    .execute(() -> handler.connection().close(CloseReason.NORMAL));
 
             for (int i = 0; i < 10; i++) {
-                assertThat(client.receive()).isEqualTo(big);
+                assertThat(client.receive()).isEqualTo(large);
             }
             client.awaitClosed();
-            peer.awaitClosed();
+            handler.awaitClosed();
         }
     }
 
     @Test
-    void pendingBytesAreCountedUntilTheClientReads() throws Exception {
-        byte[] big = big();
+    void countsPendingBytesUntilClientReads() throws Exception {
+        byte[] large = largeMessage();
         int count = 100;
         try (Client client = connect(address())) {
-            RecordingPeer peer = router.nextPeer();
-            IntStream.range(0, count).forEach(i -> peer.send(big));
-            long pending = peer.onLoop(Connection::pendingBytes);
-            int drains = peer.drains();
+            RecordingConnectionHandler handler = router.nextHandler();
+            IntStream.range(0, count).forEach(i -> handler.send(large));
+            long pending = handler.onLoop(Connection::pendingBytes);
+            int drains = handler.drainCount();
 
-            assertThat(pending).isGreaterThan(BIG_BYTES);
+            assertThat(pending).isGreaterThan(LARGE_MESSAGE_BYTES);
             assertThat(drains).isLessThan(count);
             for (int i = 0; i < count; i++) {
-                assertThat(client.receive()).isEqualTo(big);
+                assertThat(client.receive()).isEqualTo(large);
             }
-            awaitDrained(peer, drains);
+            awaitDrained(handler, drains);
         }
     }
 
     @Test
-    void aClientThatDoesNotReadIsClosedAllTheSame() throws Exception {
+    void closesConnectionWhenClientDoesNotRead() throws Exception {
         Client client = connect(address());
-        RecordingPeer peer = router.nextPeer();
-        IntStream.range(0, 100).forEach(i -> peer.send(big()));
-        peer.connection().loop().execute(() -> peer.connection().close(CloseReason.TOO_SLOW));
+        RecordingConnectionHandler handler = router.nextHandler();
+        IntStream.range(0, 100).forEach(i -> handler.send(largeMessage()));
+        handler.connection().loop().execute(() -> handler.connection().close(CloseReason.TOO_SLOW));
 
-        peer.awaitClosed();
+        handler.awaitClosed();
         client.close();
     }
 
     @Test
-    void thePeerLearnsThatTheClientIsGone() throws Exception {
+    void notifiesHandlerOfClientDisconnect() throws Exception {
         try (Client client = connect(address())) {
             client.send(text(1));
         }
 
-        RecordingPeer peer = router.nextPeer();
-        peer.awaitClosed();
-        assertThat(peer.nextMessage()).isEqualTo(text(1));
+        RecordingConnectionHandler handler = router.nextHandler();
+        handler.awaitClosed();
+        assertThat(handler.nextMessage()).isEqualTo(text(1));
     }
 
     @Test
-    void aFullRouterRefusesConnections() throws Exception {
-        router.fill();
+    void rejectsConnectionsWhenRouterIsFull() throws Exception {
+        router.rejectConnections();
 
         assertRefused(address());
-        assertThat(router.waitingPeers()).isZero();
+        assertThat(router.queuedHandlers()).isZero();
     }
 
     @Test
-    void stoppedTransportKeepsItsConnections() throws Exception {
+    void keepsConnectionsOpenAfterStopAccepting() throws Exception {
         router.echo();
         try (Client client = connect(address())) {
             transport.stopAccepting();
@@ -266,22 +274,23 @@ public abstract class TransportContract {
     @Test
     void deactivationShutsSessionsDown() throws Exception {
         try (Client client = connect(address())) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler handler = router.nextHandler();
             Thread.startVirtualThread(() -> deactivate(transport));
 
-            assertThat(peer.nextShutDown()).isEqualTo(WampError.SYSTEM_SHUTDOWN);
+            assertThat(handler.nextShutDown()).isEqualTo(WampError.SYSTEM_SHUTDOWN);
             client.awaitClosed();
-            peer.awaitClosed();
+            handler.awaitClosed();
         }
     }
 
-    private static boolean read(Connection connection) {
+    private static boolean resumeReading(Connection connection) {
         connection.setReading(true);
         return true;
     }
 
-    private static void awaitDrained(RecordingPeer peer, int before) {
-        while (peer.drains() == before || peer.onLoop(Connection::pendingBytes) > 0) {
+    private static void awaitDrained(RecordingConnectionHandler handler, int previousDrainCount) {
+        while (handler.drainCount() == previousDrainCount
+                || handler.onLoop(Connection::pendingBytes) > 0) {
             Thread.onSpinWait();
         }
     }
@@ -290,12 +299,12 @@ public abstract class TransportContract {
         return ("message " + number).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Text as well, so that every transport carries it. */
-    private static byte[] big() {
-        byte[] big = new byte[BIG_BYTES];
-        for (int i = 0; i < big.length; i++) {
-            big[i] = (byte) ('a' + i % 25);
+    /** Returns a large message. It is ASCII, so that text-only transports can carry it. */
+    private static byte[] largeMessage() {
+        byte[] large = new byte[LARGE_MESSAGE_BYTES];
+        for (int i = 0; i < large.length; i++) {
+            large[i] = (byte) ('a' + i % 25);
         }
-        return big;
+        return large;
     }
 }

@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * Messages and values as text that tells all that matters, to compare by and to read: {@code Call 7
+ * Formats messages and values as readable text for comparison in tests, for example {@code Call 7
  * {"timeout": 100} "com.example.add" [2, h'00ff']}.
  */
 public final class WireText {
     private WireText() {}
 
-    /** The name of the message and its elements, with the values of its payload. */
+    /** Formats a message as its type name followed by its elements and decoded payload. */
     public static String of(Message message) {
         var text = new StringJoiner(" ");
         text.add(message.getClass().getSimpleName());
@@ -34,7 +34,7 @@ public final class WireText {
         try {
             return component.getAccessor().invoke(message);
         } catch (ReflectiveOperationException e) {
-            throw new LinkageError("an accessor that cannot be called", e);
+            throw new LinkageError("cannot invoke record accessor", e);
         }
     }
 
@@ -54,7 +54,7 @@ public final class WireText {
         }
     }
 
-    /** A value as {@link io.patchbay.wamp.codec.ValueReader#read} yields it. */
+    /** Formats a value as returned by {@link io.patchbay.wamp.codec.ValueReader#read}. */
     public static String of(@Nullable Object value) {
         return switch (value) {
             case null -> "null";

@@ -15,18 +15,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Messages and their bytes in each serializer, from the files {@code vectors/*.txt}, one for each
- * message type. A serializer of which the kit knows nothing brings files of the same names in its
- * own test resources.
+ * Loads serializer test vectors from the resources {@code vectors/*.txt}, one file per message
+ * type. A serializer that the test kit does not cover supplies files with the same names in its own
+ * test resources.
  *
- * <p>A case is its name on a line of its own, then, indented, {@code reads: } and the message as
- * {@link WireText} writes it or {@code refused: } and a part of the violation, then the bytes by
- * the names of the serializers: text, or hexadecimal digits behind {@code 0x}. Bytes under {@code
- * name<} are another way to say the same: they are read but never written. Lines that start with
- * {@code #} are comments.
+ * <p>A case consists of its name on one line, followed by indented lines:
+ *
+ * <ul>
+ *   <li>{@code reads:} and the expected message in {@link WireText} format, or {@code refused:} and
+ *       a substring of the expected protocol violation.
+ *   <li>For each serializer, {@code name:} and the encoded message, as text or as hexadecimal
+ *       digits after {@code 0x}.
+ *   <li>Optionally {@code name<:} and a decode-only alternative encoding.
+ * </ul>
+ *
+ * <p>Lines that start with {@code #} are comments.
  */
 public final class WireVectors {
-    /** The files, in the order of the type codes; the last is about what is no message at all. */
+    /**
+     * The file names in message type order. The last file covers input that is not a WAMP message.
+     */
     public static final List<String> FILES =
             List.of(
                     "hello",
@@ -59,41 +67,50 @@ public final class WireVectors {
     private WireVectors() {}
 
     /**
-     * One case for one serializer.
+     * A test case for one serializer.
      *
-     * @param isRefused whether {@code expected} is part of a violation and not a message
-     * @param isWritten whether the message is written as these bytes
+     * @param isRejected whether {@code expected} is a substring of a protocol violation instead of
+     *     a message
+     * @param isCanonical whether encoding the message must produce exactly these bytes
      */
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares vectors
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     public record Vector(
-            String name, boolean isRefused, String expected, byte[] bytes, boolean isWritten) {
+            String name, boolean isRejected, String expected, byte[] bytes, boolean isCanonical) {
         @Override
         public String toString() {
             return name;
         }
     }
 
-    /** The cases of a file that have bytes for a serializer. */
+    /** Returns the vectors that a file defines for a serializer. */
     public static List<Vector> of(String file, String serializer) {
         List<Vector> vectors = new ArrayList<>();
         for (URL url : resources("vectors/" + file + ".txt")) {
-            for (Case one : parse(url)) {
-                add(vectors, one, serializer, true);
-                add(vectors, one, serializer + "<", false);
+            for (Case testCase : parse(url)) {
+                add(vectors, testCase, serializer, true);
+                add(vectors, testCase, serializer + "<", false);
             }
         }
         return vectors;
     }
 
-    private static void add(List<Vector> to, Case from, String column, boolean isWritten) {
-        String bytes = from.columns.get(column);
+    private static void add(
+            List<Vector> vectors, Case testCase, String column, boolean isCanonical) {
+        String bytes = testCase.columns.get(column);
         if (bytes != null) {
-            String refusal = from.columns.get("refused");
-            String expected = refusal == null ? from.columns.get("reads") : refusal;
+            String expectedError = testCase.columns.get("refused");
+            String expected = expectedError == null ? testCase.columns.get("reads") : expectedError;
             if (expected == null) {
-                throw new IllegalStateException("neither reads nor refused: " + from.name);
+                throw new IllegalStateException(
+                        "test vector has neither a 'reads' nor a 'refused' line: " + testCase.name);
             }
-            to.add(new Vector(from.name, refusal != null, expected, bytes(bytes), isWritten));
+            vectors.add(
+                    new Vector(
+                            testCase.name,
+                            expectedError != null,
+                            expected,
+                            bytes(bytes),
+                            isCanonical));
         }
     }
 

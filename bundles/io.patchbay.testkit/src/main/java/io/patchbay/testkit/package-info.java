@@ -1,5 +1,5 @@
 /**
- * Contracts that plug-ins must keep and doubles to test them with.
+ * Contract tests and test doubles for plug-ins.
  *
  * <p>For tests only.
  */

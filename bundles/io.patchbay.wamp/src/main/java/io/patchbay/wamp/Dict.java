@@ -10,9 +10,11 @@ import java.util.Map;
 
 /**
  * The {@code Options|dict} or {@code Details|dict} of a message: an immutable map with typed
- * access. A key that is absent, or whose value is null, yields the default; a value of the wrong
- * type throws {@link InvalidOption}. Attributes that nobody asks for are kept, as the specification
- * demands.
+ * accessors.
+ *
+ * <p>The accessors return the default for an absent key or a {@code null} value, and throw {@link
+ * InvalidOptionException} for a value of the wrong type. Unknown attributes are preserved, as the
+ * specification requires.
  */
 public final class Dict {
     public static final Dict EMPTY = new Dict(Map.of());
@@ -23,7 +25,7 @@ public final class Dict {
         this.entries = entries;
     }
 
-    /** A view of the map, which must not change any more. */
+    /** Wraps a map without copying it. The map must not be modified afterwards. */
     public static Dict of(Map<String, Object> entries) {
         return entries.isEmpty() ? EMPTY : new Dict(Collections.unmodifiableMap(entries));
     }
@@ -32,21 +34,21 @@ public final class Dict {
         return new Dict(Map.of(key, value));
     }
 
-    /** A dictionary among the values of an application, whose keys are strings. */
+    /** Returns a shallow copy of a map, with its keys converted to strings. */
     public static Dict copyOf(Map<?, ?> map) {
         var copy = new LinkedHashMap<String, Object>();
         map.forEach((name, item) -> copy.put(String.valueOf(name), item));
         return of(copy);
     }
 
-    /** This dictionary and one more entry. */
+    /** Returns a copy with the entry added or replaced. */
     public Dict with(String key, Object value) {
         var copy = new LinkedHashMap<>(entries);
         copy.put(key, value);
         return of(copy);
     }
 
-    /** This dictionary but one entry. */
+    /** Returns a dictionary without the given key. */
     public Dict without(String key) {
         if (!entries.containsKey(key)) {
             return this;
@@ -60,23 +62,24 @@ public final class Dict {
         return entries.isEmpty();
     }
 
-    /** Whether there is a value, which is not null. */
+    /** Returns whether the key has a non-null value. */
     public boolean has(String key) {
         return get(key) != null;
     }
 
+    /** Returns an unmodifiable view of the entries. */
     public Map<String, Object> asMap() {
         return entries;
     }
 
+    /** Returns the raw value, or {@code null} if the key is absent. */
     public @Nullable Object get(String key) {
         return entries.isEmpty() ? null : entries.get(key);
     }
 
     /**
-     * The attributes that go through the router as they are: those that are not the
-     * specification's, which begin with {@code _} or {@code x_}, and those of a payload that only
-     * its receiver understands, {@code ppt_}.
+     * Returns the attributes that the router forwards unchanged: custom attributes, which start
+     * with {@code _} or {@code x_}, and payload passthru attributes, which start with {@code ppt_}.
      */
     public Dict custom() {
         if (entries.isEmpty()) {
@@ -92,37 +95,42 @@ public final class Dict {
         return of(custom);
     }
 
-    public boolean bool(String key, boolean absent) {
+    public boolean bool(String key, boolean defaultValue) {
         Object value = get(key);
-        return value == null ? absent : cast(Boolean.class, key, value, "true or false");
+        return value == null ? defaultValue : cast(Boolean.class, key, value, "true or false");
     }
 
-    public long integer(String key, long absent) {
+    /**
+     * Returns an integer, or the default if the key is absent. Accepts the values that {@link
+     * Integral} converts.
+     */
+    public long integer(String key, long defaultValue) {
         Object value = get(key);
-        Long number = Integral.of(value);
+        Long number = IntegerCoercion.toLong(value);
         if (value != null && number == null) {
-            throw new InvalidOption(key, value, "an integer");
+            throw new InvalidOptionException(key, value, "an integer");
         }
-        return number == null ? absent : number;
+        return number == null ? defaultValue : number;
     }
 
+    /** Returns a string, or {@code null} if the key is absent. */
     public @Nullable String string(String key) {
         Object value = get(key);
         return value == null ? null : cast(String.class, key, value, "a string");
     }
 
-    public String string(String key, String absent) {
+    public String string(String key, String defaultValue) {
         String value = string(key);
-        return value == null ? absent : value;
+        return value == null ? defaultValue : value;
     }
 
-    /** A nested dictionary; empty when absent. */
+    /** Returns a nested dictionary, or an empty one if the key is absent. */
     public Dict dict(String key) {
         Object value = get(key);
         return value == null ? EMPTY : copyOf(cast(Map.class, key, value, "a dictionary"));
     }
 
-    /** A list of strings; empty when absent. */
+    /** Returns a list of strings, or an empty list if the key is absent. */
     public List<String> strings(String key) {
         Object value = get(key);
         if (value == null) {
@@ -132,14 +140,14 @@ public final class Dict {
         var strings = new ArrayList<String>(list.size());
         for (Object item : list) {
             if (!(item instanceof String text)) {
-                throw new InvalidOption(key, list, "a list of strings");
+                throw new InvalidOptionException(key, list, "a list of strings");
             }
             strings.add(text);
         }
         return Collections.unmodifiableList(strings);
     }
 
-    /** A list of ids; empty when absent. */
+    /** Returns a list of valid WAMP IDs, or an empty list if the key is absent. */
     public List<Long> ids(String key) {
         Object value = get(key);
         if (value == null) {
@@ -148,9 +156,9 @@ public final class Dict {
         List<?> list = cast(List.class, key, value, "a list of ids");
         var ids = new ArrayList<Long>(list.size());
         for (Object item : list) {
-            Long id = Integral.of(item);
+            Long id = IntegerCoercion.toLong(item);
             if (id == null || !Ids.isValid(id)) {
-                throw new InvalidOption(key, list, "a list of ids");
+                throw new InvalidOptionException(key, list, "a list of ids");
             }
             ids.add(id);
         }
@@ -159,7 +167,7 @@ public final class Dict {
 
     private static <T> T cast(Class<T> type, String key, @Nullable Object value, String expected) {
         if (!type.isInstance(value)) {
-            throw new InvalidOption(key, value, expected);
+            throw new InvalidOptionException(key, value, expected);
         }
         return type.cast(value);
     }

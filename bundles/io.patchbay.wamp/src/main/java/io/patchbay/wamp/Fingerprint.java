@@ -6,116 +6,122 @@ import java.nio.ByteOrder;
 import java.security.SecureRandom;
 
 /**
- * Stands for a text in a hash table, so that the text itself need not be fetched from memory to
- * know it again.
+ * A randomized polynomial hash that identifies a string in a hash table, so that lookups need not
+ * load and compare the string itself.
  *
- * <p>A text is a polynomial modulo 2<sup>61</sup> - 1, and its fingerprint are the values at two
- * points that are chosen anew in each process and never told. Two texts of up to 1,000 characters,
- * chosen by whomever, have the same fingerprint with a probability below 2<sup>-100</sup>.
+ * <p>The string is treated as a polynomial modulo 2<sup>61</sup> - 1 and evaluated at two secret
+ * points, chosen at random per process. Two different strings of up to 1,000 characters collide
+ * with a probability below 2<sup>-100</sup>, even if an attacker chooses them.
  *
- * @param one the value at the first point
- * @param two the value at the second point
+ * @param first the value at the first point
+ * @param second the value at the second point
  */
-public record Fingerprint(long one, long two) {
+public record Fingerprint(long first, long second) {
     private static final long PRIME = (1L << 61) - 1;
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final Fingerprint POINTS = randomPoints();
 
-    /** Two points for a {@link Reader}, which nobody can guess. */
+    /** Returns two cryptographically random evaluation points for a {@link Hasher}. */
     public static Fingerprint randomPoints() {
         return new Fingerprint(RANDOM.nextLong(1, 1L << 60), RANDOM.nextLong(1, 1L << 60));
     }
 
-    /**
-     * @param text in UTF-8
-     */
+    /** Returns the fingerprint of a UTF-8 string at the process-wide evaluation points. */
     public static Fingerprint of(byte[] text) {
-        return new Reader(text, 0, POINTS).upTo(text.length);
+        return new Hasher(text, 0, POINTS).upTo(text.length);
     }
 
     /**
-     * The sum of two halves of fingerprints, which is one again. That of texts taken at points of
-     * their own each is a fingerprint of them all.
+     * Adds two fingerprint halves modulo the prime. If each string is hashed at its own points, the
+     * sum is a fingerprint of their combination.
      */
     public static long sum(long half, long other) {
-        return reduced(half + other);
+        return reduce(half + other);
     }
 
     /**
-     * Which of so many places in a table a text takes, by its value at one point. The values
-     * themselves will not do: those of texts that are alike, as numbered ones are, lie in rows.
+     * Maps a fingerprint half to an index in [0, {@code bucketCount}). The bits are mixed first,
+     * because the raw values of similar strings, such as numbered URIs, would cluster.
      */
-    public static int place(long half, int places) {
+    public static int bucket(long half, int bucketCount) {
         long mixed = (half ^ half >>> 32) * 0x9e3779b97f4a7c15L;
-        return (int) Math.unsignedMultiplyHigh(mixed, places);
+        return (int) Math.unsignedMultiplyHigh(mixed, bucketCount);
     }
 
-    private static long reduced(long number) {
+    private static long reduce(long number) {
         long sum = (number & PRIME) + (number >>> 61);
         return sum >= PRIME ? sum - PRIME : sum;
     }
 
-    /** Takes the fingerprints of longer and longer pieces of a text that begin at one place. */
-    public static final class Reader {
+    /**
+     * Incrementally computes the fingerprints of successively longer substrings with a common
+     * start. Not thread-safe.
+     */
+    public static final class Hasher {
         private static final VarHandle LONG =
                 MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-        /** How many bytes are a coefficient, below a bit that tells their number. */
-        private static final int STEP = 7;
+        /** The number of bytes per coefficient. A marker bit above them encodes their count. */
+        private static final int COEFFICIENT_BYTES = 7;
 
         private final byte[] text;
         private final Fingerprint points;
-        private int at;
-        private long one;
-        private long two;
+        private int position;
+        private long first;
+        private long second;
 
         /**
-         * @param text in UTF-8; not to be changed
+         * @param text the UTF-8 bytes; must not be modified
          */
-        public Reader(byte[] text) {
+        public Hasher(byte[] text) {
             this(text, 0, POINTS);
         }
 
         /**
-         * @param text in UTF-8; not to be changed
-         * @param points from {@link #randomPoints}
+         * @param text the UTF-8 bytes; must not be modified
+         * @param points the evaluation points, from {@link #randomPoints}
          */
-        public Reader(byte[] text, int start, Fingerprint points) {
+        public Hasher(byte[] text, int start, Fingerprint points) {
             this.text = text;
-            this.at = start;
+            this.position = start;
             this.points = points;
         }
 
         /**
-         * The fingerprint of what is before that place.
+         * Returns the fingerprint of the bytes from the start up to {@code end}.
          *
-         * @param end not before the last one
+         * @param end the exclusive end index; must not be less than in the previous call
          */
         public Fingerprint upTo(int end) {
-            for (; at + STEP < end; at += STEP) {
-                long next = ((long) LONG.get(text, at) >>> 8) | (1L << (8 * STEP));
-                one = next(one, next, points.one);
-                two = next(two, next, points.two);
+            for (; position + COEFFICIENT_BYTES < end; position += COEFFICIENT_BYTES) {
+                long coefficient =
+                        ((long) LONG.get(text, position) >>> 8) | (1L << (8 * COEFFICIENT_BYTES));
+                first = hornerStep(first, coefficient, points.first);
+                second = hornerStep(second, coefficient, points.second);
             }
-            long last = last(end);
+            long last = lastCoefficient(end);
             return new Fingerprint(
-                    reduced(next(one, last, points.one)), reduced(next(two, last, points.two)));
+                    reduce(hornerStep(first, last, points.first)),
+                    reduce(hornerStep(second, last, points.second)));
         }
 
-        private long last(int end) {
-            long number = 1L << (8 * (end - at));
+        private long lastCoefficient(int end) {
+            long lengthBit = 1L << (8 * (end - position));
             if (end >= Long.BYTES) {
-                return ((long) LONG.get(text, end - Long.BYTES) & (number - 1)) | number;
+                return ((long) LONG.get(text, end - Long.BYTES) & (lengthBit - 1)) | lengthBit;
             }
             long last = 1;
-            for (int i = at; i < end; i++) {
+            for (int i = position; i < end; i++) {
                 last = (last << 8) | (text[i] & 0xff);
             }
             return last;
         }
 
-        /** The sum times the point: not yet reduced, but below 2<sup>63</sup>, as the value was. */
-        private static long next(long value, long coefficient, long point) {
+        /**
+         * Computes {@code (value + coefficient) * point}, partially reduced so that it stays below
+         * 2<sup>63</sup>, like the input value.
+         */
+        private static long hornerStep(long value, long coefficient, long point) {
             long sum = value + coefficient;
             long low = sum * point;
             long high = Math.multiplyHigh(sum, point);

@@ -2,7 +2,10 @@ package io.patchbay.wamp;
 
 import java.util.Locale;
 
-/** How a subscribed or registered URI is compared with a concrete one ({@code Options.match}). */
+/**
+ * The policy for matching a concrete URI against a subscription or registration ({@code
+ * Options.match}).
+ */
 public enum MatchPolicy {
     EXACT {
         @Override
@@ -19,16 +22,16 @@ public enum MatchPolicy {
     WILDCARD {
         @Override
         public boolean matches(Uri pattern, Uri uri) {
-            return uri.fits(pattern);
+            return uri.matchesWildcard(pattern);
         }
     };
 
     private final String wireName = name().toLowerCase(Locale.ROOT);
 
     /**
-     * The policy that {@code Options.match} asks for; exact when absent.
+     * Returns the policy given by {@code Options.match}, which defaults to {@link #EXACT}.
      *
-     * @throws InvalidOption if there is no such policy
+     * @throws InvalidOptionException if the policy is unknown
      */
     public static MatchPolicy of(Dict options) {
         String match = options.string("match");
@@ -38,15 +41,15 @@ public enum MatchPolicy {
             case "prefix" -> PREFIX;
             case "wildcard" -> WILDCARD;
             default ->
-                    throw new InvalidOption(
+                    throw new InvalidOptionException(
                             "match", match, "\"exact\", \"prefix\" or \"wildcard\"");
         };
     }
 
-    /** Whether a pattern under this policy matches a concrete URI. */
+    /** Returns whether the pattern matches a concrete URI under this policy. */
     public abstract boolean matches(Uri pattern, Uri uri);
 
-    /** The value as it stands in options. */
+    /** Returns the value used in {@code Options.match}. */
     public String wireName() {
         return wireName;
     }

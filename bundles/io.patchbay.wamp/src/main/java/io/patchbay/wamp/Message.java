@@ -1,25 +1,29 @@
 package io.patchbay.wamp;
 
 /**
- * A WAMP message. Direction is a type: what a router accepts is {@link ToRouter}, what it sends is
- * {@link ToClient}. Field names are those of the specification (Basic Profile, "Messages").
+ * A WAMP message. Messages that a router receives implement {@link ToRouter}, and those that it
+ * sends implement {@link ToClient}. Field names follow the specification (Basic Profile,
+ * "Messages").
  */
 public sealed interface Message {
-    /** The message type code, the first element on the wire. */
+    /** Returns the message type code, the first element on the wire. */
     int type();
 
-    /** The same message with a payload that may be kept and shared, see {@link Payload#kept}. */
-    default Message kept() {
+    /**
+     * Returns an equivalent message whose payload can be stored and shared; see {@link
+     * Payload#detach}.
+     */
+    default Message detach() {
         return switch (this) {
             case Error m ->
-                    new Error(m.requestType, m.request, m.details, m.error, m.payload.kept());
-            case Publish m -> new Publish(m.request, m.options, m.topic, m.payload.kept());
-            case Event m -> new Event(m.subscription, m.publication, m.details, m.payload.kept());
-            case Call m -> new Call(m.request, m.options, m.procedure, m.payload.kept());
-            case Result m -> new Result(m.request, m.details, m.payload.kept());
+                    new Error(m.requestType, m.request, m.details, m.error, m.payload.detach());
+            case Publish m -> new Publish(m.request, m.options, m.topic, m.payload.detach());
+            case Event m -> new Event(m.subscription, m.publication, m.details, m.payload.detach());
+            case Call m -> new Call(m.request, m.options, m.procedure, m.payload.detach());
+            case Result m -> new Result(m.request, m.details, m.payload.detach());
             case Invocation m ->
-                    new Invocation(m.request, m.registration, m.details, m.payload.kept());
-            case Yield m -> new Yield(m.request, m.options, m.payload.kept());
+                    new Invocation(m.request, m.registration, m.details, m.payload.detach());
+            case Yield m -> new Yield(m.request, m.options, m.payload.detach());
             default -> this;
         };
     }
@@ -30,13 +34,13 @@ public sealed interface Message {
     /** A message that a router may send. */
     sealed interface ToClient extends Message {}
 
-    /** A message of a client that opens a request: its id is sequential in the session. */
+    /** A client message that starts a request. Request IDs are sequential within a session. */
     sealed interface Request extends ToRouter {
         long request();
     }
 
     /** A message that ends with application payload. */
-    sealed interface Carrier extends Message {
+    sealed interface WithPayload extends Message {
         Payload payload();
     }
 
@@ -56,7 +60,10 @@ public sealed interface Message {
     int EVENT = 36;
     int EVENT_RECEIVED = 37;
 
-    /** What clients write until the specification has {@link #EVENT_RECEIVED}. */
+    /**
+     * The provisional type code that clients send for {@link #EVENT_RECEIVED} until it is
+     * standardized.
+     */
     int EVENT_RECEIVED_DRAFT = 337;
 
     int CALL = 48;
@@ -84,7 +91,8 @@ public sealed interface Message {
         }
     }
 
-    record Abort(Dict details, Uri reason, Payload payload) implements ToRouter, ToClient, Carrier {
+    record Abort(Dict details, Uri reason, Payload payload)
+            implements ToRouter, ToClient, WithPayload {
         @Override
         public int type() {
             return ABORT;
@@ -114,7 +122,7 @@ public sealed interface Message {
 
     @SuppressWarnings("AvoidCommonTypeNames") // the specification's name
     record Error(int requestType, long request, Dict details, Uri error, Payload payload)
-            implements ToRouter, ToClient, Carrier {
+            implements ToRouter, ToClient, WithPayload {
         @Override
         public int type() {
             return ERROR;
@@ -122,7 +130,7 @@ public sealed interface Message {
     }
 
     record Publish(long request, Dict options, Uri topic, Payload payload)
-            implements Request, Carrier {
+            implements Request, WithPayload {
         @Override
         public int type() {
             return PUBLISH;
@@ -157,7 +165,10 @@ public sealed interface Message {
         }
     }
 
-    /** With request 0 and details the router revokes what the client holds. */
+    /**
+     * Acknowledges UNSUBSCRIBE or, with request ID 0, revokes the subscription given in the
+     * details.
+     */
     record Unsubscribed(long request, Dict details) implements ToClient {
         @Override
         public int type() {
@@ -166,7 +177,7 @@ public sealed interface Message {
     }
 
     record Event(long subscription, long publication, Dict details, Payload payload)
-            implements ToClient, Carrier {
+            implements ToClient, WithPayload {
         @Override
         public int type() {
             return EVENT;
@@ -181,7 +192,7 @@ public sealed interface Message {
     }
 
     record Call(long request, Dict options, Uri procedure, Payload payload)
-            implements Request, Carrier {
+            implements Request, WithPayload {
         @Override
         public int type() {
             return CALL;
@@ -195,7 +206,7 @@ public sealed interface Message {
         }
     }
 
-    record Result(long request, Dict details, Payload payload) implements ToClient, Carrier {
+    record Result(long request, Dict details, Payload payload) implements ToClient, WithPayload {
         @Override
         public int type() {
             return RESULT;
@@ -223,7 +234,9 @@ public sealed interface Message {
         }
     }
 
-    /** With request 0 and details the router revokes what the client holds. */
+    /**
+     * Acknowledges UNREGISTER or, with request ID 0, revokes the registration given in the details.
+     */
     record Unregistered(long request, Dict details) implements ToClient {
         @Override
         public int type() {
@@ -232,7 +245,7 @@ public sealed interface Message {
     }
 
     record Invocation(long request, long registration, Dict details, Payload payload)
-            implements ToClient, Carrier {
+            implements ToClient, WithPayload {
         @Override
         public int type() {
             return INVOCATION;
@@ -246,7 +259,7 @@ public sealed interface Message {
         }
     }
 
-    record Yield(long request, Dict options, Payload payload) implements ToRouter, Carrier {
+    record Yield(long request, Dict options, Payload payload) implements ToRouter, WithPayload {
         @Override
         public int type() {
             return YIELD;

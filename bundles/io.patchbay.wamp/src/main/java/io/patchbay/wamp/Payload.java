@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The application payload of a message ({@code Arguments|list, ArgumentsKw|dict}), either as the
- * bytes that arrived, tagged with their format and checked to be well-formed, or as values. Bytes
- * are only decoded when somebody asks for values.
+ * The application payload of a message ({@code Arguments|list, ArgumentsKw|dict}). It holds either
+ * validated bytes in their original format or decoded values. Bytes are decoded on demand, and the
+ * result is not cached.
  *
- * <p>A payload that was just decoded <em>borrows</em> the transport's buffer: it is valid until the
- * call that delivered it returns. Whoever keeps it longer, or hands it to another thread, takes
- * {@link #kept()}. A kept payload is immutable and free to share.
+ * <p>The payload of a received message <em>borrows</em> the transport's buffer and is valid only
+ * until the call that delivered it returns. Call {@link #detach()} before storing it or passing it
+ * to another thread. A detached payload is immutable and can be shared.
  */
 public final class Payload {
     public static final Payload EMPTY =
@@ -50,9 +50,10 @@ public final class Payload {
     }
 
     /**
-     * Bytes cut by a {@link ValueReader} of that format behind the head of a message, borrowed.
+     * Wraps the tail of a message, as delimited by a {@link ValueReader} of the given format,
+     * without copying it.
      *
-     * @param count how many values they hold: 1 for args, 2 for args and kwargs
+     * @param count the number of encoded elements: 1 for args, 2 for args and kwargs
      */
     public static Payload encoded(Format format, byte[] bytes, int offset, int length, int count) {
         return count == 0
@@ -60,7 +61,11 @@ public final class Payload {
                 : new Payload(format, bytes, offset, length, count, List.of(), Map.of());
     }
 
-    /** Values: null, Boolean, Long, BigInteger, Double, String, byte[], List and Map of such. */
+    /**
+     * Creates a payload from values without copying them. Supported values are {@code null}, {@code
+     * Boolean}, {@code Long}, {@code BigInteger}, {@code Double}, {@code String}, {@code byte[]},
+     * and lists and maps of these.
+     */
     public static Payload of(List<Object> args, Map<String, Object> kwargs) {
         int count = kwargs.isEmpty() ? args.isEmpty() ? 0 : 1 : 2;
         return count == 0 ? EMPTY : new Payload(null, EMPTY.bytes, 0, 0, count, args, kwargs);
@@ -70,17 +75,23 @@ public final class Payload {
         return of(Arrays.asList(args), Map.of());
     }
 
-    /** How many elements this adds to a message: 0, 1 (args) or 2 (args and kwargs). */
+    /**
+     * Returns the number of message elements in this payload: 0, 1 (args) or 2 (args and kwargs).
+     */
     public int count() {
         return count;
     }
 
-    /** The format of {@link #bytes}, or null when this is held as values. */
+    /**
+     * Returns the format of {@link #bytes}, or {@code null} if this payload holds decoded values.
+     */
     public @Nullable Format format() {
         return format;
     }
 
-    /** The array that holds the encoded form at [{@link #offset}, offset + {@link #length}). */
+    /**
+     * Returns the array that holds the encoded form at [{@link #offset}, offset + {@link #length}).
+     */
     public byte[] bytes() {
         return bytes;
     }
@@ -93,8 +104,8 @@ public final class Payload {
         return length;
     }
 
-    /** The same payload, free to be kept and shared. */
-    public Payload kept() {
+    /** Returns an equivalent payload that does not borrow a buffer. Encoded bytes are copied. */
+    public Payload detach() {
         if (format == null) {
             return this;
         }
@@ -102,15 +113,22 @@ public final class Payload {
         return new Payload(format, copy, 0, length, count, args, kwargs);
     }
 
+    /**
+     * Returns the positional arguments, or an empty list. An encoded payload is decoded on every
+     * call.
+     */
     public List<Object> args() {
         return decoded().args;
     }
 
+    /**
+     * Returns the keyword arguments, or an empty map. An encoded payload is decoded on every call.
+     */
     public Map<String, Object> kwargs() {
         return decoded().kwargs;
     }
 
-    /** Whether there are keyword arguments; nothing is decoded to find out. */
+    /** Returns whether there is at least one keyword argument, without decoding any values. */
     public boolean hasKwargs() {
         if (count < 2 || format == null) {
             return count == 2;
@@ -140,10 +158,10 @@ public final class Payload {
     }
 
     /**
-     * Writes the values one after another into an open list.
+     * Writes the payload elements to the writer's open list.
      *
-     * @param source a reader of {@link #format}, not used otherwise meanwhile; null when held as
-     *     values
+     * @param source a reader for {@link #format}, used exclusively during this call, or {@code
+     *     null} if this payload holds decoded values
      */
     public void writeTo(ValueWriter writer, @Nullable ValueReader source) {
         if (format != null && source != null) {

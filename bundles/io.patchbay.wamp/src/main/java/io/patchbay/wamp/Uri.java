@@ -5,11 +5,10 @@ import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A WAMP URI: names a topic, a procedure, an error or a realm. A {@code Uri} holds any text, so
- * that a bad one can be answered with an ERROR; whether it is well-formed is asked by {@link
- * #isValid}. Immutable.
+ * A WAMP URI, which identifies a topic, procedure, error or realm. Immutable.
  *
- * <p>Specification: Basic Profile, "URIs".
+ * <p>An instance can hold any string, so that the router can respond to an invalid URI with ERROR;
+ * use {@link #isValid} to validate it. Specification: Basic Profile, "URIs".
  */
 public final class Uri implements Comparable<Uri> {
     private static final int LOOSE = 1;
@@ -17,46 +16,46 @@ public final class Uri implements Comparable<Uri> {
     private static final int NO_EMPTY_COMPONENT = 4;
     private static final int RESERVED = 8;
 
-    private static final String[] NAMESPACES = {
+    private static final String[] RESERVED_NAMESPACES = {
         "wamp", "bondy", "com.bondy", "com.leapsight.bondy"
     };
 
     private final String text;
-    private final byte traits;
+    private final byte flags;
 
-    /** Taken when somebody asks for it. */
+    /** Computed lazily. */
     private @Nullable Fingerprint fingerprint;
 
     private Uri(String text) {
         this.text = text;
-        this.traits = (byte) (traits(text) | (isReserved(text) ? RESERVED : 0));
+        this.flags = (byte) (computeFlags(text) | (isReserved(text) ? RESERVED : 0));
     }
 
+    /** Wraps a string without validating it. */
     public static Uri of(String text) {
         return new Uri(text);
     }
 
-    /** Whether this names one resource under the rule: no component is empty. */
+    /** Returns whether this is a valid concrete URI under the rule, with no empty components. */
     public boolean isValid(UriRule rule) {
-        return isValidPattern(rule) && (traits & NO_EMPTY_COMPONENT) != 0;
+        return isValidPattern(rule) && (flags & NO_EMPTY_COMPONENT) != 0;
     }
 
     /** Like {@link #isValid}, but components may be empty, as in wildcard and prefix patterns. */
     public boolean isValidPattern(UriRule rule) {
-        return (traits & (rule == UriRule.STRICT ? STRICT : LOOSE)) != 0;
+        return (flags & (rule == UriRule.STRICT ? STRICT : LOOSE)) != 0;
     }
 
     /**
-     * Whether this belongs to the protocol itself ({@code wamp}) or to the router's management
-     * ({@code bondy}, {@code com.bondy}, {@code com.leapsight.bondy}), so that no application may
-     * use it as its own.
+     * Returns whether this URI is in a namespace reserved for the protocol ({@code wamp}) or for
+     * router management ({@code bondy}, {@code com.bondy}, {@code com.leapsight.bondy}).
      */
     public boolean isReserved() {
-        return (traits & RESERVED) != 0;
+        return (flags & RESERVED) != 0;
     }
 
     private static boolean isReserved(String text) {
-        for (String namespace : NAMESPACES) {
+        for (String namespace : RESERVED_NAMESPACES) {
             if (text.startsWith(namespace)
                     && (text.length() == namespace.length()
                             || text.charAt(namespace.length()) == '.')) {
@@ -66,50 +65,56 @@ public final class Uri implements Comparable<Uri> {
         return false;
     }
 
+    /**
+     * Returns whether this URI has the given prefix, which need not end at a component boundary.
+     */
     public boolean startsWith(Uri prefix) {
         return text.startsWith(prefix.text);
     }
 
-    /** Whether this has the components of the pattern, where those are not empty. */
-    boolean fits(Uri pattern) {
-        int at = 0;
-        int from = 0;
+    /**
+     * Returns whether this URI matches a wildcard pattern, in which an empty component matches any
+     * component.
+     */
+    boolean matchesWildcard(Uri pattern) {
+        int start = 0;
+        int patternStart = 0;
         while (true) {
-            int end = end(text, at);
-            int patternEnd = end(pattern.text, from);
-            int length = patternEnd - from;
+            int end = componentEnd(text, start);
+            int patternEnd = componentEnd(pattern.text, patternStart);
+            int length = patternEnd - patternStart;
             if (length > 0
-                    && (length != end - at
-                            || !text.regionMatches(at, pattern.text, from, length))) {
+                    && (length != end - start
+                            || !text.regionMatches(start, pattern.text, patternStart, length))) {
                 return false;
             }
             if (end == text.length() || patternEnd == pattern.text.length()) {
                 return end == text.length() && patternEnd == pattern.text.length();
             }
-            at = end + 1;
-            from = patternEnd + 1;
+            start = end + 1;
+            patternStart = patternEnd + 1;
         }
     }
 
-    /** Where the component ends that begins there. */
-    private static int end(String text, int start) {
+    /** Returns the exclusive end index of the component that begins at {@code start}. */
+    private static int componentEnd(String text, int start) {
         int dot = text.indexOf('.', start);
         return dot < 0 ? text.length() : dot;
     }
 
-    private static int traits(String text) {
-        int traits = LOOSE | STRICT | NO_EMPTY_COMPONENT;
+    private static int computeFlags(String text) {
+        int flags = LOOSE | STRICT | NO_EMPTY_COMPONENT;
         int componentStart = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c == '.') {
-                traits &= i == componentStart ? ~NO_EMPTY_COMPONENT : ~0;
+                flags &= i == componentStart ? ~NO_EMPTY_COMPONENT : ~0;
                 componentStart = i + 1;
             } else if (!isStrict(c)) {
-                traits &= isLoose(text, i) ? ~STRICT : ~(LOOSE | STRICT);
+                flags &= isLoose(text, i) ? ~STRICT : ~(LOOSE | STRICT);
             }
         }
-        return componentStart == text.length() ? traits & ~NO_EMPTY_COMPONENT : traits;
+        return componentStart == text.length() ? flags & ~NO_EMPTY_COMPONENT : flags;
     }
 
     private static boolean isStrict(char c) {
@@ -119,7 +124,7 @@ public final class Uri implements Comparable<Uri> {
     private static boolean isLoose(String text, int index) {
         char c = text.charAt(index);
         return c != '#'
-                && c != '\u0085' // which Java does not count as white space
+                && c != '\u0085' // NEL, which Java does not classify as whitespace
                 && !Character.isWhitespace(c)
                 && !Character.isSpaceChar(c)
                 && (!Character.isSurrogate(c) || isPaired(text, index));
@@ -131,7 +136,7 @@ public final class Uri implements Comparable<Uri> {
                 : index > 0 && Character.isHighSurrogate(text.charAt(index - 1));
     }
 
-    /** By the text; hash tables need it where hashes collide. */
+    /** Compares URIs lexicographically. Hash maps use this order for colliding keys. */
     @Override
     public int compareTo(Uri other) {
         return text.compareTo(other.text);
@@ -142,28 +147,28 @@ public final class Uri implements Comparable<Uri> {
         return this == other || (other instanceof Uri that && text.equals(that.text));
     }
 
-    /** By the fingerprint, so another one in each process. */
+    /** Returns a hash derived from the fingerprint, which differs between processes. */
     @Override
     public int hashCode() {
-        return Long.hashCode(fingerprint().one());
+        return Long.hashCode(fingerprint().first());
     }
 
-    /** Of the text: what is under this URI is found by it. */
+    /** Returns the fingerprint of this URI, used as its key in lookup tables. */
     public Fingerprint fingerprint() {
-        Fingerprint known = fingerprint;
-        if (known == null) {
-            known = Fingerprint.of(toBytes());
-            fingerprint = known;
+        Fingerprint cached = fingerprint;
+        if (cached == null) {
+            cached = Fingerprint.of(toBytes());
+            fingerprint = cached;
         }
-        return known;
+        return cached;
     }
 
-    /** The text in UTF-8. */
+    /** Returns the URI encoded as UTF-8. */
     public byte[] toBytes() {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The text itself. */
+    /** Returns the URI string. */
     @Override
     public String toString() {
         return text;

@@ -1,11 +1,11 @@
 package io.patchbay.wamp;
 
 /**
- * How strictly URIs are checked. Specification: Basic Profile, "Relaxed/Loose" and "Strict URIs".
+ * The rules for validating URIs. Specification: Basic Profile, "Relaxed/Loose" and "Strict URIs".
  */
 public enum UriRule {
-    /** Anything but white space, {@code #}, empty components and what UTF-8 cannot encode. */
+    /** Allows everything except whitespace, {@code #}, empty components and unpaired surrogates. */
     LOOSE,
-    /** Components of lower-case letters, digits and {@code _} only. */
+    /** Allows only lower-case letters, digits and {@code _} in components. */
     STRICT
 }

@@ -25,19 +25,21 @@ public final class WampError {
     public static final Uri FEATURE_NOT_SUPPORTED = Uri.of("wamp.error.feature_not_supported");
     public static final Uri TIMEOUT = Uri.of("wamp.error.timeout");
 
-    /** Not in the specification, but what routers and clients know it by. */
+    /** Not in the specification, but commonly used by routers and clients. */
     public static final Uri INVOCATION_POLICY_CONFLICT =
             Uri.of("wamp.error.procedure_exists_with_different_invocation_policy");
 
     public static final Uri UNAVAILABLE = Uri.of("wamp.error.unavailable");
 
-    /** There are callees, but none of them takes the call. */
+    /** The procedure has callees, but none is available for the call. */
     public static final Uri NO_AVAILABLE_CALLEE = Uri.of("wamp.error.no_available_callee");
 
     /** A call was ended by CANCEL. */
     public static final Uri CANCELED = Uri.of("wamp.error.canceled");
 
-    /** A call was ended because its callee left; spelled as that section of the specification. */
+    /**
+     * A call was ended because its callee left. The specification uses this spelling for that case.
+     */
     public static final Uri CANCELLED = Uri.of("wamp.error.cancelled");
 
     public static final Uri SYSTEM_SHUTDOWN = Uri.of("wamp.close.system_shutdown");

@@ -1,6 +1,6 @@
 /**
- * The WAMP protocol as data: messages, URIs, options, payloads and error URIs. Depends on the JDK
- * alone; every other bundle may use it.
+ * The WAMP data model: messages, URIs, options, payloads and error URIs. Depends only on the JDK
+ * and may be used by any bundle.
  */
 @NullMarked
 @Export

@@ -26,7 +26,7 @@ class DictTest {
                             List.of("ticket", "wampcra")));
 
     @Test
-    void presentOptionsAreTyped() {
+    void readsTypedOptions() {
         assertThat(OPTIONS.string("match")).isEqualTo("prefix");
         assertThat(OPTIONS.integer("timeout", 0)).isEqualTo(5000);
         assertThat(OPTIONS.bool("disclose_me", false)).isTrue();
@@ -35,7 +35,7 @@ class DictTest {
     }
 
     @Test
-    void absentOptionsYieldTheDefault() {
+    void returnsDefaultForAbsentOption() {
         assertThat(OPTIONS.string("x")).isNull();
         assertThat(OPTIONS.string("x", "exact")).isEqualTo("exact");
         assertThat(OPTIONS.integer("x", 7)).isEqualTo(7);
@@ -46,35 +46,38 @@ class DictTest {
     }
 
     @Test
-    void optionsOfTheWrongTypeAreRefused() {
+    void rejectsOptionOfWrongType() {
         assertThatThrownBy(() -> OPTIONS.string("timeout"))
-                .isInstanceOf(InvalidOption.class)
+                .isInstanceOf(InvalidOptionException.class)
                 .hasMessage("option 'timeout' is 5000, expected a string");
         assertThatThrownBy(() -> OPTIONS.bool("match", false))
-                .isInstanceOf(InvalidOption.class)
+                .isInstanceOf(InvalidOptionException.class)
                 .hasMessage("option 'match' is \"prefix\", expected true or false");
-        assertThatThrownBy(() -> OPTIONS.integer("match", 0)).isInstanceOf(InvalidOption.class);
-        assertThatThrownBy(() -> OPTIONS.dict("match")).isInstanceOf(InvalidOption.class);
-        assertThatThrownBy(() -> OPTIONS.strings("match")).isInstanceOf(InvalidOption.class);
+        assertThatThrownBy(() -> OPTIONS.integer("match", 0))
+                .isInstanceOf(InvalidOptionException.class);
+        assertThatThrownBy(() -> OPTIONS.dict("match")).isInstanceOf(InvalidOptionException.class);
+        assertThatThrownBy(() -> OPTIONS.strings("match"))
+                .isInstanceOf(InvalidOptionException.class);
     }
 
     @Test
-    void integersAreNoBooleans() {
+    void rejectsIntegerAsBoolean() {
         Dict options = Dict.of("acknowledge", 1L);
 
         assertThatThrownBy(() -> options.bool("acknowledge", false))
-                .isInstanceOf(InvalidOption.class);
+                .isInstanceOf(InvalidOptionException.class);
     }
 
     @Test
-    void itemsOfTheWrongTypeAreRefused() {
+    void rejectsListItemOfWrongType() {
         Dict options = Dict.of("authmethods", List.of("ticket", 1L));
 
-        assertThatThrownBy(() -> options.strings("authmethods")).isInstanceOf(InvalidOption.class);
+        assertThatThrownBy(() -> options.strings("authmethods"))
+                .isInstanceOf(InvalidOptionException.class);
     }
 
     @Test
-    void idsMayBeWrittenAsFloatingPointNumbers() {
+    void acceptsIntegralFloatsAsIds() {
         Dict options = Dict.of("exclude", List.of(1L, 9007199254740992.0, BigInteger.TWO));
 
         assertThat(options.ids("exclude")).containsExactly(1L, 1L << 53, 2L);
@@ -82,31 +85,31 @@ class DictTest {
     }
 
     @Test
-    void whatIsNoIdIsRefused() {
+    void rejectsInvalidIds() {
         for (Object item : List.of(0L, -1L, 1.5, Double.NaN, BigInteger.TWO.pow(64), "1", true)) {
             assertThatThrownBy(() -> Dict.of("exclude", List.of(item)).ids("exclude"))
-                    .isInstanceOf(InvalidOption.class)
+                    .isInstanceOf(InvalidOptionException.class)
                     .hasMessageContaining("expected a list of ids");
         }
         assertThatThrownBy(() -> Dict.of("exclude", 1L).ids("exclude"))
-                .isInstanceOf(InvalidOption.class);
+                .isInstanceOf(InvalidOptionException.class);
         assertThatThrownBy(() -> Dict.of("exclude", Collections.singletonList(null)).ids("exclude"))
                 .hasMessage("option 'exclude' is [null], expected a list of ids");
     }
 
     @Test
-    void messageOfARefusalStaysShort() {
+    void truncatesValueInErrorMessage() {
         Dict options = Dict.of("acknowledge", "x".repeat(100_000));
 
         assertThatThrownBy(() -> options.bool("acknowledge", false)).message().hasSizeLessThan(200);
     }
 
     @Test
-    void oneMoreEntryMakesANewDictionary() {
-        Dict more = OPTIONS.with("invoke", "single");
+    void withReturnsModifiedCopy() {
+        Dict extended = OPTIONS.with("invoke", "single");
 
-        assertThat(more.string("invoke")).isEqualTo("single");
-        assertThat(more.string("match")).isEqualTo("prefix");
+        assertThat(extended.string("invoke")).isEqualTo("single");
+        assertThat(extended.string("match")).isEqualTo("prefix");
         assertThat(OPTIONS.has("invoke")).isFalse();
     }
 
@@ -121,7 +124,7 @@ class DictTest {
     }
 
     @Test
-    void entriesCannotBeChanged() {
+    void entriesAreUnmodifiable() {
         assertThatThrownBy(() -> OPTIONS.asMap().put("match", "exact"))
                 .isInstanceOf(UnsupportedOperationException.class);
     }

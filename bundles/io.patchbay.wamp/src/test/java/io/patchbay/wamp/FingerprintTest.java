@@ -17,27 +17,27 @@ import java.util.stream.IntStream;
 
 class FingerprintTest {
     @Property
-    void aPieceHasTheFingerprintThatItHasAlone(
+    void incrementalFingerprintMatchesStandaloneFingerprint(
             @ForAll @Size(max = 40) byte[] text, @ForAll List<Byte> ends) {
         int start = text.length / 5;
         Fingerprint points = Fingerprint.randomPoints();
-        var reader = new Fingerprint.Reader(text, start, points);
+        var hasher = new Fingerprint.Hasher(text, start, points);
 
         ends.stream()
                 .mapToInt(end -> start + Math.floorMod(end, text.length - start + 1))
                 .sorted()
                 .forEach(
                         end -> {
-                            byte[] piece = Arrays.copyOfRange(text, start, end);
-                            assertThat(reader.upTo(end))
+                            byte[] substring = Arrays.copyOfRange(text, start, end);
+                            assertThat(hasher.upTo(end))
                                     .isEqualTo(
-                                            new Fingerprint.Reader(piece, 0, points)
-                                                    .upTo(piece.length));
+                                            new Fingerprint.Hasher(substring, 0, points)
+                                                    .upTo(substring.length));
                         });
     }
 
     @Example
-    void textsThatDifferInLengthOrInTwoBitsHaveOthers() {
+    void distinguishesLengthsAndTwoBitDifferences() {
         Set<Fingerprint> seen = new HashSet<>();
         for (int length = 0; length < 40; length++) {
             seen.add(Fingerprint.of(new byte[length]));
@@ -55,19 +55,19 @@ class FingerprintTest {
         assertThat(seen).hasSize(40 + bits * (bits - 1) / 2);
     }
 
-    /** With whatever points: a router has the same as long as it runs. */
+    /** Must hold for any evaluation points, because a router keeps them for its lifetime. */
     @Property(tries = 200)
-    void textsThatAreAlmostTheSameTakePlacesAllOver() {
+    void distributesSimilarStringsUniformly() {
         Fingerprint points = Fingerprint.randomPoints();
 
-        long places =
+        long usedBuckets =
                 IntStream.range(0, 10_000)
                         .mapToObj(i -> ("com.example.device" + i + ".read").getBytes(UTF_8))
-                        .map(text -> new Fingerprint.Reader(text, 0, points).upTo(text.length))
-                        .mapToInt(fingerprint -> Fingerprint.place(fingerprint.one(), 16_384))
+                        .map(text -> new Fingerprint.Hasher(text, 0, points).upTo(text.length))
+                        .mapToInt(fingerprint -> Fingerprint.bucket(fingerprint.first(), 16_384))
                         .distinct()
                         .count();
 
-        assertThat(places).isBetween(7_200L, 7_800L); // chance would have it at 7485
+        assertThat(usedBuckets).isBetween(7_200L, 7_800L); // A uniform hash gives about 7485.
     }
 }

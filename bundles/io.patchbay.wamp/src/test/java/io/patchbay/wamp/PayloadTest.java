@@ -18,7 +18,7 @@ class PayloadTest {
     private static final Map<String, Object> KWARGS = Map.of("key", 2.5);
 
     @Test
-    void countSaysHowManyElementsAMessageGets() {
+    void countsMessageElements() {
         assertThat(Payload.EMPTY.count()).isZero();
         assertThat(Payload.of().count()).isZero();
         assertThat(Payload.of(1L).count()).isEqualTo(1);
@@ -27,7 +27,7 @@ class PayloadTest {
     }
 
     @Test
-    void bytesAreDecodedWhenAskedFor() {
+    void decodesBytesOnDemand() {
         Payload payload = encoded(ARGS, KWARGS);
 
         assertThat(payload.args()).isEqualTo(ARGS);
@@ -36,7 +36,7 @@ class PayloadTest {
     }
 
     @Test
-    void argsAloneHaveNoKwargs() {
+    void argsOnlyPayloadHasEmptyKwargs() {
         Payload payload = encoded(ARGS, Map.of());
 
         assertThat(payload.count()).isEqualTo(1);
@@ -45,27 +45,27 @@ class PayloadTest {
     }
 
     @Test
-    void nothingEncodedIsEmpty() {
+    void zeroEncodedElementsYieldEmptyPayload() {
         assertThat(Payload.encoded(PLAIN, new byte[8], 3, 0, 0)).isSameAs(Payload.EMPTY);
     }
 
     @Test
-    void keptPayloadSurvivesTheBuffer() {
+    void detachedPayloadSurvivesBufferReuse() {
         Payload borrowed = encoded(ARGS, KWARGS);
-        Payload kept = borrowed.kept();
+        Payload detached = borrowed.detach();
 
         Arrays.fill(borrowed.bytes(), (byte) 0);
 
-        assertThat(kept.args()).isEqualTo(ARGS);
-        assertThat(kept.kwargs()).isEqualTo(KWARGS);
-        assertThat(kept.length()).isEqualTo(kept.bytes().length);
+        assertThat(detached.args()).isEqualTo(ARGS);
+        assertThat(detached.kwargs()).isEqualTo(KWARGS);
+        assertThat(detached.length()).isEqualTo(detached.bytes().length);
     }
 
     @Test
-    void valuesAreKeptAsTheyAre() {
+    void doesNotCopyDecodedPayload() {
         Payload payload = Payload.of(ARGS, KWARGS);
 
-        assertThat(payload.kept()).isSameAs(payload);
+        assertThat(payload.detach()).isSameAs(payload);
         assertThat(payload.decoded()).isSameAs(payload);
     }
 
@@ -79,14 +79,14 @@ class PayloadTest {
     }
 
     @Test
-    void writesBytesThroughAReaderOfTheirFormat() {
+    void writesEncodedPayloadThroughReader() {
         Payload payload = encoded(ARGS, KWARGS);
         ValueWriter writer = PLAIN.newWriter();
 
         payload.writeTo(writer, PLAIN.newReader());
 
         assertThat(Arrays.copyOf(writer.buffer(), writer.length()))
-                .isEqualTo(payload.kept().bytes());
+                .isEqualTo(payload.detach().bytes());
     }
 
     @Test
@@ -96,15 +96,15 @@ class PayloadTest {
         Payload.of(ARGS, KWARGS).writeTo(writer, null);
 
         assertThat(Arrays.copyOf(writer.buffer(), writer.length()))
-                .isEqualTo(encoded(ARGS, KWARGS).kept().bytes());
+                .isEqualTo(encoded(ARGS, KWARGS).detach().bytes());
     }
 
     @Test
-    void textTellsSizeButNotContentOfBytes() {
+    void toStringShowsOnlySizeOfEncodedPayload() {
         assertThat(encoded(List.of("secret"), Map.of())).hasToString("16 bytes of plain");
     }
 
-    /** In the middle of a larger array, as it arrives. */
+    /** Encodes a payload in the middle of a larger array, as a transport would deliver it. */
     private static Payload encoded(List<Object> args, Map<String, Object> kwargs) {
         ValueWriter writer = PLAIN.newWriter();
         writer.writeString("head");

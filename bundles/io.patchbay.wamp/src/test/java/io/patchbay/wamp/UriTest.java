@@ -48,14 +48,14 @@ class UriTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"com.\ud83d", "com.\ude00.x", "com.\ude00\ud83d", "\ud83d\ud83d\ude00"})
-    void halfACharacterIsNeverValid(String text) {
+    void rejectsUnpairedSurrogates(String text) {
         assertThat(Uri.of(text).isValid(LOOSE)).isFalse();
         assertThat(Uri.of("com.\ud83d\ude00").isValid(LOOSE)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", ".", "com.", ".com", "com..topic", "com.example."})
-    void emptyComponentsAreForPatternsOnly(String text) {
+    void allowsEmptyComponentsOnlyInPatterns(String text) {
         Uri uri = Uri.of(text);
 
         assertThat(uri.isValid(STRICT)).isFalse();
@@ -65,7 +65,7 @@ class UriTest {
     }
 
     @Test
-    void whatIsTheProtocolsOrTheRoutersIsReserved() {
+    void reservesProtocolAndManagementNamespaces() {
         assertThat(Uri.of("wamp").isReserved()).isTrue();
         assertThat(Uri.of("wamp.session.count").isReserved()).isTrue();
         assertThat(Uri.of("wampum.session").isReserved()).isFalse();

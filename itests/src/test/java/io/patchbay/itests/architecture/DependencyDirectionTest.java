@@ -24,16 +24,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The arrows of the house: the protocol, then the extension points, then everything else side by
- * side. A new bundle is added to {@link #BUNDLES}; which arrows it may draw follows from its kind.
+ * Enforces the layering of the bundles: the protocol, then the API, then the shared layers, then
+ * all other bundles, which must not depend on each other. Add every new bundle to {@link #BUNDLES}.
  */
 @AnalyzeClasses(packages = "io.patchbay", importOptions = ImportOption.DoNotIncludeTests.class)
 class DependencyDirectionTest {
     private static final String WAMP = "io.patchbay.wamp";
     private static final String API = "io.patchbay.api";
 
-    /** Bundles that exist to be shared by others; each may use those before it. */
-    private static final List<String> FLOORS =
+    /** Bundles that other bundles may depend on. Each may depend on those listed before it. */
+    private static final List<String> SHARED_LAYERS =
             List.of(
                     "io.patchbay.json",
                     "io.patchbay.expression",
@@ -91,7 +91,7 @@ class DependencyDirectionTest {
                     "io.patchbay.testkit",
                     "io.patchbay.itests.brokers");
 
-    /** Read by compilers and by the bundle plug-in, or handed in by the framework. */
+    /** Packages that are always allowed: build-time annotations and the JDK. */
     private static final String[] ANNOTATIONS = {
         "org.jspecify.annotations..",
         "org.osgi.annotation..",
@@ -100,19 +100,19 @@ class DependencyDirectionTest {
     };
 
     @ArchTest
-    static final ArchRule theProtocolUsesTheJdkOnly =
+    static final ArchRule wampDependsOnlyOnJdk =
             classes()
                     .that(resideInAPackage(WAMP + ".."))
                     .should(onlyDependOnClassesThat(packages(ANNOTATIONS, WAMP)));
 
     @ArchTest
-    static final ArchRule extensionPointsUseTheProtocolOnly =
+    static final ArchRule apiDependsOnlyOnWamp =
             classes()
                     .that(resideInAPackage(API + ".."))
                     .should(onlyDependOnClassesThat(packages(ANNOTATIONS, WAMP, API)));
 
     @ArchTest
-    static final ArchRule nobodySeesTheCore =
+    static final ArchRule noBundleDependsOnCore =
             noClasses()
                     .that()
                     .resideOutsideOfPackage("io.patchbay.core..")
@@ -146,45 +146,49 @@ class DependencyDirectionTest {
             slices().assignedFrom(new ByBundle()).should().beFreeOfCycles();
 
     @ArchTest
-    static void siblingsDoNotSeeEachOther(JavaClasses classes) {
+    static void siblingBundlesAreIndependent(JavaClasses classes) {
         for (String bundle : BUNDLES) {
-            siblingsOf(bundle).check(classes);
+            noSiblingDependencies(bundle).check(classes);
         }
     }
 
     @ArchTest
-    static void everyBundleIsNamedHere(JavaClasses classes) {
+    static void everyBundleIsListed(JavaClasses classes) {
         assertThat(classes)
                 .allSatisfy(type -> assertThat(bundleOf(type)).as(type.getName()).isNotEmpty());
     }
 
-    private static ArchRule siblingsOf(String bundle) {
-        List<String> floors = FLOORS.contains(bundle) ? floorsBelow(bundle) : FLOORS;
-        List<String> hidden =
+    private static ArchRule noSiblingDependencies(String bundle) {
+        List<String> layers = SHARED_LAYERS.contains(bundle) ? layersBelow(bundle) : SHARED_LAYERS;
+        List<String> forbidden =
                 BUNDLES.stream()
                         .filter(other -> !other.equals(bundle))
                         .filter(other -> !List.of(WAMP, API).contains(other))
-                        .filter(other -> !floors.contains(other))
+                        .filter(other -> !layers.contains(other))
                         .toList();
         return noClasses()
                 .that(DescribedPredicate.describe(bundle, type -> bundleOf(type).equals(bundle)))
                 .should()
                 .dependOnClassesThat(
                         DescribedPredicate.describe(
-                                "one of " + hidden, type -> hidden.contains(bundleOf(type))))
+                                "one of " + forbidden, type -> forbidden.contains(bundleOf(type))))
                 .allowEmptyShould(true);
     }
 
-    private static List<String> floorsBelow(String floor) {
-        return FLOORS.subList(0, FLOORS.indexOf(floor));
+    private static List<String> layersBelow(String layer) {
+        return SHARED_LAYERS.subList(0, SHARED_LAYERS.indexOf(layer));
     }
 
     private static DescribedPredicate<JavaClass> packages(String[] libraries, String... bundles) {
-        Stream<String> own = Stream.of(bundles).map(bundle -> bundle + "..");
-        return resideInAnyPackage(Stream.concat(Stream.of(libraries), own).toArray(String[]::new));
+        Stream<String> bundlePackages = Stream.of(bundles).map(bundle -> bundle + "..");
+        return resideInAnyPackage(
+                Stream.concat(Stream.of(libraries), bundlePackages).toArray(String[]::new));
     }
 
-    /** The bundle with the longest name that fits, or empty text. */
+    /**
+     * Returns the bundle whose name is the longest prefix of the type's package, or an empty
+     * string.
+     */
     private static String bundleOf(JavaClass type) {
         return BUNDLES.stream()
                 .filter(bundle -> (type.getPackageName() + ".").startsWith(bundle + "."))

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 
-/** A session of a user whom its realm trusts, or of nobody, that calls procedures. Blocking. */
+/**
+ * A blocking session for calling procedures, either anonymous or authenticated by the {@code trust}
+ * method.
+ */
 public final class Caller implements AutoCloseable {
     private static final Map<String, Object> ROLES =
             Map.of(
@@ -25,28 +28,32 @@ public final class Caller implements AutoCloseable {
     }
 
     /**
-     * What a call came to.
+     * The RESULT or ERROR of a call.
      *
-     * @param error its URI, or null
+     * @param error the error URI, or {@code null} on success
      */
-    public record Answer(String error, List<Object> args, Map<String, Object> kwargs) {}
+    public record Response(String error, List<Object> args, Map<String, Object> kwargs) {}
 
-    /** What somebody published. */
+    /** A received event. */
     public record Event(long subscription, List<Object> args) {}
 
     /**
-     * @param user its name, or {@code anonymous}
+     * Joins a realm over RawSocket.
+     *
+     * @param user the authid, or {@code anonymous}
      */
     public static Caller join(int port, String realm, String user) throws IOException {
-        return join(RawSocketLink.connect(port, Format.JSON), realm, user);
+        return join(RawSocketClientConnection.connect(port, Format.JSON), realm, user);
     }
 
     /**
-     * @param link speaks JSON
+     * Joins a realm over an open connection.
+     *
+     * @param link a connection that uses JSON
      */
-    public static Caller join(Link link, String realm, String user) throws IOException {
+    public static Caller join(ClientConnection link, String realm, String user) throws IOException {
         boolean isAnonymous = user.equals("anonymous");
-        Client client = Client.on(link, Format.JSON);
+        Client client = Client.wrap(link, Format.JSON);
         client.send(
                 Wamp.HELLO,
                 realm,
@@ -57,54 +64,57 @@ public final class Caller implements AutoCloseable {
         return new Caller(client);
     }
 
-    public Answer call(String procedure, Object... args) throws IOException {
+    public Response call(String procedure, Object... args) throws IOException {
         return call(procedure, List.of(args), Map.of());
     }
 
-    public Answer call(String procedure, List<?> args, Map<String, ?> kwargs) throws IOException {
+    public Response call(String procedure, List<?> args, Map<String, ?> kwargs) throws IOException {
         client.request(Wamp.CALL, Map.of(), procedure, args, kwargs);
-        List<Object> message = next();
+        List<Object> message = nextNonEvent();
         boolean isError = (long) message.get(0) == Wamp.ERROR;
         if (!isError) {
-            Exercised.done(procedure);
+            OperationCoverage.markCovered(procedure);
         }
-        int at = isError ? 5 : 3;
-        return new Answer(
+        int argsIndex = isError ? 5 : 3;
+        return new Response(
                 isError ? (String) message.get(4) : null,
-                message.size() > at ? list(message.get(at)) : List.of(),
-                message.size() > at + 1 ? dict(message.get(at + 1)) : Map.of());
+                message.size() > argsIndex ? list(message.get(argsIndex)) : List.of(),
+                message.size() > argsIndex + 1 ? dict(message.get(argsIndex + 1)) : Map.of());
     }
 
-    /** The only result of a call that must go well; null if there is none. */
+    /**
+     * Calls a procedure, asserts success and returns the first result argument, or {@code null} if
+     * there is none.
+     */
     public Object result(String procedure, Object... args) throws IOException {
-        Answer answer = call(procedure, args);
-        assertThat(answer.error()).as("%s: %s", procedure, answer).isNull();
-        return answer.args().isEmpty() ? null : answer.args().get(0);
+        Response response = call(procedure, args);
+        assertThat(response.error()).as("%s: %s", procedure, response).isNull();
+        return response.args().isEmpty() ? null : response.args().get(0);
     }
 
     public long subscribe(String topic) throws IOException {
         client.request(Wamp.SUBSCRIBE, Map.of(), topic);
-        return (long) next().get(2);
+        return (long) nextNonEvent().get(2);
     }
 
     public long register(String procedure) throws IOException {
         client.request(Wamp.REGISTER, Map.of(), procedure);
-        return (long) next().get(2);
+        return (long) nextNonEvent().get(2);
     }
 
-    /** The error with which registering the procedure is refused. */
-    public Object registering(String procedure) throws IOException {
+    /** Sends a REGISTER that is expected to fail and returns the error URI. */
+    public Object registerError(String procedure) throws IOException {
         client.request(Wamp.REGISTER, Map.of(), procedure);
-        return next().get(4);
+        return nextNonEvent().get(4);
     }
 
-    /** The error with which publishing to the topic is refused. */
-    public Object publishing(String topic) throws IOException {
+    /** Sends a PUBLISH that is expected to fail and returns the error URI. */
+    public Object publishError(String topic) throws IOException {
         client.request(Wamp.PUBLISH, Map.of("acknowledge", true), topic);
-        return next().get(4);
+        return nextNonEvent().get(4);
     }
 
-    /** The next event, which may have come already. */
+    /** Returns the next buffered event, or waits for one. */
     public Event event() throws IOException {
         while (events.isEmpty()) {
             events.add(event(client.expect(Wamp.EVENT)));
@@ -112,14 +122,17 @@ public final class Caller implements AutoCloseable {
         return events.remove();
     }
 
-    /** Whether the router ends the session, which is waited for. */
-    public boolean isEnded() throws IOException {
-        List<Object> message = next();
+    /**
+     * Waits for the next message other than EVENT and returns whether the router closed the
+     * session.
+     */
+    public boolean awaitClosed() throws IOException {
+        List<Object> message = nextNonEvent();
         return message == null || (long) message.get(0) == Wamp.GOODBYE;
     }
 
-    /** The next message that is no event. */
-    private List<Object> next() throws IOException {
+    /** Returns the next message other than EVENT, buffering any events. */
+    private List<Object> nextNonEvent() throws IOException {
         List<Object> message = client.receive();
         while (message != null && (long) message.get(0) == Wamp.EVENT) {
             events.add(event(message));
@@ -143,7 +156,7 @@ public final class Caller implements AutoCloseable {
         return (Map<String, Object>) value;
     }
 
-    /** Hangs up without a word. */
+    /** Closes the connection without GOODBYE. */
     @Override
     public void close() {
         client.close();

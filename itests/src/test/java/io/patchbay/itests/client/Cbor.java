@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** As much of CBOR as messages need. */
+/** A minimal CBOR codec for WAMP messages. */
 final class Cbor {
     private static final int UNSIGNED = 0;
     private static final int NEGATIVE = 1;
@@ -20,7 +20,7 @@ final class Cbor {
     private static final int TEXT = 3;
     private static final int LIST = 4;
     private static final int MAP = 5;
-    private static final int OTHER = 7;
+    private static final int SIMPLE_OR_FLOAT = 7;
     private static final int INDEFINITE = 31;
     private static final byte BREAK = (byte) 0xff;
 
@@ -86,7 +86,9 @@ final class Cbor {
     }
 
     /**
-     * @throws RuntimeException if this is not one value, well-formed to the letter
+     * Decodes a value.
+     *
+     * @throws RuntimeException if the input is not exactly one well-formed value
      */
     static Object read(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -99,15 +101,15 @@ final class Cbor {
 
     private static Object read(ByteBuffer in) {
         int head = in.get() & 0xff;
-        int low = head & 0x1f;
+        int additionalInfo = head & 0x1f;
         int major = head >> 5;
-        if (major == OTHER) {
-            return other(in, low);
+        if (major == SIMPLE_OR_FLOAT) {
+            return simpleOrFloat(in, additionalInfo);
         }
-        if (low == INDEFINITE) {
+        if (additionalInfo == INDEFINITE) {
             return indefinite(in, major);
         }
-        long argument = argument(in, low);
+        long argument = argument(in, additionalInfo);
         return switch (major) {
             case UNSIGNED -> argument;
             case NEGATIVE -> -1 - argument;
@@ -115,23 +117,24 @@ final class Cbor {
             case TEXT -> Utf8.read(bytes(in, argument));
             case LIST -> list(in, argument);
             case MAP -> map(in, argument);
-            default -> read(in); // a tag, whatever it means
+            default -> read(in); // tags are ignored
         };
     }
 
-    private static long argument(ByteBuffer in, int low) {
-        return switch (low) {
+    private static long argument(ByteBuffer in, int additionalInfo) {
+        return switch (additionalInfo) {
             case 24 -> in.get() & 0xffL;
             case 25 -> in.getShort() & 0xffffL;
             case 26 -> in.getInt() & 0xffff_ffffL;
             case 27 -> in.getLong();
-            case 28, 29, 30, 31 -> throw new IllegalArgumentException("length " + low);
-            default -> low;
+            case 28, 29, 30, 31 ->
+                    throw new IllegalArgumentException("Invalid length encoding " + additionalInfo);
+            default -> additionalInfo;
         };
     }
 
-    private static Object other(ByteBuffer in, int low) {
-        return switch (low) {
+    private static Object simpleOrFloat(ByteBuffer in, int additionalInfo) {
+        return switch (additionalInfo) {
             case 20 -> false;
             case 21 -> true;
             case 22, 23 -> null;
@@ -139,17 +142,18 @@ final class Cbor {
             case 25 -> (double) Float.float16ToFloat(in.getShort());
             case 26 -> (double) in.getFloat();
             case 27 -> in.getDouble();
-            case 28, 29, 30, 31 -> throw new IllegalArgumentException("simple value " + low);
-            default -> (long) low;
+            case 28, 29, 30, 31 ->
+                    throw new IllegalArgumentException("Invalid simple value " + additionalInfo);
+            default -> (long) additionalInfo;
         };
     }
 
-    /** What ends with a break. */
+    /** Reads an indefinite-length item up to its break code. */
     private static Object indefinite(ByteBuffer in, int major) {
         var items = new ArrayList<Object>();
         while (in.get(in.position()) != BREAK) {
             if (major < LIST && (in.get(in.position()) & 0xff) >> 5 != major) {
-                throw new IllegalArgumentException("a part of another type");
+                throw new IllegalArgumentException("Chunk has the wrong major type");
             }
             items.add(read(in));
         }
@@ -158,13 +162,15 @@ final class Cbor {
             case LIST, MAP -> items;
             case TEXT -> String.join("", items.stream().map(String::valueOf).toList());
             case BYTES -> items.toString().getBytes(UTF_8);
-            default -> throw new IllegalArgumentException("major type " + major);
+            default ->
+                    throw new IllegalArgumentException(
+                            "Indefinite length is not allowed for major type " + major);
         };
     }
 
     private static byte[] bytes(ByteBuffer in, long length) {
         if (length < 0 || length > in.remaining()) {
-            throw new IllegalArgumentException("cut short");
+            throw new IllegalArgumentException("Truncated input");
         }
         var bytes = new byte[(int) length];
         in.get(bytes);

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A session in {@code realm1}. Blocking; one thread receives, any may send. */
+/**
+ * A blocking WAMP client that joins {@code realm1} by default. Any thread may send, but only one
+ * may receive.
+ */
 public final class Client implements AutoCloseable {
     private static final Map<String, Object> ROLES =
             Map.of(
@@ -15,41 +18,41 @@ public final class Client implements AutoCloseable {
                     "caller", Map.of(),
                     "callee", Map.of());
 
-    private final Link link;
+    private final ClientConnection connection;
     private final Format format;
     private long session;
     private long lastRequest;
 
-    private Client(Link link, Format format) {
-        this.link = link;
+    private Client(ClientConnection connection, Format format) {
+        this.connection = connection;
         this.format = format;
     }
 
     /** Opens a connection. */
     @FunctionalInterface
     public interface Transport {
-        Link connect(int port, Format format) throws IOException;
+        ClientConnection connect(int port, Format format) throws IOException;
     }
 
     public static Client overRawSocket(int port, Format format) throws IOException {
-        return join(RawSocketLink::connect, port, format);
+        return join(RawSocketClientConnection::connect, port, format);
     }
 
     public static Client overWebSocket(int port, Format format) throws IOException {
-        return join(WebSocketLink::connect, port, format);
+        return join(WebSocketClientConnection::connect, port, format);
     }
 
-    /** Connects and says HELLO; returns after WELCOME. */
+    /** Connects, sends HELLO and waits for WELCOME. */
     public static Client join(Transport transport, int port, Format format) throws IOException {
-        Client client = on(transport.connect(port, format), format);
+        Client client = wrap(transport.connect(port, format), format);
         client.hello();
         client.session = (long) client.expect(Wamp.WELCOME).get(1);
         return client;
     }
 
-    /** A client that has said nothing yet. */
-    public static Client on(Link link, Format format) {
-        return new Client(link, format);
+    /** Wraps a connection without sending HELLO. */
+    public static Client wrap(ClientConnection connection, Format format) {
+        return new Client(connection, format);
     }
 
     public void hello() throws IOException {
@@ -60,32 +63,32 @@ public final class Client implements AutoCloseable {
         return session;
     }
 
-    public Link link() {
-        return link;
+    public ClientConnection connection() {
+        return connection;
     }
 
-    /** Sends a message of these elements. */
+    /** Sends a message with the given elements. */
     public void send(Object... message) throws IOException {
-        link.send(format.write(List.of(message)));
+        connection.send(format.write(List.of(message)));
     }
 
-    /** Sends a message of a type whose second element is a request id, and returns that. */
+    /** Sends a request with the next request ID as its second element and returns that ID. */
     public synchronized long request(long type, Object... rest) throws IOException {
         var message = new ArrayList<Object>();
         message.add(type);
         message.add(++lastRequest);
         message.addAll(List.of(rest));
-        link.send(format.write(message));
+        connection.send(format.write(message));
         return lastRequest;
     }
 
-    /** The next message, or null if the router has ended the connection. */
+    /** Returns the next message, or {@code null} if the router has closed the connection. */
     public List<Object> receive() throws IOException {
-        byte[] message = link.receive();
+        byte[] message = connection.receive();
         return message == null ? null : format.read(message);
     }
 
-    /** The next message, which must be of that type. */
+    /** Returns the next message, asserting that it has the given type. */
     public List<Object> expect(long type) throws IOException {
         List<Object> message = receive();
         if (message == null || (long) message.get(0) != type) {
@@ -94,16 +97,18 @@ public final class Client implements AutoCloseable {
         return message;
     }
 
-    /** The router must say GOODBYE for that reason; it is answered, and both hang up. */
+    /**
+     * Expects GOODBYE with the given reason, replies to it and waits for the connection to close.
+     */
     public void expectGoodbye(String reason) throws IOException {
         List<Object> goodbye = expect(Wamp.GOODBYE);
         if (!goodbye.get(2).equals(reason)) {
             throw new AssertionError("expected reason " + reason + " but got " + goodbye);
         }
         send(Wamp.GOODBYE, Map.of(), Wamp.GOODBYE_AND_OUT);
-        List<Object> more = receive();
-        if (more != null) {
-            throw new AssertionError("expected the end but got " + more);
+        List<Object> unexpected = receive();
+        if (unexpected != null) {
+            throw new AssertionError("expected end of stream but got " + unexpected);
         }
         close();
     }
@@ -118,8 +123,8 @@ public final class Client implements AutoCloseable {
         return (long) expect(Wamp.SUBSCRIBED).get(2);
     }
 
-    /** Proves that calls are routed: registers a procedure and calls it, with a result. */
-    public void callItself() throws IOException {
+    /** Verifies call routing by registering a procedure, calling it and checking the result. */
+    public void assertSelfCall() throws IOException {
         String procedure = "com.example.self." + session;
         long registration = register(procedure);
         request(Wamp.CALL, Map.of(), procedure, List.of("ping"));
@@ -132,11 +137,11 @@ public final class Client implements AutoCloseable {
         expect(Wamp.UNREGISTERED);
     }
 
-    /** Hangs up without a word. */
+    /** Closes the connection without GOODBYE. */
     @Override
     public void close() {
         try {
-            link.close();
+            connection.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

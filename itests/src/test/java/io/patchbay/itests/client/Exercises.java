@@ -9,13 +9,13 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.Target;
 
 /**
- * The procedures, or the methods and paths, of which a test sees the effect. It fails if one of
- * them has not been asked for with success.
+ * Declares the procedures or HTTP endpoints whose effect a test verifies. The test fails unless it
+ * invokes each of them successfully.
  */
 @Target(METHOD)
 @Retention(RUNTIME)
-@ExtendWith(Exercised.class)
+@ExtendWith(OperationCoverage.class)
 public @interface Exercises {
-    /** Say {@code bondy.user.add}, or {@code GET /realms/{realm}}. */
+    /** The operations, for example {@code bondy.user.add} or {@code GET /realms/{realm}}. */
     String[] value();
 }

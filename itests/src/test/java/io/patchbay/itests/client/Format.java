@@ -3,7 +3,10 @@ package io.patchbay.itests.client;
 import java.util.List;
 import java.util.Locale;
 
-/** The formats of WAMP, for messages as lists of plain values. Whole numbers are read as longs. */
+/**
+ * The WAMP serializers of the test client. Messages are lists of plain values; integers are decoded
+ * as {@code long}.
+ */
 public enum Format {
     JSON(1, "wamp.2.json") {
         @Override
@@ -63,12 +66,12 @@ public enum Format {
         return this == JSON;
     }
 
-    /** The name of the bundle that brings the format to the router. */
+    /** Returns the symbolic name of the router bundle that provides this serializer. */
     public String bundle() {
         return "io.patchbay.serializer." + name().toLowerCase(Locale.ROOT);
     }
 
-    @SuppressWarnings("unchecked") // a list of anything is a list of objects
+    @SuppressWarnings("unchecked") // safe: every element is an Object
     private static List<Object> list(Object value) {
         return (List<Object>) value;
     }

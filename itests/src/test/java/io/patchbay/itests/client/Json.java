@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** As much of JSON as messages need. */
+/** A minimal JSON codec for WAMP messages. */
 final class Json {
     private static final Pattern NUMBER =
             Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]+)?");
 
     private final String text;
-    private int at;
+    private int position;
 
     private Json(String text) {
         this.text = text;
@@ -56,11 +56,11 @@ final class Json {
                 }
                 out.append('}');
             }
-            default -> text(out, value.toString());
+            default -> writeString(out, value.toString());
         }
     }
 
-    private static void text(StringBuilder out, String text) {
+    private static void writeString(StringBuilder out, String text) {
         out.append('"');
         for (char c : text.toCharArray()) {
             if (c < ' ' || c == '"' || c == '\\') {
@@ -73,12 +73,14 @@ final class Json {
     }
 
     /**
-     * @throws RuntimeException if this is not one value, well-formed to the letter
+     * Decodes a value.
+     *
+     * @throws RuntimeException if the input is not exactly one well-formed value
      */
     static Object read(byte[] bytes) {
         var json = new Json(Utf8.read(bytes));
         Object value = json.value();
-        if (!json.text.substring(json.at).isBlank()) {
+        if (!json.text.substring(json.position).isBlank()) {
             throw new IllegalArgumentException("more than one value: " + json.text);
         }
         return value;
@@ -88,52 +90,52 @@ final class Json {
         return switch (next()) {
             case '[' -> list();
             case '{' -> map();
-            case '"' -> text();
+            case '"' -> string();
             default -> {
-                at--;
-                yield word();
+                position--;
+                yield literal();
             }
         };
     }
 
-    /** The next character that is no white space. */
+    /** Consumes and returns the next non-whitespace character. */
     private char next() {
-        while (" \t\r\n".indexOf(text.charAt(at)) >= 0) {
-            at++;
+        while (" \t\r\n".indexOf(text.charAt(position)) >= 0) {
+            position++;
         }
-        return text.charAt(at++);
+        return text.charAt(position++);
     }
 
-    private boolean ends(char end) {
+    private boolean consumeIf(char end) {
         if (next() == end) {
             return true;
         }
-        at--;
+        position--;
         return false;
     }
 
     private List<Object> list() {
         var list = new ArrayList<Object>();
-        if (ends(']')) {
+        if (consumeIf(']')) {
             return list;
         }
         do {
             list.add(value());
-        } while (more(']'));
+        } while (hasNextElement(']'));
         return list;
     }
 
     private Map<Object, Object> map() {
         var map = new LinkedHashMap<Object, Object>();
-        if (ends('}')) {
+        if (consumeIf('}')) {
             return map;
         }
         do {
             expect('"');
-            Object key = text();
+            Object key = string();
             expect(':');
             map.put(key, value());
-        } while (more('}'));
+        } while (hasNextElement('}'));
         return map;
     }
 
@@ -144,20 +146,21 @@ final class Json {
         }
     }
 
-    /** Whether another element follows; if not, the end does. */
-    private boolean more(char end) {
-        if (ends(end)) {
+    /** Consumes a comma or the closing delimiter and returns whether another element follows. */
+    private boolean hasNextElement(char end) {
+        if (consumeIf(end)) {
             return false;
         }
         expect(',');
         return true;
     }
 
-    private Object text() {
+    private Object string() {
         var out = new StringBuilder();
-        for (char c = text.charAt(at++); c != '"'; c = text.charAt(at++)) {
+        for (char c = text.charAt(position++); c != '"'; c = text.charAt(position++)) {
             if (c < ' ') {
-                throw new IllegalArgumentException("control character " + (int) c + " in text");
+                throw new IllegalArgumentException(
+                        "Unescaped control character " + (int) c + " in string");
             }
             out.append(c == '\\' ? escaped() : c);
         }
@@ -165,39 +168,40 @@ final class Json {
     }
 
     private char escaped() {
-        char c = text.charAt(at++);
+        char c = text.charAt(position++);
         return switch (c) {
             case 'n' -> '\n';
             case 'r' -> '\r';
             case 't' -> '\t';
             case 'b' -> '\b';
             case 'f' -> '\f';
-            case 'u' -> (char) Integer.parseUnsignedInt(text.substring(at, at += 4), 16);
+            case 'u' ->
+                    (char) Integer.parseUnsignedInt(text.substring(position, position += 4), 16);
             case '"', '\\', '/' -> c;
-            default -> throw new IllegalArgumentException("escaped " + c);
+            default -> throw new IllegalArgumentException("Invalid escape character " + c);
         };
     }
 
-    private Object word() {
-        int from = at;
-        while (at < text.length() && "]},: \n\r\t".indexOf(text.charAt(at)) < 0) {
-            at++;
+    private Object literal() {
+        int from = position;
+        while (position < text.length() && "]},: \n\r\t".indexOf(text.charAt(position)) < 0) {
+            position++;
         }
-        String word = text.substring(from, at);
-        return switch (word) {
+        String token = text.substring(from, position);
+        return switch (token) {
             case "null" -> null;
             case "true" -> true;
             case "false" -> false;
-            default -> number(word);
+            default -> number(token);
         };
     }
 
-    private static Object number(String word) {
-        if (!NUMBER.matcher(word).matches()) {
-            throw new IllegalArgumentException("no JSON: " + word);
+    private static Object number(String token) {
+        if (!NUMBER.matcher(token).matches()) {
+            throw new IllegalArgumentException("Invalid JSON token: " + token);
         }
-        var number = new BigDecimal(word);
-        if (word.matches("-?\\d{1,18}")) {
+        var number = new BigDecimal(token);
+        if (token.matches("-?\\d{1,18}")) {
             return number.longValueExact();
         }
         return number.doubleValue();

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** As much of MessagePack as messages need. */
+/** A minimal MessagePack codec for WAMP messages. */
 final class MsgPack {
     private MsgPack() {}
 
@@ -74,7 +74,9 @@ final class MsgPack {
     }
 
     /**
-     * @throws RuntimeException if this is not one value, well-formed to the letter
+     * Decodes a value.
+     *
+     * @throws RuntimeException if the input is not exactly one well-formed value
      */
     static Object read(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -125,11 +127,11 @@ final class MsgPack {
             case 0xdd -> list(in, in.getInt());
             case 0xde -> map(in, in.getShort() & 0xffff);
             case 0xdf -> map(in, in.getInt());
-            default -> throw new IllegalArgumentException("type " + type);
+            default -> throw new IllegalArgumentException("Invalid type byte " + type);
         };
     }
 
-    /** The bytes of an extension, whatever they mean. */
+    /** Reads the data of an extension, ignoring its type. */
     private static byte[] extension(ByteBuffer in, int length) {
         in.get();
         return bytes(in, length);
@@ -137,7 +139,7 @@ final class MsgPack {
 
     private static byte[] bytes(ByteBuffer in, int length) {
         if (length < 0 || length > in.remaining()) {
-            throw new IllegalArgumentException("cut short");
+            throw new IllegalArgumentException("Truncated input");
         }
         var bytes = new byte[length];
         in.get(bytes);

@@ -10,17 +10,17 @@ import java.util.jar.JarInputStream;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
-/** Plug-ins as somebody else might build them: those that are shipped, with another manifest. */
+/** Creates variants of the shipped plug-in jars with a modified manifest. */
 public final class PluginJar {
     private PluginJar() {}
 
-    /** The jar, with one header of its manifest replaced. */
-    public static byte[] with(Path jar, String header, String value) throws IOException {
-        return with(Files.readAllBytes(jar), header, value);
+    /** Returns a copy of the jar with one manifest header replaced. */
+    public static byte[] withHeader(Path jar, String header, String value) throws IOException {
+        return withHeader(Files.readAllBytes(jar), header, value);
     }
 
-    /** The jar, with one header of its manifest replaced. */
-    public static byte[] with(byte[] jar, String header, String value) throws IOException {
+    /** Returns a copy of the jar with one manifest header replaced. */
+    public static byte[] withHeader(byte[] jar, String header, String value) throws IOException {
         var bytes = new ByteArrayOutputStream();
         try (var in = new JarInputStream(new ByteArrayInputStream(jar))) {
             var manifest = new Manifest(in.getManifest());
@@ -35,8 +35,8 @@ public final class PluginJar {
         return bytes.toByteArray();
     }
 
-    /** The same bundle in another version. */
+    /** Returns a copy of the bundle with a different version. */
     public static byte[] withVersion(Path jar, String version) throws IOException {
-        return with(jar, "Bundle-Version", version);
+        return withHeader(jar, "Bundle-Version", version);
     }
 }

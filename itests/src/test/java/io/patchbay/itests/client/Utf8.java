@@ -4,18 +4,20 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Text that must be UTF-8 to the letter. */
+/** A strict UTF-8 decoder. */
 final class Utf8 {
     private Utf8() {}
 
     /**
-     * @throws IllegalArgumentException if it is not
+     * Decodes a string.
+     *
+     * @throws IllegalArgumentException if the bytes are not valid UTF-8
      */
     static String read(byte[] bytes) {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("no UTF-8", e);
+            throw new IllegalArgumentException("Invalid UTF-8", e);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.patchbay.itests.client;
 
-/** The numbers of messages, and URIs that tests expect. */
+/** WAMP message type codes and URIs used by the tests. */
 public final class Wamp {
     public static final long HELLO = 1;
     public static final long WELCOME = 2;

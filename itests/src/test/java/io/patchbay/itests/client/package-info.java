@@ -1,5 +1,5 @@
 /**
- * A WAMP client for tests, written without the router's code so that it cannot share its mistakes.
- * It speaks all formats over raw socket and WebSocket, and lets tests send what no client should.
+ * A WAMP test client that shares no code, and therefore no bugs, with the router. It supports JSON,
+ * MessagePack and CBOR over RawSocket and WebSocket, and lets tests violate the protocol.
  */
 package io.patchbay.itests.client;

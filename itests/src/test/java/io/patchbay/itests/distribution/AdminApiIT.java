@@ -1,9 +1,9 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.Admin.ADMIN;
-import static io.patchbay.itests.distribution.Admin.PASSWORD;
-import static io.patchbay.itests.distribution.Admin.expect;
-import static io.patchbay.itests.distribution.Admin.object;
+import static io.patchbay.itests.distribution.AdminClient.ADMIN;
+import static io.patchbay.itests.distribution.AdminClient.PASSWORD;
+import static io.patchbay.itests.distribution.AdminClient.expect;
+import static io.patchbay.itests.distribution.AdminClient.expectObject;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +11,7 @@ import static java.util.Map.entry;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
-import io.patchbay.itests.client.RawSocketLink;
+import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 
 import org.junit.jupiter.api.AfterAll;
@@ -31,12 +31,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** What operators ask of the shipped router over HTTP. */
+/** Tests authentication, errors and auditing of the admin REST API. */
 class AdminApiIT {
-    private static final String NOBODY = "guest:" + PASSWORD;
+    private static final String UNPRIVILEGED = "guest:" + PASSWORD;
     private static final String ACME = "/realms/com.acme";
 
-    /** One more user of the master realm, who may do nothing. */
+    /** Adds a user without permissions to the master realm. */
     private static final String REALMS =
             """
             , {"uri": "com.leapsight.bondy",
@@ -48,19 +48,19 @@ class AdminApiIT {
     @TempDir private static Path folder;
 
     private static RouterProcess router;
-    private static Admin admin;
+    private static AdminClient admin;
 
     @BeforeAll
     static void start() throws Exception {
-        router = RouterProcess.in(folder).with("PATCHBAY_ADMIN_PASSWORD", PASSWORD);
+        router = RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", PASSWORD);
         Path file = router.etc("realms.json");
         String shipped = Files.readString(file).strip();
         Files.writeString(file, shipped.substring(0, shipped.length() - 1) + REALMS);
         router.start();
-        admin = Admin.of(router);
+        admin = AdminClient.of(router);
         expect(
                 201,
-                ask(
+                send(
                         "POST",
                         "/realms",
                         ADMIN,
@@ -74,45 +74,45 @@ class AdminApiIT {
         }
     }
 
-    private static HttpResponse<String> ask(String method, String path, String user, Object body)
-            throws Exception {
-        return admin.ask(method, path, user, body);
+    private static HttpResponse<String> send(
+            String method, String path, String credentials, Object body) throws Exception {
+        return admin.send(method, path, credentials, body);
     }
 
-    private static HttpResponse<String> ask(String method, String path) throws Exception {
-        return admin.ask(method, path);
+    private static HttpResponse<String> send(String method, String path) throws Exception {
+        return admin.send(method, path);
     }
 
     @Test
-    void whoSaysNotWhoItIsLearnsNothing() throws Exception {
-        HttpResponse<String> response = ask("GET", "/realms", "", null);
+    void rejectsMissingOrInvalidCredentials() throws Exception {
+        HttpResponse<String> response = send("GET", "/realms", "", null);
 
-        assertThat(object(401, response).get("code")).isEqualTo(Wamp.AUTHENTICATION_FAILED);
+        assertThat(expectObject(401, response).get("code")).isEqualTo(Wamp.AUTHENTICATION_FAILED);
         assertThat(response.headers().firstValue("www-authenticate"))
                 .contains("Basic realm=\"Patchbay\", charset=\"UTF-8\"");
-        expect(401, ask("GET", "/realms", "admin:wrong horse", null));
-        expect(401, ask("GET", "/realms", "nobody:wrong horse", null));
+        expect(401, send("GET", "/realms", "admin:wrong horse", null));
+        expect(401, send("GET", "/realms", "nobody:wrong horse", null));
     }
 
     @Test
-    void whoMayNotCallAProcedureMayNotAskForItHere() throws Exception {
-        Map<?, ?> refusal = object(403, ask("GET", "/realms", NOBODY, null));
+    void forbidsRequestWithoutCallPermission() throws Exception {
+        Map<?, ?> error = expectObject(403, send("GET", "/realms", UNPRIVILEGED, null));
 
-        assertThat(refusal.get("code")).isEqualTo("wamp.error.not_authorized");
+        assertThat(error.get("code")).isEqualTo("wamp.error.not_authorized");
     }
 
     @Test
-    void aUserIsMadeGrantedAndGone() throws Exception {
+    void userAndGrantChangesApplyToOpenSession() throws Exception {
         HttpResponse<String> added =
-                ask(
+                send(
                         "POST",
                         ACME + "/users",
                         ADMIN,
                         Map.of("username", "joe", "password", PASSWORD));
-        assertThat(object(201, added).get("has_password")).isEqualTo(true);
+        assertThat(expectObject(201, added).get("has_password")).isEqualTo(true);
         assertThat(added.headers().firstValue("location")).contains(ACME + "/users/joe");
-        expect(201, ask("POST", ACME + "/groups", ADMIN, Map.of("name", "ops")));
-        ask("PUT", ACME + "/users/joe/groups/ops");
+        expect(201, send("POST", ACME + "/groups", ADMIN, Map.of("name", "ops")));
+        send("PUT", ACME + "/users/joe/groups/ops");
         Map<String, Object> grant =
                 Map.of(
                         "roles",
@@ -123,34 +123,35 @@ class AdminApiIT {
                         "com.acme.",
                         "match",
                         "prefix");
-        ask("POST", ACME + "/grants", ADMIN, grant);
-        ask(
+        send("POST", ACME + "/grants", ADMIN, grant);
+        send(
                 "POST",
                 ACME + "/sources",
                 ADMIN,
                 Map.of("usernames", "all", "authmethod", "password", "cidr", "127.0.0.0/8"));
 
-        try (Client joe = joe()) {
+        try (Client joe = joinAsJoe()) {
             assertThat(joe.register("com.acme.procedure")).isPositive();
-            assertThat(ask("GET", ACME + "/registrations").body()).contains("com.acme.procedure");
+            assertThat(send("GET", ACME + "/registrations").body()).contains("com.acme.procedure");
 
-            expect200s(ask("PUT", ACME + "/grants", ADMIN, grant));
+            assertSuccess(send("PUT", ACME + "/grants", ADMIN, grant));
             joe.send(Wamp.REGISTER, 2, Map.of(), "com.acme.other");
             assertThat(joe.expect(Wamp.ERROR).get(4)).isEqualTo("wamp.error.not_authorized");
-            expect200s(ask("DELETE", ACME + "/users/joe"));
+            assertSuccess(send("DELETE", ACME + "/users/joe"));
             joe.expect(Wamp.GOODBYE);
         }
-        expect(404, ask("GET", ACME + "/users/joe"));
+        expect(404, send("GET", ACME + "/users/joe"));
     }
 
-    private static void expect200s(HttpResponse<String> response) {
+    private static void assertSuccess(HttpResponse<String> response) {
         assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
     }
 
-    private static Client joe() throws IOException {
+    private static Client joinAsJoe() throws IOException {
         Client client =
-                Client.on(
-                        RawSocketLink.connect(router.port("rawsocket-default"), Format.JSON),
+                Client.wrap(
+                        RawSocketClientConnection.connect(
+                                router.port("rawsocket-default"), Format.JSON),
                         Format.JSON);
         client.send(
                 Wamp.HELLO,
@@ -166,9 +167,9 @@ class AdminApiIT {
     }
 
     @Test
-    void theAuditLogSaysWhoChangedWhatAndShowsNoSecret() throws Exception {
-        ask("POST", ACME + "/users", ADMIN, Map.of("username", "eve", "password", PASSWORD));
-        ask("GET", ACME + "/users/eve");
+    void auditsChangesWithoutSecrets() throws Exception {
+        send("POST", ACME + "/users", ADMIN, Map.of("username", "eve", "password", PASSWORD));
+        send("GET", ACME + "/users/eve");
 
         List<String> lines =
                 Files.readAllLines(router.base().resolve("log/audit.log")).stream()
@@ -186,11 +187,11 @@ class AdminApiIT {
     }
 
     @Test
-    void anyProcedureCanBeCalled() throws Exception {
+    void callsArbitraryProcedure() throws Exception {
         Map<?, ?> result =
-                object(
+                expectObject(
                         200,
-                        ask("POST", "/services/call", ADMIN, Map.of("procedure", "bondy.ping")));
+                        send("POST", "/services/call", ADMIN, Map.of("procedure", "bondy.ping")));
 
         assertThat(result.get("args")).isEqualTo(List.of("pong"));
     }
@@ -207,41 +208,41 @@ class AdminApiIT {
                 "DELETE|/realms/com.acme?force=perhaps|400|bondy.error.invalid_data",
                 "POST|/realms|415|bondy.error.invalid_data"
             })
-    void whatCannotBeIsToldByItsCode(String method, String path, int status, String code)
-            throws Exception {
-        assertThat(object(status, ask(method, path)).get("code")).isEqualTo(code);
+    void returnsStatusAndErrorCodeForInvalidRequest(
+            String method, String path, int status, String code) throws Exception {
+        assertThat(expectObject(status, send(method, path)).get("code")).isEqualTo(code);
     }
 
     @Test
-    void aBodyThatIsWrongIsToldWithItsField() throws Exception {
-        Object realm = expect(400, ask("POST", "/realms", ADMIN, Map.of("uri", 7)));
+    void reportsInvalidBodyField() throws Exception {
+        Object realm = expect(400, send("POST", "/realms", ADMIN, Map.of("uri", 7)));
         Object user =
                 expect(
                         400,
-                        ask(
+                        send(
                                 "POST",
                                 ACME + "/users",
                                 ADMIN,
                                 Map.of("username", "ann", "shoe_size", 43)));
         Object password =
-                expect(400, ask("POST", ACME + "/users/joe/change_password", ADMIN, Map.of()));
-        Object twice = expect(409, ask("POST", "/realms", ADMIN, Map.of("uri", "com.acme")));
+                expect(400, send("POST", ACME + "/users/joe/change_password", ADMIN, Map.of()));
+        Object duplicate = expect(409, send("POST", "/realms", ADMIN, Map.of("uri", "com.acme")));
 
         assertThat(realm.toString()).contains("uri", "7");
         assertThat(user.toString()).contains("shoe_size");
-        assertThat(password.toString()).contains("'password' of the body is missing");
-        assertThat(twice.toString()).contains("already_exists");
+        assertThat(password.toString()).contains("body field 'password' is missing");
+        assertThat(duplicate.toString()).contains("already_exists");
     }
 
     @Test
-    void eachPathOfTheDocumentIsServedAndSaysWhatItAllows() throws Exception {
-        Map<?, ?> document = object(200, ask("GET", "/openapi.json", "", null));
-        var wrong = new ArrayList<String>();
+    void allowHeaderMatchesOpenApiDocument() throws Exception {
+        Map<?, ?> document = expectObject(200, send("GET", "/openapi.json", "", null));
+        var mismatches = new ArrayList<String>();
 
         for (var path : ((Map<?, ?>) document.get("paths")).entrySet()) {
             String actual = path.getKey().toString().replaceAll("\\{[a-z]+}", "x");
             for (String prefix : List.of("", "/v1.0")) {
-                HttpResponse<String> options = ask("OPTIONS", prefix + actual, "", null);
+                HttpResponse<String> options = send("OPTIONS", prefix + actual, "", null);
                 var methods = new TreeSet<String>(List.of("OPTIONS"));
                 ((Map<?, ?>) path.getValue())
                         .keySet()
@@ -251,31 +252,31 @@ class AdminApiIT {
                                 .orElse("")
                                 .equals(String.join(", ", methods))
                         && !List.of("/ping", "/ready", "/metrics").contains(actual)) {
-                    wrong.add(prefix + actual + " " + options.statusCode());
+                    mismatches.add(prefix + actual + " " + options.statusCode());
                 }
             }
         }
 
         assertThat(document.get("openapi")).isEqualTo("3.1.0");
-        assertThat(wrong).isEmpty();
+        assertThat(mismatches).isEmpty();
     }
 
     @Test
-    void aTicketIsAsGoodAsThePasswordUntilItIsRevoked() throws Exception {
+    void acceptsTicketUntilRevoked() throws Exception {
         String ticket = ticket();
-        expect(200, ask("GET", "/realms", ticket, null));
+        expect(200, send("GET", "/realms", ticket, null));
 
         Map<String, Object> call =
                 Map.of("procedure", "bondy.ticket.revoke", "args", List.of(ticket));
-        expect(200, ask("POST", "/services/call", ADMIN, call));
+        expect(200, send("POST", "/services/call", ADMIN, call));
 
-        expect(401, ask("GET", "/realms", ticket, null));
-        expect(401, ask("GET", "/realms", "no.such.ticket", null));
+        expect(401, send("GET", "/realms", ticket, null));
+        expect(401, send("GET", "/realms", "no.such.ticket", null));
     }
 
     private static String ticket() throws Exception {
         Map<String, Object> call = Map.of("procedure", "bondy.ticket.issue");
-        Map<?, ?> result = object(200, ask("POST", "/services/call", ADMIN, call));
+        Map<?, ?> result = expectObject(200, send("POST", "/services/call", ADMIN, call));
         return ((Map<?, ?>) ((List<?>) result.get("args")).get(0)).get("ticket").toString();
     }
 }

@@ -1,12 +1,12 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.Admin.ADMIN;
-import static io.patchbay.itests.distribution.Admin.PASSWORD;
-import static io.patchbay.itests.distribution.Admin.expect;
+import static io.patchbay.itests.distribution.AdminClient.ADMIN;
+import static io.patchbay.itests.distribution.AdminClient.PASSWORD;
+import static io.patchbay.itests.distribution.AdminClient.expect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.testkit.TestIdentity;
+import io.patchbay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,7 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Operators who show a certificate to the admin API of the shipped router. */
+/** Tests client certificate authentication on the admin API. */
 class AdminCertificateIT {
     private static final String REALMS =
             """
@@ -37,14 +37,14 @@ class AdminCertificateIT {
     @TempDir private static Path folder;
 
     private static RouterProcess router;
-    private static TestIdentity server;
-    private static final Map<String, TestIdentity> IDENTITIES = new HashMap<>();
+    private static TestCertificate server;
+    private static final Map<String, TestCertificate> IDENTITIES = new HashMap<>();
 
     @BeforeAll
     static void start() throws Exception {
-        server = TestIdentity.create(folder, "router");
+        server = TestCertificate.create(folder, "router");
         for (String name : List.of("olga", "paul", "nobody", "stranger")) {
-            IDENTITIES.put(name, TestIdentity.create(folder, name));
+            IDENTITIES.put(name, TestCertificate.create(folder, name));
         }
         Path authorities = folder.resolve("authorities.crt");
         for (String name : List.of("olga", "paul", "nobody")) {
@@ -54,7 +54,7 @@ class AdminCertificateIT {
                     StandardOpenOption.CREATE,
                     StandardOpenOption.APPEND);
         }
-        router = RouterProcess.in(folder).with("PATCHBAY_ADMIN_PASSWORD", PASSWORD);
+        router = RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", PASSWORD);
         Files.writeString(router.etc("realms.json"), REALMS);
         Files.writeString(
                 router.etc("io.patchbay.http-admin.cfg"),
@@ -76,31 +76,31 @@ class AdminCertificateIT {
         }
     }
 
-    /** Somebody with a certificate for that name. */
-    private static Admin with(String name) throws Exception {
+    /** Returns a client that presents the certificate for the given name. */
+    private static AdminClient clientFor(String name) throws Exception {
         HttpClient client =
                 HttpClient.newBuilder().sslContext(IDENTITIES.get(name).trusting(server)).build();
-        return new Admin(client, "https://127.0.0.1:" + router.port("http-admin"));
+        return new AdminClient(client, "https://127.0.0.1:" + router.port("http-admin"));
     }
 
     @Test
-    void aCertificateIsAsGoodAsAPassword() throws Exception {
-        assertThat(expect(200, with("olga").ask("GET", "/realms", "", null)).toString())
+    void authenticatesWithClientCertificate() throws Exception {
+        assertThat(expect(200, clientFor("olga").send("GET", "/realms", "", null)).toString())
                 .contains("com.leapsight.bondy");
     }
 
     @Test
-    void whoHasNoGrantMayNotCallAndWhoIsNoUserDoesNotComeIn() throws Exception {
-        expect(403, with("olga").ask("GET", "/realms/com.leapsight.bondy", "", null));
-        expect(403, with("paul").ask("GET", "/realms", "", null));
-        expect(401, with("nobody").ask("GET", "/realms", "", null));
+    void rejectsUnauthorizedAndUnknownUsers() throws Exception {
+        expect(403, clientFor("olga").send("GET", "/realms/com.leapsight.bondy", "", null));
+        expect(403, clientFor("paul").send("GET", "/realms", "", null));
+        expect(401, clientFor("nobody").send("GET", "/realms", "", null));
     }
 
     @Test
-    void aCertificateOfSomebodyElseIsNoneAndAPasswordGoesFirst() throws Exception {
-        expect(401, with("stranger").ask("GET", "/realms", "", null));
+    void ignoresUntrustedCertificateAndPrefersPassword() throws Exception {
+        expect(401, clientFor("stranger").send("GET", "/realms", "", null));
 
-        expect(200, with("paul").ask("GET", "/realms", ADMIN, null));
-        expect(401, with("olga").ask("GET", "/realms", "admin:wrong horse", null));
+        expect(200, clientFor("paul").send("GET", "/realms", ADMIN, null));
+        expect(401, clientFor("olga").send("GET", "/realms", "admin:wrong horse", null));
     }
 }

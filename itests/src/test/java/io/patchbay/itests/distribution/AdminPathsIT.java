@@ -1,15 +1,15 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.Admin.ADMIN;
-import static io.patchbay.itests.distribution.Admin.PASSWORD;
-import static io.patchbay.itests.distribution.Admin.expect;
-import static io.patchbay.itests.distribution.Admin.object;
+import static io.patchbay.itests.distribution.AdminClient.ADMIN;
+import static io.patchbay.itests.distribution.AdminClient.PASSWORD;
+import static io.patchbay.itests.distribution.AdminClient.expect;
+import static io.patchbay.itests.distribution.AdminClient.expectObject;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Caller;
-import io.patchbay.itests.client.Exercised;
 import io.patchbay.itests.client.Exercises;
+import io.patchbay.itests.client.OperationCoverage;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,21 +25,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** What each path of the admin API does, for the administrator of the shipped router. */
+/** Tests the effect of every endpoint of the admin API. */
 class AdminPathsIT {
     private static final String REALM = "/realms/com.paths";
-    private static final String OTHER = "another secret";
+    private static final String OTHER_PASSWORD = "another secret";
 
     @TempDir private static Path folder;
 
     private static RouterProcess router;
-    private static Admin admin;
+    private static AdminClient admin;
 
     @BeforeAll
     static void start() throws Exception {
-        router = RouterProcess.in(folder).with("PATCHBAY_ADMIN_PASSWORD", PASSWORD).start();
-        admin = Admin.of(router);
-        expect(201, admin.ask("POST", "/realms", ADMIN, realm("com.paths")));
+        router = RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", PASSWORD).start();
+        admin = AdminClient.of(router);
+        expect(201, admin.send("POST", "/realms", ADMIN, realm("com.paths")));
     }
 
     private static Map<String, Object> realm(String uri) {
@@ -59,31 +59,31 @@ class AdminPathsIT {
         }
     }
 
-    private static Map<?, ?> got(String path) throws Exception {
-        return object(200, admin.ask("GET", path));
+    private static Map<?, ?> getObject(String path) throws Exception {
+        return expectObject(200, admin.send("GET", path));
     }
 
-    private static List<?> listed(String path) throws Exception {
-        return (List<?>) expect(200, admin.ask("GET", path));
+    private static List<?> getList(String path) throws Exception {
+        return (List<?>) expect(200, admin.send("GET", path));
     }
 
-    /** The members of that name of what is listed. */
-    private static List<Object> named(String path, String member) throws Exception {
-        return listed(path).stream().<Object>map(entry -> ((Map<?, ?>) entry).get(member)).toList();
+    /** Fetches a list and returns the given field of each element. */
+    private static List<Object> listField(String path, String field) throws Exception {
+        return getList(path).stream().<Object>map(entry -> ((Map<?, ?>) entry).get(field)).toList();
     }
 
-    private static void add(String user) throws Exception {
-        expect(201, admin.ask("POST", REALM + "/users", ADMIN, Map.of("username", user)));
+    private static void addUser(String user) throws Exception {
+        expect(201, admin.send("POST", REALM + "/users", ADMIN, Map.of("username", user)));
     }
 
-    /** A session of a user of the realm. */
+    /** Opens a session for a user of the realm. */
     private static Caller caller(String realm, String user) throws IOException {
         return Caller.join(router.port("rawsocket-default"), realm, user);
     }
 
     @Test
-    void theEffectOfEachMethodOnEachPathIsTested() throws Exception {
-        Map<?, ?> document = object(200, admin.ask("GET", "/openapi.json", "", null));
+    void everyEndpointIsCovered() throws Exception {
+        Map<?, ?> document = expectObject(200, admin.send("GET", "/openapi.json", "", null));
         var served = new TreeSet<String>();
         ((Map<?, ?>) document.get("paths"))
                 .forEach(
@@ -100,18 +100,18 @@ class AdminPathsIT {
                                                                         + path)));
 
         assertThat(served).isNotEmpty();
-        assertThat(Exercised.by(getClass())).containsExactlyElementsOf(served);
+        assertThat(OperationCoverage.declaredBy(getClass())).containsExactlyElementsOf(served);
     }
 
     @Test
     @Exercises({"GET /ping", "GET /ready", "GET /metrics", "GET /openapi.json"})
-    void everybodyMaySeeThatTheRouterLives() throws Exception {
-        expect(204, admin.ask("GET", "/ping", "", null));
-        expect(204, admin.ask("GET", "/ready", "", null));
-        var metrics = admin.ask("GET", "/metrics", "", null);
+    void servesHealthMetricsAndOpenApiWithoutAuthentication() throws Exception {
+        expect(204, admin.send("GET", "/ping", "", null));
+        expect(204, admin.send("GET", "/ready", "", null));
+        var metrics = admin.send("GET", "/metrics", "", null);
         assertThat(metrics.statusCode()).isEqualTo(200);
         assertThat(metrics.body()).contains("patchbay_sessions");
-        assertThat(object(200, admin.ask("GET", "/openapi.json", "", null)))
+        assertThat(expectObject(200, admin.send("GET", "/openapi.json", "", null)))
                 .matches(document -> document.containsKey("paths"));
     }
 
@@ -128,24 +128,25 @@ class AdminPathsIT {
         "PUT /api_specs/{api}/revision/{revision}",
         "DELETE /api_specs/{api}"
     })
-    void anApiIsManaged() throws Exception {
+    void managesApiSpec() throws Exception {
         String path = "/api_specs/com.paths.api";
-        admin.done("POST", "/services/validate_api_spec", api("first"));
-        expect(404, admin.ask("GET", path));
-        var made = admin.ask("POST", "/api_specs", ADMIN, api("first"));
-        expect(201, made);
-        assertThat(made.headers().firstValue("location")).hasValue(path);
-        admin.done("POST", "/services/load_api_spec", api("second"));
-        assertThat(got(path).get("name")).isEqualTo("second");
-        assertThat(named("/api_specs", "id")).contains("com.paths.api");
+        admin.sendOk("POST", "/services/validate_api_spec", api("first"));
+        expect(404, admin.send("GET", path));
+        var created = admin.send("POST", "/api_specs", ADMIN, api("first"));
+        expect(201, created);
+        assertThat(created.headers().firstValue("location")).hasValue(path);
+        admin.sendOk("POST", "/services/load_api_spec", api("second"));
+        assertThat(getObject(path).get("name")).isEqualTo("second");
+        assertThat(listField("/api_specs", "id")).contains("com.paths.api");
 
-        assertThat(got(path + "/openapi").get("info")).hasToString("{title=second, version=1}");
+        assertThat(getObject(path + "/openapi").get("info"))
+                .hasToString("{title=second, version=1}");
 
-        admin.done("PUT", path + "/revision/1");
-        assertThat(got(path + "/info").get("name")).isEqualTo("first");
-        assertThat(listed(path + "/history")).hasSize(3);
-        admin.done("DELETE", path);
-        expect(404, admin.ask("GET", path));
+        admin.sendOk("PUT", path + "/revision/1");
+        assertThat(getObject(path + "/info").get("name")).isEqualTo("first");
+        assertThat(getList(path + "/history")).hasSize(3);
+        admin.sendOk("DELETE", path);
+        expect(404, admin.send("GET", path));
     }
 
     private static Map<String, Object> api(String name) {
@@ -162,17 +163,17 @@ class AdminPathsIT {
 
     @Test
     @Exercises("POST /services/call")
-    void aProcedureIsCalled() throws Exception {
+    void callsProcedure() throws Exception {
         Map<String, Object> call =
                 Map.of(
                         "procedure",
                         "bondy.rbac.authorize",
                         "args",
                         List.of("anonymous", "wamp.call", "com.paths"));
-        Map<?, ?> answer = (Map<?, ?>) admin.done("POST", "/services/call", call);
+        Map<?, ?> result = (Map<?, ?>) admin.sendOk("POST", "/services/call", call);
 
-        assertThat(answer.get("args")).isEqualTo(List.of(false));
-        assertThat(answer.get("kwargs").toString()).contains("wamp.call on 'com.paths'");
+        assertThat(result.get("args")).isEqualTo(List.of(false));
+        assertThat(result.get("kwargs").toString()).contains("wamp.call on 'com.paths'");
     }
 
     @Test
@@ -186,34 +187,34 @@ class AdminPathsIT {
         "PUT /realms/{realm}/security_enabled",
         "DELETE /realms/{realm}/security_enabled"
     })
-    void aRealmIsManaged() throws Exception {
+    void managesRealm() throws Exception {
         String path = "/realms/com.made";
-        expect(201, admin.ask("POST", "/realms", ADMIN, realm("com.made")));
-        expect(201, admin.ask("POST", path + "/users", ADMIN, Map.of("username", "joe")));
-        assertThat(named("/realms", "uri")).contains("com.made");
-        admin.done("PUT", path, Map.of("description", "made by hand"));
-        assertThat(got(path).get("description")).isEqualTo("made by hand");
+        expect(201, admin.send("POST", "/realms", ADMIN, realm("com.made")));
+        expect(201, admin.send("POST", path + "/users", ADMIN, Map.of("username", "joe")));
+        assertThat(listField("/realms", "uri")).contains("com.made");
+        admin.sendOk("PUT", path, Map.of("description", "made by hand"));
+        assertThat(getObject(path).get("description")).isEqualTo("made by hand");
 
         String security = path + "/security_enabled";
         try (Caller joe = caller("com.made", "joe")) {
-            assertThat(expect(200, admin.ask("GET", security))).isEqualTo(true);
-            assertThat(called(joe)).isEqualTo("wamp.error.not_authorized");
-            admin.done("DELETE", security);
-            assertThat(expect(200, admin.ask("GET", security))).isEqualTo(false);
-            assertThat(called(joe)).isEqualTo("wamp.error.no_such_procedure");
-            admin.done("PUT", security);
-            assertThat(expect(200, admin.ask("GET", security))).isEqualTo(true);
-            assertThat(called(joe)).isEqualTo("wamp.error.not_authorized");
+            assertThat(expect(200, admin.send("GET", security))).isEqualTo(true);
+            assertThat(callUnknownProcedure(joe)).isEqualTo("wamp.error.not_authorized");
+            admin.sendOk("DELETE", security);
+            assertThat(expect(200, admin.send("GET", security))).isEqualTo(false);
+            assertThat(callUnknownProcedure(joe)).isEqualTo("wamp.error.no_such_procedure");
+            admin.sendOk("PUT", security);
+            assertThat(expect(200, admin.send("GET", security))).isEqualTo(true);
+            assertThat(callUnknownProcedure(joe)).isEqualTo("wamp.error.not_authorized");
         }
 
-        expect(409, admin.ask("DELETE", path));
-        admin.done("DELETE", path + "?force=true");
-        expect(404, admin.ask("GET", path));
-        assertThat(named("/realms", "uri")).doesNotContain("com.made");
+        expect(409, admin.send("DELETE", path));
+        admin.sendOk("DELETE", path + "?force=true");
+        expect(404, admin.send("GET", path));
+        assertThat(listField("/realms", "uri")).doesNotContain("com.made");
     }
 
-    /** The error of a call of what is not there. */
-    private static String called(Caller caller) throws IOException {
+    /** Calls an unregistered procedure and returns the error URI. */
+    private static String callUnknownProcedure(Caller caller) throws IOException {
         return caller.call("com.paths.nothing").error();
     }
 
@@ -228,41 +229,41 @@ class AdminPathsIT {
         "PUT /realms/{realm}/users/{user}/aliases/{alias}",
         "DELETE /realms/{realm}/users/{user}/aliases/{alias}"
     })
-    void aUserIsManaged() throws Exception {
+    void managesUser() throws Exception {
         String users = REALM + "/users";
         String ann = users + "/ann";
-        add("ann");
-        add("ann2");
-        assertThat(named(users, "username")).contains("ann", "ann2");
-        assertThat(named(users + "?after=ann&limit=1", "username")).containsExactly("ann2");
-        admin.done("PUT", ann, Map.of("meta", Map.of("floor", 3)));
-        assertThat(got(ann).get("meta")).hasToString("{floor=3}");
+        addUser("ann");
+        addUser("ann2");
+        assertThat(listField(users, "username")).contains("ann", "ann2");
+        assertThat(listField(users + "?after=ann&limit=1", "username")).containsExactly("ann2");
+        admin.sendOk("PUT", ann, Map.of("meta", Map.of("floor", 3)));
+        assertThat(getObject(ann).get("meta")).hasToString("{floor=3}");
 
-        admin.done("POST", ann + "/aliases", Map.of("alias", "anna"));
-        admin.done("PUT", ann + "/aliases/annie");
-        assertThat(got(users + "/annie").get("aliases")).isEqualTo(List.of("anna", "annie"));
-        admin.done("DELETE", ann + "/aliases/anna");
-        assertThat(got(ann).get("aliases")).isEqualTo(List.of("annie"));
-        expect(404, admin.ask("GET", users + "/anna"));
+        admin.sendOk("POST", ann + "/aliases", Map.of("alias", "anna"));
+        admin.sendOk("PUT", ann + "/aliases/annie");
+        assertThat(getObject(users + "/annie").get("aliases")).isEqualTo(List.of("anna", "annie"));
+        admin.sendOk("DELETE", ann + "/aliases/anna");
+        assertThat(getObject(ann).get("aliases")).isEqualTo(List.of("annie"));
+        expect(404, admin.send("GET", users + "/anna"));
 
         try (Caller session = caller("com.paths", "annie")) {
-            admin.done("DELETE", ann);
-            assertThat(session.isEnded()).isTrue();
+            admin.sendOk("DELETE", ann);
+            assertThat(session.awaitClosed()).isTrue();
         }
-        expect(404, admin.ask("GET", ann));
+        expect(404, admin.send("GET", ann));
     }
 
     @Test
-    void whatIsWrongWithAUserIsTold() throws Exception {
+    void reportsInvalidUserRequests() throws Exception {
         String joe = REALM + "/users/joe";
-        add("joe");
+        addUser("joe");
         Map<String, Object> none = Map.of();
         assertProblem(400, "missing_required_value", "alias", "POST", joe + "/aliases", none);
         assertProblem(
                 400, "invalid_datatype", "alias", "POST", joe + "/aliases", Map.of("alias", 1));
         assertProblem(
                 400, "invalid_data", "aliases", "POST", joe + "/aliases", Map.of("alias", "x"));
-        add("jim");
+        addUser("jim");
         assertProblem(409, "already_exists", "aliases", "PUT", joe + "/aliases/jim", null);
         assertProblem(404, "not_found", "nobody", "GET", REALM + "/users/nobody/enabled", null);
         assertProblem(404, "not_found", "nobody", "PUT", REALM + "/users/nobody", none);
@@ -276,11 +277,11 @@ class AdminPathsIT {
     }
 
     private static void assertProblem(
-            int status, String code, String named, String method, String path, Object body)
+            int status, String code, String messagePart, String method, String path, Object body)
             throws Exception {
-        Map<?, ?> problem = object(status, admin.ask(method, path, ADMIN, body));
+        Map<?, ?> problem = expectObject(status, admin.send(method, path, ADMIN, body));
         assertThat(problem.get("code")).isEqualTo("bondy.error." + code);
-        assertThat(problem.get("message").toString()).contains(named);
+        assertThat(problem.get("message").toString()).contains(messagePart);
     }
 
     @Test
@@ -289,17 +290,17 @@ class AdminPathsIT {
         "PUT /realms/{realm}/users/{user}/enabled",
         "DELETE /realms/{realm}/users/{user}/enabled"
     })
-    void aUserIsKeptOutForAWhile() throws Exception {
-        add("bob");
+    void disablesAndEnablesUser() throws Exception {
+        addUser("bob");
         String enabled = REALM + "/users/bob/enabled";
-        assertThat(expect(200, admin.ask("GET", enabled))).isEqualTo(true);
+        assertThat(expect(200, admin.send("GET", enabled))).isEqualTo(true);
         try (Caller session = caller("com.paths", "bob")) {
-            admin.done("DELETE", enabled);
-            assertThat(session.isEnded()).isTrue();
+            admin.sendOk("DELETE", enabled);
+            assertThat(session.awaitClosed()).isTrue();
         }
-        assertThat(expect(200, admin.ask("GET", enabled))).isEqualTo(false);
-        admin.done("PUT", enabled);
-        assertThat(expect(200, admin.ask("GET", enabled))).isEqualTo(true);
+        assertThat(expect(200, admin.send("GET", enabled))).isEqualTo(false);
+        admin.sendOk("PUT", enabled);
+        assertThat(expect(200, admin.send("GET", enabled))).isEqualTo(true);
         caller("com.paths", "bob").close();
     }
 
@@ -308,43 +309,43 @@ class AdminPathsIT {
         "POST /realms/{realm}/users/{user}/change_password",
         "POST /realms/{realm}/services/change_password"
     })
-    void aPasswordIsChanged() throws Exception {
+    void changesPassword() throws Exception {
         String master = "/realms/com.leapsight.bondy";
         Map<String, Object> eve =
                 Map.of(
                         "username",
                         "eve",
                         "password",
-                        OTHER,
+                        OTHER_PASSWORD,
                         "groups",
                         List.of("bondy.administrators"));
-        expect(201, admin.ask("POST", master + "/users", ADMIN, eve));
-        expect(200, admin.ask("GET", REALM, "eve:" + OTHER, null));
+        expect(201, admin.send("POST", master + "/users", ADMIN, eve));
+        expect(200, admin.send("GET", REALM, "eve:" + OTHER_PASSWORD, null));
 
-        admin.done(
+        admin.sendOk(
                 "POST",
                 master + "/users/eve/change_password",
-                Map.of("password", "a third secret", "old_password", OTHER));
-        expect(401, admin.ask("GET", REALM, "eve:" + OTHER, null));
-        expect(200, admin.ask("GET", REALM, "eve:a third secret", null));
+                Map.of("password", "a third secret", "old_password", OTHER_PASSWORD));
+        expect(401, admin.send("GET", REALM, "eve:" + OTHER_PASSWORD, null));
+        expect(200, admin.send("GET", REALM, "eve:a third secret", null));
 
-        admin.done(
+        admin.sendOk(
                 "POST",
                 master + "/services/change_password",
                 Map.of("username", "eve", "password", "a fourth secret"));
-        expect(401, admin.ask("GET", REALM, "eve:a third secret", null));
-        expect(200, admin.ask("GET", REALM, "eve:a fourth secret", null));
+        expect(401, admin.send("GET", REALM, "eve:a third secret", null));
+        expect(200, admin.send("GET", REALM, "eve:a fourth secret", null));
     }
 
     @Test
-    void aPasswordIsNotCheckedAnewForEachRequest() throws Exception {
-        expect(200, admin.ask("GET", REALM));
+    void cachesPasswordVerification() throws Exception {
+        expect(200, admin.send("GET", REALM));
         double before = router.metric("patchbay_passwords_hashed_total");
 
         for (int i = 0; i < 10; i++) {
-            expect(200, admin.ask("GET", REALM));
+            expect(200, admin.send("GET", REALM));
         }
-        expect(401, admin.ask("GET", REALM, "admin:wrong horse", null));
+        expect(401, admin.send("GET", REALM, "admin:wrong horse", null));
 
         assertThat(router.metric("patchbay_passwords_hashed_total") - before).isLessThan(3);
         assertThat(router.metric("patchbay_passwords_recalled_total")).isGreaterThan(8);
@@ -360,21 +361,21 @@ class AdminPathsIT {
         "PUT /realms/{realm}/users/{user}/groups/{group}",
         "DELETE /realms/{realm}/users/{user}/groups/{group}"
     })
-    void aGroupIsManaged() throws Exception {
-        add("kim");
+    void managesGroup() throws Exception {
+        addUser("kim");
         String groups = REALM + "/groups";
-        expect(201, admin.ask("POST", groups, ADMIN, Map.of("name", "night")));
-        assertThat(named(groups, "name")).contains("night");
-        admin.done("PUT", groups + "/night", Map.of("meta", Map.of("from", 22)));
-        assertThat(got(groups + "/night").get("meta")).hasToString("{from=22}");
+        expect(201, admin.send("POST", groups, ADMIN, Map.of("name", "night")));
+        assertThat(listField(groups, "name")).contains("night");
+        admin.sendOk("PUT", groups + "/night", Map.of("meta", Map.of("from", 22)));
+        assertThat(getObject(groups + "/night").get("meta")).hasToString("{from=22}");
 
-        admin.done("PUT", REALM + "/users/kim/groups/night");
-        assertThat(got(REALM + "/users/kim").get("groups")).isEqualTo(List.of("night"));
-        admin.done("DELETE", REALM + "/users/kim/groups/night");
-        assertThat(got(REALM + "/users/kim").get("groups")).isEqualTo(List.of());
+        admin.sendOk("PUT", REALM + "/users/kim/groups/night");
+        assertThat(getObject(REALM + "/users/kim").get("groups")).isEqualTo(List.of("night"));
+        admin.sendOk("DELETE", REALM + "/users/kim/groups/night");
+        assertThat(getObject(REALM + "/users/kim").get("groups")).isEqualTo(List.of());
 
-        admin.done("DELETE", groups + "/night");
-        expect(404, admin.ask("GET", groups + "/night"));
+        admin.sendOk("DELETE", groups + "/night");
+        expect(404, admin.send("GET", groups + "/night"));
     }
 
     @Test
@@ -385,21 +386,21 @@ class AdminPathsIT {
         "GET /realms/{realm}/users/{user}/grants",
         "GET /realms/{realm}/groups/{group}/grants"
     })
-    void aGrantIsMadeAndTakenBack() throws Exception {
-        add("liz");
-        expect(201, admin.ask("POST", REALM + "/groups", ADMIN, Map.of("name", "day")));
+    void createsAndRevokesGrant() throws Exception {
+        addUser("liz");
+        expect(201, admin.send("POST", REALM + "/groups", ADMIN, Map.of("name", "day")));
         Map<String, Object> toLiz = grant("liz");
-        admin.done("POST", REALM + "/grants", toLiz);
-        admin.done("POST", REALM + "/grants", grant("day"));
-        assertThat(listed(REALM + "/grants").toString()).contains("liz", "day");
-        assertThat(listed(REALM + "/users/liz/grants")).hasSize(1);
-        assertThat(listed(REALM + "/groups/day/grants")).hasSize(1);
+        admin.sendOk("POST", REALM + "/grants", toLiz);
+        admin.sendOk("POST", REALM + "/grants", grant("day"));
+        assertThat(getList(REALM + "/grants").toString()).contains("liz", "day");
+        assertThat(getList(REALM + "/users/liz/grants")).hasSize(1);
+        assertThat(getList(REALM + "/groups/day/grants")).hasSize(1);
         try (Caller liz = caller("com.paths", "liz")) {
             assertThat(liz.call("com.liz.call").error()).isEqualTo("wamp.error.no_such_procedure");
-            admin.done("PUT", REALM + "/grants", toLiz);
+            admin.sendOk("PUT", REALM + "/grants", toLiz);
             assertThat(liz.call("com.liz.call").error()).isEqualTo("wamp.error.not_authorized");
         }
-        assertThat(listed(REALM + "/users/liz/grants")).isEmpty();
+        assertThat(getList(REALM + "/users/liz/grants")).isEmpty();
     }
 
     private static Map<String, Object> grant(String role) {
@@ -414,8 +415,8 @@ class AdminPathsIT {
         "GET /realms/{realm}/users/{user}/sources",
         "DELETE /realms/{realm}/users/{user}/sources"
     })
-    void aSourceIsAddedAndDeleted() throws Exception {
-        add("may");
+    void addsAndDeletesSource() throws Exception {
+        addUser("may");
         Map<String, Object> source =
                 Map.of(
                         "usernames",
@@ -426,16 +427,16 @@ class AdminPathsIT {
                         "10.0.0.0/8",
                         "meta",
                         Map.of());
-        expect(201, admin.ask("POST", REALM + "/sources", ADMIN, source));
-        assertThat(listed(REALM + "/sources").contains(source)).isTrue();
+        expect(201, admin.send("POST", REALM + "/sources", ADMIN, source));
+        assertThat(getList(REALM + "/sources").contains(source)).isTrue();
         String sources = REALM + "/users/may/sources";
-        assertThat(listed(sources).contains(source)).isTrue();
+        assertThat(getList(sources).contains(source)).isTrue();
 
-        admin.done("DELETE", sources + "?cidr=10.0.0.0/8");
+        admin.sendOk("DELETE", sources + "?cidr=10.0.0.0/8");
 
-        assertThat(listed(sources).contains(source)).isFalse();
-        assertThat(listed(REALM + "/sources").contains(source)).isFalse();
-        assertThat(named(REALM + "/sources", "cidr")).containsExactly("127.0.0.0/8");
+        assertThat(getList(sources).contains(source)).isFalse();
+        assertThat(getList(REALM + "/sources").contains(source)).isFalse();
+        assertThat(listField(REALM + "/sources", "cidr")).containsExactly("127.0.0.0/8");
     }
 
     @Test
@@ -444,17 +445,18 @@ class AdminPathsIT {
         "PUT /realms/{realm}/clients/{client}",
         "DELETE /realms/{realm}/clients/{client}"
     })
-    void aClientIsManaged() throws Exception {
+    void managesOAuthClient() throws Exception {
         String clients = REALM + "/clients";
-        Map<?, ?> made = object(201, admin.ask("POST", clients, ADMIN, Map.of()));
-        String id = made.get("client_id").toString();
-        assertThat(made.get("client_secret").toString()).hasSizeGreaterThan(20);
-        assertThat(got(REALM + "/users/" + id).get("groups")).isEqualTo(List.of("api_clients"));
+        Map<?, ?> created = expectObject(201, admin.send("POST", clients, ADMIN, Map.of()));
+        String id = created.get("client_id").toString();
+        assertThat(created.get("client_secret").toString()).hasSizeGreaterThan(20);
+        assertThat(getObject(REALM + "/users/" + id).get("groups"))
+                .isEqualTo(List.of("api_clients"));
 
-        admin.done("PUT", clients + "/" + id, Map.of("meta", Map.of("floor", 1)));
-        assertThat(got(REALM + "/users/" + id).get("meta")).hasToString("{floor=1}");
-        admin.done("DELETE", clients + "/" + id);
-        expect(404, admin.ask("GET", REALM + "/users/" + id));
+        admin.sendOk("PUT", clients + "/" + id, Map.of("meta", Map.of("floor", 1)));
+        assertThat(getObject(REALM + "/users/" + id).get("meta")).hasToString("{floor=1}");
+        admin.sendOk("DELETE", clients + "/" + id);
+        expect(404, admin.send("GET", REALM + "/users/" + id));
     }
 
     @Test
@@ -463,17 +465,18 @@ class AdminPathsIT {
         "PUT /realms/{realm}/resource_owners/{owner}",
         "DELETE /realms/{realm}/resource_owners/{owner}"
     })
-    void aResourceOwnerIsManaged() throws Exception {
+    void managesResourceOwner() throws Exception {
         String owners = REALM + "/resource_owners";
-        Map<String, Object> nan = Map.of("username", "nan", "password", OTHER);
-        assertThat(object(201, admin.ask("POST", owners, ADMIN, nan)).get("username"))
+        Map<String, Object> nan = Map.of("username", "nan", "password", OTHER_PASSWORD);
+        assertThat(expectObject(201, admin.send("POST", owners, ADMIN, nan)).get("username"))
                 .isEqualTo("nan");
-        assertThat(got(REALM + "/users/nan").get("groups")).isEqualTo(List.of("resource_owners"));
+        assertThat(getObject(REALM + "/users/nan").get("groups"))
+                .isEqualTo(List.of("resource_owners"));
 
-        admin.done("PUT", owners + "/nan", Map.of("meta", Map.of("floor", 2)));
-        assertThat(got(REALM + "/users/nan").get("meta")).hasToString("{floor=2}");
-        admin.done("DELETE", owners + "/nan");
-        expect(404, admin.ask("GET", REALM + "/users/nan"));
+        admin.sendOk("PUT", owners + "/nan", Map.of("meta", Map.of("floor", 2)));
+        assertThat(getObject(REALM + "/users/nan").get("meta")).hasToString("{floor=2}");
+        admin.sendOk("DELETE", owners + "/nan");
+        expect(404, admin.send("GET", REALM + "/users/nan"));
     }
 
     @Test
@@ -488,12 +491,12 @@ class AdminPathsIT {
         "GET /realms/{realm}/subscriptions_summary",
         "GET /realms/{realm}/subscriptions/{subscription}"
     })
-    void whatIsRegisteredAndSubscribedIsTold() throws Exception {
+    void listsRegistrationsAndSubscriptions() throws Exception {
         String path = "/realms/com.routed";
-        expect(201, admin.ask("POST", "/realms", ADMIN, realm("com.routed")));
-        expect(201, admin.ask("POST", path + "/users", ADMIN, Map.of("username", "joe")));
+        expect(201, admin.send("POST", "/realms", ADMIN, realm("com.routed")));
+        expect(201, admin.send("POST", path + "/users", ADMIN, Map.of("username", "joe")));
         List<String> permissions = List.of("wamp.register", "wamp.subscribe");
-        admin.done(
+        admin.sendOk(
                 "POST",
                 path + "/grants",
                 Map.of("roles", "joe", "permissions", permissions, "uri", "com.routed."));
@@ -501,33 +504,34 @@ class AdminPathsIT {
             long registration = joe.register("com.routed.procedure");
             long subscription = joe.subscribe("com.routed.topic");
 
-            assertThat(named(path + "/registrations", "entry_id")).containsExactly(registration);
-            assertThat(listed(path + "/registrations?after=" + registration + "&limit=5"))
+            assertThat(listField(path + "/registrations", "entry_id"))
+                    .containsExactly(registration);
+            assertThat(getList(path + "/registrations?after=" + registration + "&limit=5"))
                     .isEmpty();
-            assertThat(got(path + "/registrations/" + registration).get("uri"))
+            assertThat(getObject(path + "/registrations/" + registration).get("uri"))
                     .isEqualTo("com.routed.procedure");
-            Map<?, ?> summary = got(path + "/registrations_summary");
+            Map<?, ?> summary = getObject(path + "/registrations_summary");
             assertThat(summary.get("registrations")).hasToString("1");
             assertThat(summary.get("callees")).hasToString("1");
             assertThat(summary.get("invoke")).hasToString("{single=1}");
 
-            List<?> callees = listed(path + "/callees");
+            List<?> callees = getList(path + "/callees");
             assertThat(callees).hasSize(1);
-            assertThat(listed(path + "/registrations/" + registration + "/callees"))
+            assertThat(getList(path + "/registrations/" + registration + "/callees"))
                     .isEqualTo(callees);
             Object session = ((Map<?, ?>) callees.get(0)).get("session_id");
-            Map<?, ?> callee = got(path + "/callees/" + session);
+            Map<?, ?> callee = getObject(path + "/callees/" + session);
             assertThat(callee.get("session_id")).isEqualTo(session);
             assertThat(callee.get("registrations").toString()).contains("com.routed.procedure");
 
-            assertThat(named(path + "/subscriptions", "entry_id")).contains(subscription);
-            assertThat(got(path + "/subscriptions/" + subscription).get("uri"))
+            assertThat(listField(path + "/subscriptions", "entry_id")).contains(subscription);
+            assertThat(getObject(path + "/subscriptions/" + subscription).get("uri"))
                     .isEqualTo("com.routed.topic");
-            assertThat(got(path + "/subscriptions_summary").get("match_policy").toString())
+            assertThat(getObject(path + "/subscriptions_summary").get("match_policy").toString())
                     .contains("exact");
         }
         for (String kind : List.of("registrations", "callees", "subscriptions")) {
-            expect(404, admin.ask("GET", path + "/" + kind + "/1"));
+            expect(404, admin.send("GET", path + "/" + kind + "/1"));
             assertProblem(400, "invalid_data", "x", "GET", path + "/" + kind + "/x", null);
             assertProblem(400, "invalid_value", "0", "GET", path + "/" + kind + "/0", null);
         }
@@ -553,14 +557,14 @@ class AdminPathsIT {
         "DELETE /bridges/{mapping}/dead_letters",
         "POST /services/check_bridge"
     })
-    void aBridgeIsManaged() throws Exception {
-        try (var server = new WebServer()) {
+    void managesBridge() throws Exception {
+        try (var server = new WebhookServer()) {
             Map<String, Object> link =
                     Map.of("name", "web", "connector", "http", "url", server.url());
-            expect(201, admin.ask("POST", "/bridge_links", ADMIN, link));
-            assertThat(named("/bridge_links", "name")).containsExactly("web");
-            admin.done("PUT", "/bridge_links/web", link);
-            assertThat(got("/bridge_links/web").get("url")).isEqualTo(server.url());
+            expect(201, admin.send("POST", "/bridge_links", ADMIN, link));
+            assertThat(listField("/bridge_links", "name")).containsExactly("web");
+            admin.sendOk("PUT", "/bridge_links/web", link);
+            assertThat(getObject("/bridge_links/web").get("url")).isEqualTo(server.url());
 
             Map<String, Object> mapping =
                     Map.of(
@@ -574,40 +578,40 @@ class AdminPathsIT {
                             Map.of("topic", "people"));
             Map<String, Object> sample = Map.of("args", List.of("joe"));
             assertThat(
-                            admin.ask(
+                            admin.send(
                                             "POST",
                                             "/services/check_bridge",
                                             ADMIN,
                                             Map.of("mapping", mapping, "sample", sample))
                                     .body())
                     .contains("people", "joe");
-            expect(201, admin.ask("POST", "/bridges", ADMIN, mapping));
-            admin.done("PUT", "/bridges/people", mapping);
-            assertThat(named("/bridges", "name")).containsExactly("people");
-            assertThat(got("/bridges/people").get("bridge")).isEqualTo("web");
-            admin.done("PUT", "/bridges/people/paused");
-            assertThat(got("/bridges/people/status").get("state")).isEqualTo("paused");
-            server.answer(400);
-            add("bridged");
-            admin.done("DELETE", "/bridges/people/paused");
+            expect(201, admin.send("POST", "/bridges", ADMIN, mapping));
+            admin.sendOk("PUT", "/bridges/people", mapping);
+            assertThat(listField("/bridges", "name")).containsExactly("people");
+            assertThat(getObject("/bridges/people").get("bridge")).isEqualTo("web");
+            admin.sendOk("PUT", "/bridges/people/paused");
+            assertThat(getObject("/bridges/people/status").get("state")).isEqualTo("paused");
+            server.respondWith(400);
+            addUser("bridged");
+            admin.sendOk("DELETE", "/bridges/people/paused");
 
-            String letters = "/bridges/people/dead_letters";
-            RouterProcess.patiently().until(() -> listed(letters).size() == 1);
-            server.answer(204);
-            admin.done("POST", letters);
-            RouterProcess.patiently().until(() -> server.hooks().size() == 1);
+            String deadLetters = "/bridges/people/dead_letters";
+            RouterProcess.eventually().until(() -> getList(deadLetters).size() == 1);
+            server.respondWith(204);
+            admin.sendOk("POST", deadLetters);
+            RouterProcess.eventually().until(() -> server.hooks().size() == 1);
             assertThat(server.bodies().getFirst()).contains("bridged");
-            server.answer(400);
-            add("bridged2");
-            RouterProcess.patiently().until(() -> listed(letters).size() == 1);
-            Object id = Caller.dict(listed(letters).getFirst()).get("id");
-            admin.done("DELETE", letters + "?ids=" + id);
-            assertThat(listed(letters)).isEmpty();
+            server.respondWith(400);
+            addUser("bridged2");
+            RouterProcess.eventually().until(() -> getList(deadLetters).size() == 1);
+            Object id = Caller.dict(getList(deadLetters).getFirst()).get("id");
+            admin.sendOk("DELETE", deadLetters + "?ids=" + id);
+            assertThat(getList(deadLetters)).isEmpty();
 
-            admin.done("DELETE", "/bridges/people");
-            admin.done("DELETE", "/bridge_links/web");
-            expect(404, admin.ask("GET", "/bridges/people"));
-            expect(404, admin.ask("GET", "/bridge_links/web"));
+            admin.sendOk("DELETE", "/bridges/people");
+            admin.sendOk("DELETE", "/bridge_links/web");
+            expect(404, admin.send("GET", "/bridges/people"));
+            expect(404, admin.send("GET", "/bridge_links/web"));
         }
     }
 
@@ -620,24 +624,24 @@ class AdminPathsIT {
         "DELETE /cluster/members/{node}",
         "POST /services/leave_cluster"
     })
-    void anotherNodeJoinsAndIsForgottenOnceItIsDead(@TempDir Path other) throws Exception {
-        String name = got("/cluster").get("nodename").toString();
+    void joinsNodeAndRemovesItAfterCrash(@TempDir Path other) throws Exception {
+        String name = getObject("/cluster").get("nodename").toString();
         try (RouterProcess second =
-                RouterProcess.in(other).with("PATCHBAY_NODE_NAME", "second").start()) {
+                RouterProcess.in(other).withEnv("PATCHBAY_NODE_NAME", "second").start()) {
             String address = "127.0.0.1:" + second.port("cluster");
-            admin.done("POST", "/cluster/members", Map.of("address", address));
-            RouterProcess.patiently()
-                    .until(() -> listed("/cluster/members").containsAll(List.of(name, "second")));
-            assertThat(named("/cluster/connections", "address")).containsExactly(address);
+            admin.sendOk("POST", "/cluster/members", Map.of("address", address));
+            RouterProcess.eventually()
+                    .until(() -> getList("/cluster/members").containsAll(List.of(name, "second")));
+            assertThat(listField("/cluster/connections", "address")).containsExactly(address);
             second.kill();
         }
-        RouterProcess.patiently().until(() -> listed("/cluster/members").size() == 1);
+        RouterProcess.eventually().until(() -> getList("/cluster/members").size() == 1);
 
-        admin.done("DELETE", "/cluster/members/second");
+        admin.sendOk("DELETE", "/cluster/members/second");
 
-        assertThat(listed("/cluster/connections")).isEmpty();
-        admin.done("POST", "/services/leave_cluster");
-        assertThat(got("/cluster").get("address")).isEqualTo("");
+        assertThat(getList("/cluster/connections")).isEmpty();
+        admin.sendOk("POST", "/services/leave_cluster");
+        assertThat(getObject("/cluster").get("address")).isEqualTo("");
     }
 
     @Test
@@ -646,18 +650,18 @@ class AdminPathsIT {
         "POST /services/restore_backup",
         "GET /services/backup_status"
     })
-    void aBackupIsMadeAndRestored() throws Exception {
-        expect(201, admin.ask("POST", "/realms", ADMIN, realm("com.kept")));
-        Map<?, ?> made = (Map<?, ?>) admin.done("POST", "/services/create_backup", Map.of());
-        Object file = made.get("filename");
+    void createsAndRestoresBackup() throws Exception {
+        expect(201, admin.send("POST", "/realms", ADMIN, realm("com.kept")));
+        Map<?, ?> created = (Map<?, ?>) admin.sendOk("POST", "/services/create_backup", Map.of());
+        Object file = created.get("filename");
         String name = URLEncoder.encode(file.toString(), StandardCharsets.UTF_8);
         String status = "/services/backup_status?filename=" + name;
-        RouterProcess.patiently().until(() -> got(status).containsKey("bytes"));
+        RouterProcess.eventually().until(() -> getObject(status).containsKey("bytes"));
 
-        admin.done("DELETE", "/realms/com.kept");
-        admin.done("POST", "/services/restore_backup", Map.of("filename", file));
+        admin.sendOk("DELETE", "/realms/com.kept");
+        admin.sendOk("POST", "/services/restore_backup", Map.of("filename", file));
 
-        RouterProcess.patiently()
-                .until(() -> admin.ask("GET", "/realms/com.kept").statusCode() == 200);
+        RouterProcess.eventually()
+                .until(() -> admin.send("GET", "/realms/com.kept").statusCode() == 200);
     }
 }

@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.ManagedRouter.assertRefused;
+import static io.patchbay.itests.distribution.ManagedRouter.assertRejected;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** {@code bondy.http_gateway.api.*}, for the administrator of the shipped router. */
+/** Tests the {@code bondy.http_gateway.api.*} procedures. */
 class ApiManagementIT {
     private static final String API = "bondy.http_gateway.api.";
     private static final String ID = "com.example.note";
@@ -39,10 +39,10 @@ class ApiManagementIT {
     static void start() throws IOException {
         router = ManagedRouter.start(folder);
         http = HttpClient.newHttpClient();
-        RouterProcess.patiently().until(ApiManagementIT::managesApis);
+        RouterProcess.eventually().until(ApiManagementIT::isApiManagementReady);
     }
 
-    private static boolean managesApis() throws IOException {
+    private static boolean isApiManagementReady() throws IOException {
         try (Caller admin = router.admin()) {
             return admin.call(API + "list").error() == null;
         }
@@ -55,14 +55,14 @@ class ApiManagementIT {
         }
     }
 
-    /** An API with one static answer. */
-    private static Map<String, Object> spec(String id, String path, Object answer) {
+    /** Returns the specification of an API with one static response. */
+    private static Map<String, Object> spec(String id, String path, Object body) {
         Map<String, Object> get =
                 Map.of(
                         "action",
                         Map.of("type", "static"),
                         "response",
-                        Map.of("on_result", Map.of("body", answer)));
+                        Map.of("on_result", Map.of("body", body)));
         return Map.of(
                 "id",
                 id,
@@ -89,7 +89,7 @@ class ApiManagementIT {
         API + "rollback",
         API + "delete"
     })
-    void anApiIsServedFromWhenItIsLoadedUntilItIsDeleted() throws Exception {
+    void servesApiFromLoadUntilDelete() throws Exception {
         try (Caller admin = router.admin()) {
             admin.result(API + "load", spec(ID, "/note", "one"));
             assertThat(get("/note")).isEqualTo("\"one\"");
@@ -109,23 +109,23 @@ class ApiManagementIT {
 
             admin.result(API + "delete", ID);
             assertThat(get("/note")).isEqualTo("404");
-            assertRefused(admin, "bondy.error.not_found", "id", API + "get", ID);
+            assertRejected(admin, "bondy.error.not_found", "id", API + "get", ID);
         }
     }
 
     @Test
     @Exercises(API + "validate")
-    void aSpecificationThatIsWrongIsRefusedWhole() throws Exception {
+    void rejectsInvalidSpecAtomically() throws Exception {
         try (Caller admin = router.admin()) {
-            Object wrong = spec("com.example.wrong", "/wrong", "{{request.boddy |> hed}}");
+            Object invalid = spec("com.example.wrong", "/wrong", "{{request.boddy |> hed}}");
 
-            Caller.Answer answer = admin.call(API + "load", wrong);
+            Caller.Response response = admin.call(API + "load", invalid);
 
-            assertThat(answer.error()).isEqualTo("bondy.error.invalid_value");
-            assertThat(answer.kwargs().get("field"))
+            assertThat(response.error()).isEqualTo("bondy.error.invalid_value");
+            assertThat(response.kwargs().get("field"))
                     .isEqualTo("/versions/1/paths/~1wrong/get/response/on_result/body");
-            assertThat(answer.kwargs().get("message").toString())
-                    .contains("'hed' is no operator", "character 20", "head");
+            assertThat(response.kwargs().get("message").toString())
+                    .contains("unknown operator 'hed'", "character 20", "head");
             assertThat(get("/wrong")).isEqualTo("404");
 
             admin.result(API + "validate", spec("com.example.wrong", "/wrong", "right"));
@@ -134,24 +134,24 @@ class ApiManagementIT {
     }
 
     @Test
-    void anApiOfARealmThatIsNotThereIsRefused() throws Exception {
+    void rejectsSpecForUnknownRealm() throws Exception {
         try (Caller admin = router.admin()) {
             var spec = new HashMap<>(spec("com.example.lost", "/lost", "found"));
             spec.put("realm_uri", "com.acmee");
 
-            Caller.Answer answer = admin.call(API + "load", spec);
+            Caller.Response response = admin.call(API + "load", spec);
 
-            assertThat(answer.kwargs())
+            assertThat(response.kwargs())
                     .containsEntry("field", "/realm_uri")
                     .containsEntry(
-                            "message", "/realm_uri is 'com.acmee', expected a realm that there is");
+                            "message", "/realm_uri is 'com.acmee', expected an existing realm");
             assertThat(get("/lost")).isEqualTo("404");
         }
     }
 
     @Test
     @Exercises({API + "openapi", API + "load"})
-    void anApiIsAnOpenApiDocumentThatCanBeLoadedAgain() throws Exception {
+    void loadsExportedOpenApiDocument() throws Exception {
         try (Caller admin = router.admin()) {
             admin.result(API + "load", spec("com.example.told", "/told/:id", "{{request.path}}"));
 
@@ -164,24 +164,24 @@ class ApiManagementIT {
     }
 
     @Test
-    void whatAnotherApiServesIsNotTaken() throws Exception {
+    void rejectsPathConflictWithAnotherApi() throws Exception {
         try (Caller admin = router.admin()) {
             admin.result(API + "load", spec("com.example.first", "/taken/:id", 1));
 
-            Caller.Answer answer =
+            Caller.Response response =
                     admin.call(API + "load", spec("com.example.second", "/taken/:name", 2));
 
-            assertThat(answer.error()).isEqualTo("bondy.error.invalid_value");
-            assertThat(answer.kwargs().get("message").toString()).contains("/taken/:id");
+            assertThat(response.error()).isEqualTo("bondy.error.invalid_value");
+            assertThat(response.kwargs().get("message").toString()).contains("/taken/:id");
             assertThat(get("/taken/x")).isEqualTo("1");
         }
     }
 
     @Test
-    void othersThanOperatorsLoadNothing() throws Exception {
-        try (Caller boss = router.boss()) {
-            assertRefused(
-                    boss,
+    void rejectsLoadOutsideMasterRealm() throws Exception {
+        try (Caller operator = router.operator()) {
+            assertRejected(
+                    operator,
                     ManagedRouter.NOT_AUTHORIZED,
                     "",
                     API + "load",
@@ -190,10 +190,10 @@ class ApiManagementIT {
     }
 
     @Test
-    void theFileIsLoadedWhenItChanges() throws Exception {
+    void reloadsFileOnChange() throws Exception {
         Path file = router.process().etc("apis.json");
         Files.write(file, Json.write(List.of(spec("com.example.file", "/file", "there"))));
 
-        RouterProcess.patiently().until(() -> get("/file").equals("\"there\""));
+        RouterProcess.eventually().until(() -> get("/file").equals("\"there\""));
     }
 }

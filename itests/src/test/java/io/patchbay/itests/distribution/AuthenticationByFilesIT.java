@@ -1,12 +1,12 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
-import io.patchbay.itests.client.RawSocketLink;
+import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 
 import org.junit.jupiter.api.AfterAll;
@@ -32,9 +32,12 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Users of the shipped router log in, and methods come and go with their jars. */
+/**
+ * Tests authentication against the distribution, including hot deployment of authentication
+ * methods.
+ */
 class AuthenticationByFilesIT {
-    private static final String PASSWORD = "io.patchbay.auth.password";
+    private static final String PASSWORD_BUNDLE = "io.patchbay.auth.password";
     private static final String REALM = "com.acme";
     private static final String MASTER = "com.leapsight.bondy";
     private static final String NONCE = "egVDf3DMJh0=";
@@ -81,7 +84,8 @@ class AuthenticationByFilesIT {
 
     private static Client hello(String realm, String method, String authid, Map<String, ?> extra)
             throws IOException {
-        Client client = Client.on(RawSocketLink.connect(port, Format.JSON), Format.JSON);
+        Client client =
+                Client.wrap(RawSocketClientConnection.connect(port, Format.JSON), Format.JSON);
         client.send(
                 Wamp.HELLO,
                 realm,
@@ -97,7 +101,7 @@ class AuthenticationByFilesIT {
         return client;
     }
 
-    private static Client authenticated(String realm, String authid, String password)
+    private static Client sendPassword(String realm, String authid, String password)
             throws IOException {
         Client client = hello(realm, "password", authid, Map.of());
         client.expect(Wamp.CHALLENGE);
@@ -111,19 +115,19 @@ class AuthenticationByFilesIT {
     }
 
     @Test
-    void aMethodComesAndGoesWithItsJarAndSessionsStay() throws Exception {
-        try (Client session = authenticated(REALM, "joe", "correct horse")) {
+    void redeployingAuthMethodKeepsSessionsOpen() throws Exception {
+        try (Client session = sendPassword(REALM, "joe", "correct horse")) {
             session.expect(Wamp.WELCOME);
-            router.undeploy(PASSWORD);
-            patiently().until(() -> !acceptsPasswords());
+            router.undeploy(PASSWORD_BUNDLE);
+            eventually().until(() -> !acceptsPasswords());
 
             long registration = session.register("com.acme.procedure");
             assertThat(registration).isPositive();
             expectAbort(hello(REALM, "password", "joe", Map.of()), Wamp.NO_MATCHING_AUTH_METHOD);
 
-            router.deploy(PASSWORD);
-            patiently().until(AuthenticationByFilesIT::acceptsPasswords);
-            try (Client other = authenticated(REALM, "joe", "correct horse")) {
+            router.deploy(PASSWORD_BUNDLE);
+            eventually().until(AuthenticationByFilesIT::acceptsPasswords);
+            try (Client other = sendPassword(REALM, "joe", "correct horse")) {
                 other.expect(Wamp.WELCOME);
             }
         }
@@ -136,40 +140,40 @@ class AuthenticationByFilesIT {
     }
 
     @Test
-    void theAdministratorComesInByThePasswordThatTheFirstStartTells() throws Exception {
-        Matcher told =
+    void adminLogsInWithGeneratedPassword() throws Exception {
+        Matcher logged =
                 Pattern.compile("the password (\\S+) which is shown only now")
                         .matcher(router.log());
-        assertThat(told.find()).isTrue();
+        assertThat(logged.find()).isTrue();
 
-        try (Client admin = authenticated(MASTER, "admin", told.group(1))) {
+        try (Client admin = sendPassword(MASTER, "admin", logged.group(1))) {
             admin.expect(Wamp.WELCOME);
             admin.register("com.acme.any");
         }
-        expectAbort(authenticated(MASTER, "admin", "bondy-admin"), Wamp.AUTHENTICATION_FAILED);
+        expectAbort(sendPassword(MASTER, "admin", "bondy-admin"), Wamp.AUTHENTICATION_FAILED);
         expectAbort(
                 hello(MASTER, "anonymous", "anonymous", Map.of()), Wamp.NO_MATCHING_AUTH_METHOD);
     }
 
     @Test
-    void whoDoesNotKnowThePasswordOrIsNobodyIsRefusedAlike() throws Exception {
+    void returnsSameErrorForWrongPasswordAndUnknownUser() throws Exception {
         for (String realm : List.of(REALM, "com.argon")) {
-            expectAbort(authenticated(realm, "joe", "incorrect"), Wamp.AUTHENTICATION_FAILED);
-            expectAbort(authenticated(realm, "jim", "correct horse"), Wamp.AUTHENTICATION_FAILED);
+            expectAbort(sendPassword(realm, "joe", "incorrect"), Wamp.AUTHENTICATION_FAILED);
+            expectAbort(sendPassword(realm, "jim", "correct horse"), Wamp.AUTHENTICATION_FAILED);
         }
     }
 
     @Test
-    void aPasswordThatArgon2HasHashedIsKnownAgain() throws Exception {
-        try (Client client = authenticated("com.argon", "joe", "correct horse")) {
+    void verifiesArgon2Password() throws Exception {
+        try (Client client = sendPassword("com.argon", "joe", "correct horse")) {
             Map<?, ?> welcome = (Map<?, ?>) client.expect(Wamp.WELCOME).get(2);
             assertThat(welcome.get("authid")).isEqualTo("joe");
         }
     }
 
     @Test
-    void nobodyFindsAPasswordInWhatTheRouterSaysOrWrites() throws Exception {
-        expectAbort(authenticated(REALM, "joe", "a guess at it"), Wamp.AUTHENTICATION_FAILED);
+    void neverLogsOrStoresPlaintextPasswords() throws Exception {
+        expectAbort(sendPassword(REALM, "joe", "a guess at it"), Wamp.AUTHENTICATION_FAILED);
 
         assertThat(router.log()).doesNotContain("correct horse", "a guess at it");
         try (Stream<Path> files = Files.walk(router.base().resolve("data"))) {
@@ -180,18 +184,21 @@ class AuthenticationByFilesIT {
         }
     }
 
-    /** By the book, as no library that others wrote does. */
+    /**
+     * Implements the client side from the specification, because no third-party library conforms to
+     * it.
+     */
     @Test
-    void clientAndRouterProveToEachOtherThatTheyKnowThePassword() throws Exception {
+    void scramAuthenticatesMutually() throws Exception {
         Client client = hello(REALM, "wamp-scram", "joe", Map.of("nonce", NONCE));
         Map<?, ?> challenge = (Map<?, ?>) client.expect(Wamp.CHALLENGE).get(2);
         String nonce = (String) challenge.get("nonce");
         String salt = (String) challenge.get("salt");
         byte[] salted = pbkdf2("correct horse", Base64.getDecoder().decode(salt));
         byte[] clientKey = hmac(salted, "Client Key");
-        String exchanged =
+        String authMessage =
                 "n=joe,r=%s,r=%s,s=%s,i=4096,c=biws,r=%s".formatted(NONCE, nonce, salt, nonce);
-        byte[] proof = hmac(MessageDigest.getInstance("SHA-256").digest(clientKey), exchanged);
+        byte[] proof = hmac(MessageDigest.getInstance("SHA-256").digest(clientKey), authMessage);
         for (int i = 0; i < proof.length; i++) {
             proof[i] ^= clientKey[i];
         }
@@ -201,7 +208,7 @@ class AuthenticationByFilesIT {
         Map<?, ?> welcome = (Map<?, ?>) client.expect(Wamp.WELCOME).get(2);
         assertThat(challenge.get("kdf")).isEqualTo("pbkdf2");
         assertThat(welcome.get("authmethod")).isEqualTo("wamp-scram");
-        byte[] signature = hmac(hmac(salted, "Server Key"), exchanged);
+        byte[] signature = hmac(hmac(salted, "Server Key"), authMessage);
         assertThat(((Map<?, ?>) welcome.get("authextra")).get("verifier"))
                 .isEqualTo("v=" + BASE64.encodeToString(signature));
         client.close();

@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,15 +15,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Events on their way to a real web server, whatever happens to it, the router or the connector.
- */
+/** Tests webhook delivery across outages of the web server, the router and the connector. */
 class BridgeIT {
     private static final String CONNECTOR = "io.patchbay.bridge.http";
 
     @TempDir private Path folder;
 
-    private RouterProcess router(WebServer server) throws IOException {
+    private RouterProcess router(WebhookServer server) throws IOException {
         RouterProcess router = RouterProcess.in(folder);
         Files.writeString(
                 router.etc("bridges.json"),
@@ -42,13 +40,13 @@ class BridgeIT {
     }
 
     @Test
-    void everyAcknowledgedEventArrivesThoughServerAndRouterAreDown() throws Exception {
-        try (var server = new WebServer();
+    void deliversAcknowledgedEventsAfterServerAndRouterOutage() throws Exception {
+        try (var server = new WebhookServer();
                 RouterProcess router = router(server)) {
             var acknowledged = new ArrayList<String>();
             try (var publisher = new NumberPublisher(router)) {
                 publisher.publish(0, 100);
-                server.answer(503);
+                server.respondWith(503);
                 publisher.publish(100, 400);
                 acknowledged.addAll(publisher.acknowledged());
             }
@@ -56,44 +54,44 @@ class BridgeIT {
             router.start();
             try (var publisher = new NumberPublisher(router)) {
                 publisher.publish(500, 100);
-                server.answer(204);
+                server.respondWith(204);
                 publisher.publish(600, 100);
                 acknowledged.addAll(publisher.acknowledged());
             }
 
-            patiently().until(() -> server.bodies().containsAll(acknowledged));
+            eventually().until(() -> server.bodies().containsAll(acknowledged));
 
             assertThat(acknowledged).hasSize(700);
             NumberPublisher.assertInOrder(server.bodies());
-            assertThat(server.hooks().stream().map(WebServer.Hook::id).distinct()).hasSize(700);
+            assertThat(server.hooks().stream().map(WebhookServer.Hook::id).distinct()).hasSize(700);
         }
     }
 
     @Test
-    void aConnectorComesChangesAndGoesUnderLoadAndNothingIsLost() throws Exception {
-        try (var server = new WebServer();
+    void redeploysConnectorUnderLoadWithoutLoss() throws Exception {
+        try (var server = new WebhookServer();
                 RouterProcess router = router(server);
                 var publisher = new NumberPublisher(router)) {
-            var isOver = new AtomicBoolean();
-            Thread load = publisher.publishUntil(isOver);
-            patiently().until(() -> server.hooks().size() > 50);
+            var stopped = new AtomicBoolean();
+            Thread load = publisher.publishUntil(stopped);
+            eventually().until(() -> server.hooks().size() > 50);
 
             router.markLog();
             router.undeploy(CONNECTOR);
             router.awaitLog("Link shop is closed");
-            int then = server.hooks().size();
+            int countBefore = server.hooks().size();
             router.deploy(CONNECTOR);
-            patiently().until(() -> server.hooks().size() > then + 50);
+            eventually().until(() -> server.hooks().size() > countBefore + 50);
             router.markLog();
             Files.write(
                     router.deployed(CONNECTOR),
                     PluginJar.withVersion(router.shipped(CONNECTOR), "0.2.0"));
             router.awaitLog("Link shop is closed");
             router.awaitLog("Link shop is open");
-            isOver.set(true);
+            stopped.set(true);
             load.join();
 
-            patiently().until(() -> server.bodies().containsAll(publisher.acknowledged()));
+            eventually().until(() -> server.bodies().containsAll(publisher.acknowledged()));
             NumberPublisher.assertInOrder(server.bodies());
             assertThat(server.bodies()).doesNotHaveDuplicates();
         }

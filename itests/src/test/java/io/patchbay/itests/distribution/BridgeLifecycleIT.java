@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -11,7 +11,7 @@ import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.PluginJar;
 import io.patchbay.itests.client.Wamp;
 import io.patchbay.json.Json;
-import io.patchbay.testkit.TestIdentity;
+import io.patchbay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,12 +51,12 @@ class BridgeLifecycleIT {
     @BeforeAll
     static void start() throws Exception {
         assumeTrue(MqttBroker.checkMosquitto(), "Mosquitto is not installed");
-        TestIdentity identity = TestIdentity.create(folder, "localhost");
+        TestCertificate identity = TestCertificate.create(folder, "localhost");
         mqtt =
                 MqttBroker.start(
                         MqttBroker.Kind.MOSQUITTO, folder, identity.certificate(), identity.key());
         archiver = mqtt.subscribe("archive", folder.resolve("archive.txt"));
-        router = RouterProcess.in(folder).with("PATCHBAY_ADMIN_PASSWORD", Admin.PASSWORD);
+        router = RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD);
         router.deploy(CONNECTOR);
         configureLink("127.0.0.1");
         router.start();
@@ -75,7 +75,7 @@ class BridgeLifecycleIT {
     void startPipeline(TestInfo test) throws Exception {
         topic = test.getTestMethod().orElseThrow().getName().toLowerCase(Locale.ROOT);
         configure(source("realm1"), sink("realm1"));
-        patiently()
+        eventually()
                 .until(
                         () -> {
                             mqtt.publish(topic, topic);
@@ -134,14 +134,14 @@ class BridgeLifecycleIT {
         configure();
         awaitRemoved();
         publishBacklog();
-        Admin admin = Admin.of(router);
-        admin.done("POST", "/bridges", source("late"));
-        admin.done("POST", "/bridges", sink("late"));
-        admin.done("POST", "/realms", Map.of("uri", "late"));
-        patiently().until(() -> archived().stream().anyMatch(expected::contains));
+        AdminClient admin = AdminClient.of(router);
+        admin.sendOk("POST", "/bridges", source("late"));
+        admin.sendOk("POST", "/bridges", sink("late"));
+        admin.sendOk("POST", "/realms", Map.of("uri", "late"));
+        eventually().until(() -> archived().stream().anyMatch(expected::contains));
 
-        admin.done("DELETE", "/bridges/" + topic + "-in");
-        admin.done("DELETE", "/bridges/" + topic + "-out");
+        admin.sendOk("DELETE", "/bridges/" + topic + "-in");
+        admin.sendOk("DELETE", "/bridges/" + topic + "-out");
         configure(source("late"), sink("late"));
 
         assertNothingLost();
@@ -167,13 +167,13 @@ class BridgeLifecycleIT {
                     files.filter(file -> file.getFileName().toString().startsWith(BRIDGE + "-"))
                             .findFirst()
                             .orElseThrow();
-            update = PluginJar.with(jar, "Bundle-Description", "updated");
+            update = PluginJar.withHeader(jar, "Bundle-Description", "updated");
         }
         try (Client publisher = join(router)) {
             publishBacklog();
             int logStart = router.log().length();
             replace(router.deployed(BRIDGE), update);
-            patiently()
+            eventually()
                     .until(
                             () -> {
                                 String value = topic + expected.size();
@@ -241,7 +241,7 @@ class BridgeLifecycleIT {
     }
 
     private void awaitRemoved() {
-        patiently().until(() -> !router.get("/metrics").body().contains("mapping=\"" + topic));
+        eventually().until(() -> !router.get("/metrics").body().contains("mapping=\"" + topic));
     }
 
     /** Records of one topic are written to disk one at a time, so a burst builds a backlog. */
@@ -257,7 +257,7 @@ class BridgeLifecycleIT {
     private void assertNothingLost() throws IOException {
         String last = topic + "-last";
         mqtt.publish(topic, last);
-        patiently().until(() -> archived().contains(last));
+        eventually().until(() -> archived().contains(last));
         expected.removeAll(archived());
         assertThat(expected.size()).as("lost records").isZero();
     }

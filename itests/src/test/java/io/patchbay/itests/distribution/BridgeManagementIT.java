@@ -1,7 +1,7 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.ManagedRouter.assertRefused;
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.ManagedRouter.assertRejected;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,17 +19,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Links and mappings that come, change and go by calls while the router runs. */
+/** Tests the procedures that manage bridge links and mappings at runtime. */
 class BridgeManagementIT {
     private static final String TOPIC = "bondy.user.added";
 
     @TempDir private static Path folder;
     private static ManagedRouter router;
-    private static WebServer server;
+    private static WebhookServer server;
 
     @BeforeAll
     static void start() throws IOException {
-        server = new WebServer();
+        server = new WebhookServer();
         router = ManagedRouter.start(folder);
     }
 
@@ -45,7 +45,7 @@ class BridgeManagementIT {
         return Map.of("name", name, "connector", "http", "url", server.url(), "secret", "s3cret");
     }
 
-    /** Posts the names of users who are added to the realm. */
+    /** Returns a mapping that sends a webhook for each user added to the realm. */
     private static Map<String, Object> mapping(String name, String link, String value) {
         return Map.of(
                 "name",
@@ -65,13 +65,13 @@ class BridgeManagementIT {
     }
 
     private static void addUser(String name) throws IOException {
-        try (Caller boss = router.boss()) {
-            boss.result("bondy.user.add", Map.of("username", name));
+        try (Caller operator = router.operator()) {
+            operator.result("bondy.user.add", Map.of("username", name));
         }
     }
 
     private static void awaitHook(String mapping, String body) {
-        patiently()
+        eventually()
                 .until(
                         () ->
                                 server.hooks().stream()
@@ -98,7 +98,7 @@ class BridgeManagementIT {
         "bondy.bridge.status",
         "bondy.bridge.check"
     })
-    void aMappingIsManagedWhileEventsCome() throws Exception {
+    void managesMappingWhileEventsFlow() throws Exception {
         try (Caller admin = router.admin();
                 Caller watcher = router.admin()) {
             Map<String, Object> added =
@@ -120,7 +120,7 @@ class BridgeManagementIT {
 
             admin.result("bondy.bridge.pause", "people");
             addUser("bob");
-            patiently()
+            eventually()
                     .untilAsserted(
                             () ->
                                     assertThat(status(admin, "people"))
@@ -133,18 +133,18 @@ class BridgeManagementIT {
             addUser("cid");
             awaitHook("people", "somebody");
 
-            var elsewhere =
+            var updatedLink =
                     new HashMap<>(Caller.dict(admin.result("bondy.bridge.link.get", "web")));
-            elsewhere.put("url", server.url() + "/more");
-            admin.result("bondy.bridge.link.update", "web", elsewhere);
+            updatedLink.put("url", server.url() + "/more");
+            admin.result("bondy.bridge.link.update", "web", updatedLink);
             assertThat(admin.result("bondy.bridge.link.get", "web")).asString().contains("/more");
             addUser("dan");
             awaitHook("more/people", "somebody");
 
             admin.result("bondy.bridge.remove", "people");
             admin.result("bondy.bridge.link.remove", "web");
-            assertRefused(admin, "bondy.error.not_found", "name", "bondy.bridge.get", "people");
-            assertRefused(admin, "bondy.error.not_found", "name", "bondy.bridge.link.get", "web");
+            assertRejected(admin, "bondy.error.not_found", "name", "bondy.bridge.get", "people");
+            assertRejected(admin, "bondy.error.not_found", "name", "bondy.bridge.link.get", "web");
         }
     }
 
@@ -154,26 +154,28 @@ class BridgeManagementIT {
         "bondy.bridge.dead_letter.replay",
         "bondy.bridge.dead_letter.purge"
     })
-    void whatIsRefusedIsADeadLetterUntilItIsReplayedOrPurged() throws Exception {
+    void deadLettersRejectedRecordsUntilReplayedOrPurged() throws Exception {
         try (Caller admin = router.admin()) {
             admin.result("bondy.bridge.link.add", link("picky"));
             admin.result("bondy.bridge.add", mapping("letters", "picky", "{{event.args |> last}}"));
-            server.answer(400);
+            server.respondWith(400);
             addUser("eva");
             addUser("fay");
-            patiently().until(() -> status(admin, "letters").get("dead_letters").equals(2L));
-            List<Object> letters =
+            eventually().until(() -> status(admin, "letters").get("dead_letters").equals(2L));
+            List<Object> deadLetters =
                     Caller.list(admin.result("bondy.bridge.dead_letter.list", "letters"));
-            assertThat(letters).asString().contains("the server answered 400", "eva", "fay");
+            assertThat(deadLetters)
+                    .asString()
+                    .contains("the server returned HTTP status 400", "eva", "fay");
 
-            server.answer(204);
-            Object first = Caller.dict(letters.getFirst()).get("id");
+            server.respondWith(204);
+            Object first = Caller.dict(deadLetters.getFirst()).get("id");
             assertThat(admin.result("bondy.bridge.dead_letter.replay", "letters", List.of(first)))
                     .isEqualTo(1L);
             awaitHook("letters", "eva");
             assertThat(admin.result("bondy.bridge.dead_letter.purge", "letters")).isEqualTo(1L);
 
-            patiently()
+            eventually()
                     .untilAsserted(
                             () ->
                                     assertThat(status(admin, "letters"))
@@ -182,52 +184,52 @@ class BridgeManagementIT {
                                             .containsEntry("failed", 2L));
             admin.result("bondy.bridge.remove", "letters");
         } finally {
-            server.answer(204);
+            server.respondWith(204);
         }
     }
 
     @Test
-    void whatIsWrongIsNamedAndChangesNothing() throws Exception {
+    void rejectsInvalidMappingWithoutSideEffects() throws Exception {
         try (Caller admin = router.admin()) {
             String add = "bondy.bridge.add";
-            Map<String, Object> good = mapping("bad", "web", "x");
-            assertRefused(
-                    admin, "bondy.error.invalid_value", "mapping", add, without(good, "match"));
-            assertRefused(
-                    admin, "bondy.error.invalid_value", "mapping", add, with(good, "shrads", 2));
+            Map<String, Object> valid = mapping("bad", "web", "x");
+            assertRejected(
+                    admin, "bondy.error.invalid_value", "mapping", add, without(valid, "match"));
+            assertRejected(
+                    admin, "bondy.error.invalid_value", "mapping", add, with(valid, "shrads", 2));
             admin.result("bondy.bridge.link.add", link("checked"));
-            patiently()
+            eventually()
                     .untilAsserted(
                             () ->
-                                    assertRefused(
+                                    assertRejected(
                                             admin,
                                             "bondy.error.invalid_value",
                                             "mapping",
                                             add,
                                             mapping("bad", "checked", "{{evnt.topic}}")));
             admin.result("bondy.bridge.link.remove", "checked");
-            assertRefused(
+            assertRejected(
                     admin,
                     "bondy.error.invalid_value",
                     "mapping",
                     "bondy.bridge.check",
                     mapping("bad", "web", "{{evnt.topic}}"));
-            try (Caller boss = router.boss()) {
-                assertRefused(boss, ManagedRouter.NOT_AUTHORIZED, "", add, good);
+            try (Caller operator = router.operator()) {
+                assertRejected(operator, ManagedRouter.NOT_AUTHORIZED, "", add, valid);
             }
-            assertRefused(admin, "bondy.error.not_found", "name", "bondy.bridge.get", "bad");
+            assertRejected(admin, "bondy.error.not_found", "name", "bondy.bridge.get", "bad");
         }
     }
 
     @Test
-    void theRouterIsNotReadyWhileAMappingThatSaysSoDoesNotWork() throws Exception {
+    void isNotReadyWhileRequiredMappingIsDown() throws Exception {
         try (Caller admin = router.admin()) {
-            var needed = with(mapping("needed", "nowhere", "x"), "ready", true);
-            admin.result("bondy.bridge.add", needed);
+            var required = with(mapping("needed", "nowhere", "x"), "ready", true);
+            admin.result("bondy.bridge.add", required);
 
             assertThat(router.process().get("/ready").statusCode()).isEqualTo(503);
             assertThat(router.process().get("/ready").body())
-                    .contains("mapping needed: link nowhere: it is not configured");
+                    .contains("mapping needed: link nowhere: not configured");
 
             admin.result("bondy.bridge.remove", "needed");
             assertThat(router.process().get("/ready").statusCode()).isEqualTo(204);

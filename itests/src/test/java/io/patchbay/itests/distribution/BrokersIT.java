@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -11,7 +11,7 @@ import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
 import io.patchbay.itests.client.PluginJar;
 import io.patchbay.itests.client.Wamp;
-import io.patchbay.testkit.TestIdentity;
+import io.patchbay.testkit.TestCertificate;
 
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -34,15 +34,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The shipped router between real brokers, seen by the brokers' own tools. */
+/**
+ * Tests the bridge against real Kafka and MQTT brokers, observed through the brokers' own tools.
+ */
 class BrokersIT {
     private static final String KAFKA = "io.patchbay.bridge.kafka";
     private static final String MQTT = "io.patchbay.bridge.mqtt";
     private static final Pattern TOUR =
             Pattern.compile("```json\n(\\{ \"id\": \"tour\".*?)```", Pattern.DOTALL);
 
-    /** With all that a specification for Bondy may say about a producer. */
-    private static final String AS_FOR_BONDY =
+    /** Uses every producer option of a Bondy bridge specification. */
+    private static final String BONDY_SPEC =
             """
             {"id": "main", "kind": "broker_bridge", "version": "v1.0", "meta": {},
              "subscriptions": [{
@@ -56,7 +58,7 @@ class BrokersIT {
                    "partitioner": {"algorithm": "fnv32a", "value": "{{event.args |> nth(2)}}"}}}}]}
             """;
 
-    private static final String BOTH_WAYS =
+    private static final String BIDIRECTIONAL_SPEC =
             """
             {"links": [{"name": "kafka", "connector": "kafka", "endpoints": "%s"}],
              "subscriptions": [
@@ -70,7 +72,7 @@ class BrokersIT {
                   "procedure": "com.example.work"}}]}
             """;
 
-    private static final String STATES =
+    private static final String RETAIN_SPEC =
             """
             {"links": [{"name": "mqtt", "connector": "mqtt", "endpoint": "127.0.0.1:%d"}],
              "subscriptions": [
@@ -91,7 +93,7 @@ class BrokersIT {
 
     @BeforeAll
     static void startKafka(@TempDir Path shared) throws Exception {
-        TestIdentity identity = TestIdentity.create(shared, "localhost");
+        TestCertificate identity = TestCertificate.create(shared, "localhost");
         kafka = KafkaBroker.start(shared, identity.certificate(), identity.key());
     }
 
@@ -101,13 +103,13 @@ class BrokersIT {
     }
 
     @Test
-    void theTourOfTheDocumentationGoesFromMqttToKafkaAndBack() throws Exception {
+    void documentedExampleBridgesMqttAndKafka() throws Exception {
         assumeTrue(MqttBroker.checkMosquitto(), "Mosquitto is not installed");
-        kafka.create("events", 1);
-        kafka.create("commands", 1);
+        kafka.createTopic("events", 1);
+        kafka.createTopic("commands", 1);
         Path events = folder.resolve("events.txt");
         Path commands = folder.resolve("commands.txt");
-        TestIdentity identity = TestIdentity.create(folder, "localhost");
+        TestCertificate identity = TestCertificate.create(folder, "localhost");
         try (var mqtt =
                         MqttBroker.start(
                                 MqttBroker.Kind.MOSQUITTO,
@@ -122,13 +124,13 @@ class BrokersIT {
             Files.writeString(router.etc("bridges.json"), tour(mqtt));
             router.start();
 
-            patiently()
+            eventually()
                     .until(
                             () -> {
                                 mqtt.publish("sensors/kitchen", "{\"celsius\": 21}");
                                 return lines(events).contains("{\"celsius\":21}");
                             });
-            patiently()
+            eventually()
                     .until(
                             () -> {
                                 kafka.produce("commands", "{\"light\": \"on\"}");
@@ -141,17 +143,17 @@ class BrokersIT {
         Matcher page = TOUR.matcher(Files.readString(Path.of("../distribution/docs/bridges.md")));
         assertThat(page.find()).isTrue();
         return page.group(1)
-                .replace("localhost:9092", kafka.plain())
+                .replace("localhost:9092", kafka.plainEndpoint())
                 .replace("localhost:1883", "127.0.0.1:" + mqtt.port());
     }
 
     @Test
-    void theKafkaConnectorComesChangesAndGoesUnderLoadAndNothingIsLost() throws Exception {
-        kafka.create("orders", 3);
+    void redeploysKafkaConnectorUnderLoadWithoutLoss() throws Exception {
+        kafka.createTopic("orders", 3);
         Path output = folder.resolve("orders.txt");
         try (RouterProcess router = RouterProcess.in(folder);
                 var consumer = kafka.consume("orders", output)) {
-            String[] endpoint = kafka.plain().split(":");
+            String[] endpoint = kafka.plainEndpoint().split(":");
             Files.writeString(
                     router.etc("io.patchbay.bridge.cfg"),
                     """
@@ -160,35 +162,37 @@ class BrokersIT {
                     broker_bridge.kafka.topics.wamp_events = orders
                     """
                             .formatted(endpoint[0], endpoint[1]));
-            Files.writeString(router.etc("bridges.json"), AS_FOR_BONDY);
-            comesChangesAndGoes(router, KAFKA, "kafka", output);
+            Files.writeString(router.etc("bridges.json"), BONDY_SPEC);
+            assertLosslessRedeploy(router, KAFKA, "kafka", output);
         }
     }
 
-    /** For how long and how much: {@code bench/README.md}. */
+    /** See {@code bench/README.md} for how to set the duration and rate. */
     @Test
-    void nothingIsLostThoughBrokerRouterAndCalleeAreKilled() throws Exception {
+    void losesNothingWhenBrokerRouterAndCalleeCrash() throws Exception {
         int rate = Integer.getInteger("outage.rate", 200);
         int seconds = Integer.getInteger("outage.seconds", 4);
         int count = rate * seconds;
-        ConditionFactory longer =
-                patiently()
+        ConditionFactory longWait =
+                eventually()
                         .atMost(Duration.ofSeconds(60 + 5 * seconds))
                         .pollInterval(Duration.ofMillis(500));
-        kafka.create("outage", 3);
-        kafka.create("work", 3);
-        kafka.count("work", count);
+        kafka.createTopic("outage", 3);
+        kafka.createTopic("work", 3);
+        kafka.produceSequence("work", count);
         Path output = folder.resolve("outage.txt");
         var acknowledged = new HashSet<String>();
-        List<String> done = Collections.synchronizedList(new ArrayList<>());
+        List<String> processed = Collections.synchronizedList(new ArrayList<>());
         try (RouterProcess router = RouterProcess.in(folder);
                 var consumer = kafka.consume("outage", output)) {
             router.deploy(KAFKA);
-            Files.writeString(router.etc("bridges.json"), BOTH_WAYS.formatted(kafka.plain()));
+            Files.writeString(
+                    router.etc("bridges.json"),
+                    BIDIRECTIONAL_SPEC.formatted(kafka.plainEndpoint()));
             router.start();
             try (var publisher = new NumberPublisher(router);
-                    Client callee = work(router, done, count / 4)) {
-                longer.until(() -> done.size() == count / 4);
+                    Client callee = startCallee(router, processed, count / 4)) {
+                longWait.until(() -> processed.size() == count / 4);
                 kafka.kill();
                 Thread load = publisher.publishAtRate(rate, 0, count);
                 while (publisher.acknowledged().size() < count / 2) {
@@ -200,25 +204,28 @@ class BrokersIT {
             }
             router.start();
             try (var publisher = new NumberPublisher(router);
-                    Client callee = work(router, done, Integer.MAX_VALUE)) {
+                    Client callee = startCallee(router, processed, Integer.MAX_VALUE)) {
                 publisher.publishAtRate(rate, count, count / 2).join();
                 acknowledged.addAll(publisher.acknowledged());
                 assertThat(acknowledged).hasSizeGreaterThanOrEqualTo(count);
                 kafka.restart();
 
-                longer.until(() -> new HashSet<>(numbers(output)).containsAll(acknowledged));
-                longer.until(() -> new HashSet<>(List.copyOf(done)).size() == count);
+                longWait.until(() -> new HashSet<>(numbers(output)).containsAll(acknowledged));
+                longWait.until(() -> new HashSet<>(List.copyOf(processed)).size() == count);
             }
         }
         NumberPublisher.assertInOrder(numbers(output));
-        NumberPublisher.assertInOrder(done);
+        NumberPublisher.assertInOrder(processed);
         System.out.printf(
-                "%d events acknowledged, %d records came; %d records sent, %d calls%n",
-                acknowledged.size(), numbers(output).size(), count, done.size());
+                "%d events acknowledged, %d records received; %d records sent, %d calls%n",
+                acknowledged.size(), numbers(output).size(), count, processed.size());
     }
 
-    /** A callee that remembers what it did, and is gone before it has said so the last time. */
-    private static Client work(RouterProcess router, List<String> done, int last)
+    /**
+     * Starts a callee that records its invocations and disconnects without YIELD when it reaches
+     * the limit.
+     */
+    private static Client startCallee(RouterProcess router, List<String> processed, int limit)
             throws IOException {
         Client callee = join(router);
         callee.register("com.example.work");
@@ -226,34 +233,35 @@ class BrokersIT {
                 .start(
                         () -> {
                             try {
-                                while (done.size() < last) {
-                                    answer(callee, done, last);
+                                while (processed.size() < limit) {
+                                    handleInvocation(callee, processed, limit);
                                 }
                                 callee.close();
                             } catch (IOException | AssertionError e) {
-                                // One of the two is gone.
+                                // The callee or the router closed the connection.
                             }
                         });
         return callee;
     }
 
-    private static void answer(Client callee, List<String> done, int last) throws IOException {
+    private static void handleInvocation(Client callee, List<String> processed, int limit)
+            throws IOException {
         try {
             List<Object> call = callee.expect(Wamp.INVOCATION);
-            done.add(String.valueOf(((List<?>) call.get(4)).getFirst()));
-            if (done.size() < last) {
+            processed.add(String.valueOf(((List<?>) call.get(4)).getFirst()));
+            if (processed.size() < limit) {
                 callee.send(Wamp.YIELD, call.get(1), Map.of());
             }
         } catch (SocketTimeoutException e) {
-            // Nobody calls while the broker is away.
+            // No calls arrive while the broker is down.
         }
     }
 
     @Test
-    void theMqttConnectorComesChangesAndGoesUnderLoadAndNothingIsLost() throws Exception {
+    void redeploysMqttConnectorUnderLoadWithoutLoss() throws Exception {
         assumeTrue(MqttBroker.checkMosquitto(), "Mosquitto is not installed");
         Path output = folder.resolve("orders.txt");
-        TestIdentity identity = TestIdentity.create(folder, "localhost");
+        TestCertificate identity = TestCertificate.create(folder, "localhost");
         try (var mqtt =
                         MqttBroker.start(
                                 MqttBroker.Kind.MOSQUITTO,
@@ -273,16 +281,16 @@ class BrokersIT {
                        "action": {"topic": "orders", "value": "{{event.args |> head}}"}}]}
                     """
                             .formatted(mqtt.port()));
-            comesChangesAndGoes(router, MQTT, "mqtt", output);
+            assertLosslessRedeploy(router, MQTT, "mqtt", output);
         }
     }
 
     @Test
-    void whatIsRetainedAndLastWordsCrossTheBridgeBothWays() throws Exception {
+    void bridgesRetainedMessagesWillsAndTestaments() throws Exception {
         assumeTrue(MqttBroker.checkMosquitto(), "Mosquitto is not installed");
-        Path all = folder.resolve("all.txt");
-        Path late = folder.resolve("late.txt");
-        TestIdentity identity = TestIdentity.create(folder, "localhost");
+        Path liveOutput = folder.resolve("all.txt");
+        Path lateOutput = folder.resolve("late.txt");
+        TestCertificate identity = TestCertificate.create(folder, "localhost");
         try (var mqtt =
                         MqttBroker.start(
                                 MqttBroker.Kind.MOSQUITTO,
@@ -290,16 +298,16 @@ class BrokersIT {
                                 identity.certificate(),
                                 identity.key());
                 RouterProcess router = RouterProcess.in(folder);
-                var subscriber = mqtt.subscribe("app/#", all)) {
-            mqtt.retain("devices/door", "open");
+                var subscriber = mqtt.subscribe("app/#", liveOutput)) {
+            mqtt.publishRetained("devices/door", "open");
             router.deploy(MQTT);
-            Files.writeString(router.etc("bridges.json"), STATES.formatted(mqtt.port()));
+            Files.writeString(router.etc("bridges.json"), RETAIN_SPEC.formatted(mqtt.port()));
             router.start();
-            patiently().until(() -> retained(router, "devices.door").equals(List.of("open")));
+            eventually().until(() -> retained(router, "devices.door").equals(List.of("open")));
 
             try (Client listener = join(router)) {
                 listener.subscribe("devices.lost");
-                mqtt.leave("devices/lost", "help");
+                mqtt.triggerWill("devices/lost", "help");
                 assertThat(listener.expect(Wamp.EVENT).get(4)).isEqualTo(List.of("help"));
             }
             try (Client client = join(router)) {
@@ -316,9 +324,9 @@ class BrokersIT {
                         List.of("shut"));
                 client.expect(Wamp.PUBLISHED);
             }
-            patiently().until(() -> lines(all).equals(List.of("shut", "farewell")));
-            try (var other = mqtt.subscribe("app/#", late)) {
-                patiently().until(() -> lines(late).equals(List.of("shut")));
+            eventually().until(() -> lines(liveOutput).equals(List.of("shut", "farewell")));
+            try (var lateSubscriber = mqtt.subscribe("app/#", lateOutput)) {
+                eventually().until(() -> lines(lateOutput).equals(List.of("shut")));
             }
         }
     }
@@ -327,7 +335,7 @@ class BrokersIT {
         return Client.overRawSocket(router.port("rawsocket-default"), Format.MSGPACK);
     }
 
-    /** What a new subscriber is told at once. */
+    /** Returns the arguments of the topic's retained event, or an empty list. */
     private static Object retained(RouterProcess router, String topic) throws IOException {
         try (Client subscriber = join(router)) {
             subscriber.request(Wamp.SUBSCRIBE, Map.of("get_retained", true), topic);
@@ -338,41 +346,41 @@ class BrokersIT {
         }
     }
 
-    private static void comesChangesAndGoes(
+    private static void assertLosslessRedeploy(
             RouterProcess router, String connector, String link, Path output) throws Exception {
         router.deploy(connector);
         router.start();
         try (var publisher = new NumberPublisher(router)) {
-            var isOver = new AtomicBoolean();
-            Thread load = publisher.publishUntil(isOver);
-            patiently().until(() -> lines(output).size() > 50);
+            var stopped = new AtomicBoolean();
+            Thread load = publisher.publishUntil(stopped);
+            eventually().until(() -> lines(output).size() > 50);
 
             router.markLog();
             router.undeploy(connector);
             router.awaitLog("Link " + link + " is closed");
-            int then = lines(output).size();
+            int countBefore = lines(output).size();
             router.deploy(connector);
-            patiently().until(() -> lines(output).size() > then + 50);
+            eventually().until(() -> lines(output).size() > countBefore + 50);
             router.markLog();
             Files.write(
                     router.deployed(connector),
                     PluginJar.withVersion(router.shipped(connector), "0.2.0"));
             router.awaitLog("Link " + link + " is closed");
             router.awaitLog("Link " + link + " is open");
-            isOver.set(true);
+            stopped.set(true);
             load.join();
 
-            patiently().until(() -> lines(output).containsAll(publisher.acknowledged()));
+            eventually().until(() -> lines(output).containsAll(publisher.acknowledged()));
             NumberPublisher.assertInOrder(numbers(output));
         }
     }
 
-    /** Without what the consumer says for itself. */
+    /** Returns the numeric lines, skipping the consumer's own log output. */
     private static List<String> numbers(Path output) {
         return lines(output).stream().filter(line -> line.matches("[0-9]+")).toList();
     }
 
-    /** Those that are complete. */
+    /** Returns the non-blank lines that have been written completely. */
     private static List<String> lines(Path output) {
         try {
             String text = Files.readString(output);

@@ -14,20 +14,20 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 
-/** {@code patchbay check}, and by it the proof that what is shipped resolves. */
+/** Tests {@code patchbay check}, and uses it to verify that all shipped bundles resolve. */
 class CheckIT {
     private static final Path HOME = Path.of(System.getProperty("patchbay.distribution"));
 
     @TempDir private Path base;
 
     @Test
-    void everythingThatIsShippedResolves() throws Exception {
+    void allShippedBundlesResolve() throws Exception {
         assertThat(check(HOME, 0)).contains(" 0 cannot run");
     }
 
     @Test
-    void namesWhatAPluginMisses() throws Exception {
-        bundle("acme.codec");
+    void reportsUnresolvedImport() throws Exception {
+        deployBundleImporting("acme.codec");
 
         assertThat(check(base, 1))
                 .contains("door.jar (bundle door 1.0.0) cannot run: it needs package acme.codec,")
@@ -35,25 +35,25 @@ class CheckIT {
     }
 
     @Test
-    void leavesNothingBehind() throws Exception {
-        bundle("io.patchbay.api.transport");
+    void doesNotCreateDataDirectory() throws Exception {
+        deployBundleImporting("io.patchbay.api.transport");
 
         check(base, 0);
 
         assertThat(base.resolve("data")).doesNotExist();
     }
 
-    /** What the command says; it must end with that code. */
-    private static String check(Path base, int code) throws IOException, InterruptedException {
+    /** Runs the command, asserts its exit code and returns its output. */
+    private static String check(Path base, int exitCode) throws IOException, InterruptedException {
         var builder = new ProcessBuilder(HOME.resolve("bin/patchbay").toString(), "check");
         builder.environment().put("PATCHBAY_BASE", base.toString());
         Process process = builder.redirectErrorStream(true).start();
-        String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor()).as(said).isEqualTo(code);
-        return said;
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
+        return output;
     }
 
-    private void bundle(String imported) throws IOException {
+    private void deployBundleImporting(String imported) throws IOException {
         var manifest = new Manifest();
         Attributes attributes = manifest.getMainAttributes();
         attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");

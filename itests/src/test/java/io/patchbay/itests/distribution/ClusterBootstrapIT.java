@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,8 +38,8 @@ class ClusterBootstrapIT {
 
             admin.result("bondy.cluster.join", "127.0.0.1:" + fresh.process().port("cluster"));
 
-            assertThat(stale.isEnded()).isTrue();
-            patiently()
+            assertThat(stale.awaitClosed()).isTrue();
+            eventually()
                     .atMost(Duration.ofSeconds(60))
                     .ignoreExceptions()
                     .untilAsserted(

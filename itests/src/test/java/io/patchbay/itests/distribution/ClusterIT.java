@@ -1,8 +1,8 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.Admin.ADMIN;
-import static io.patchbay.itests.distribution.Admin.PASSWORD;
-import static io.patchbay.itests.distribution.Admin.expect;
+import static io.patchbay.itests.distribution.AdminClient.ADMIN;
+import static io.patchbay.itests.distribution.AdminClient.PASSWORD;
+import static io.patchbay.itests.distribution.AdminClient.expect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Three shipped routers that know one seed, and clients of each. */
+/** Tests routing and replication in a three-node cluster formed from one seed. */
 class ClusterIT {
     private static final String PROCEDURE = "com.example.where";
     private static final String TOPIC = "com.example.news";
@@ -38,7 +38,7 @@ class ClusterIT {
     void start() throws IOException {
         RouterProcess first = node("n1", "").start();
         String seed = "127.0.0.1:" + first.port("cluster");
-        CompletableFuture<RouterProcess> second = starting(node("n2", seed));
+        CompletableFuture<RouterProcess> second = startAsync(node("n2", seed));
         nodes.addAll(List.of(first, node("n3", seed).start(), second.join()));
     }
 
@@ -49,12 +49,12 @@ class ClusterIT {
 
     private RouterProcess node(String name, String seeds) throws IOException {
         return RouterProcess.in(folder.resolve(name))
-                .with("PATCHBAY_NODE_NAME", name)
-                .with("PATCHBAY_CLUSTER_SEEDS", seeds)
-                .with("PATCHBAY_ADMIN_PASSWORD", PASSWORD);
+                .withEnv("PATCHBAY_NODE_NAME", name)
+                .withEnv("PATCHBAY_CLUSTER_SEEDS", seeds)
+                .withEnv("PATCHBAY_ADMIN_PASSWORD", PASSWORD);
     }
 
-    private static CompletableFuture<RouterProcess> starting(RouterProcess node) {
+    private static CompletableFuture<RouterProcess> startAsync(RouterProcess node) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -65,8 +65,8 @@ class ClusterIT {
                 });
     }
 
-    /** Three routers and the tests of others may share two processors. */
-    private static ConditionFactory patiently() {
+    /** Uses a long timeout, because three routers may share two CPUs with other tests. */
+    private static ConditionFactory eventually() {
         return await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(100));
     }
 
@@ -74,37 +74,36 @@ class ClusterIT {
         return Client.overRawSocket(node.port("rawsocket-default"), Format.JSON);
     }
 
-    /** Answers calls with that text until it is closed. */
-    private static Client callee(RouterProcess node, String answer) throws IOException {
+    /** Starts a callee that returns the given string until it is closed. */
+    private static Client callee(RouterProcess node, String result) throws IOException {
         Client callee = client(node);
         callee.register(PROCEDURE);
-        Thread.ofVirtual().start(() -> answer(callee, answer));
+        Thread.ofVirtual().start(() -> serve(callee, result));
         return callee;
     }
 
-    private static void answer(Client callee, String answer) {
+    private static void serve(Client callee, String result) {
         try {
             List<Object> message = callee.receive();
             while (message != null) {
                 if ((long) message.get(0) == Wamp.INVOCATION) {
-                    callee.send(Wamp.YIELD, message.get(1), Map.of(), List.of(answer));
+                    callee.send(Wamp.YIELD, message.get(1), Map.of(), List.of(result));
                 }
                 message = callee.receive();
             }
         } catch (IOException closed) {
-            // As it should be at the end.
+            // Expected when the test closes the client.
         }
     }
 
     private static Object call(Client caller) throws IOException {
         caller.request(Wamp.CALL, Map.of(), PROCEDURE);
-        List<Object> answer = caller.receive();
-        return (long) answer.get(0) == Wamp.RESULT ? ((List<?>) answer.get(3)).get(0) : "";
+        List<Object> response = caller.receive();
+        return (long) response.get(0) == Wamp.RESULT ? ((List<?>) response.get(3)).get(0) : "";
     }
 
     @Test
-    void callsEventsAndUsersAreThoseOfAllNodesAndADeadOneIsServedAgainOnceItIsBack()
-            throws Exception {
+    void routesAndReplicatesAcrossNodesAndRecoversAfterCrash() throws Exception {
         RouterProcess first = nodes.get(0);
         RouterProcess second = nodes.get(1);
         RouterProcess third = nodes.get(2);
@@ -112,10 +111,10 @@ class ClusterIT {
                 Client publisher = client(third)) {
             try (Client callee = callee(first, "first");
                     Client subscriber = client(first)) {
-                patiently().until(() -> call(caller).equals("first"));
+                eventually().until(() -> call(caller).equals("first"));
                 long subscription = subscriber.subscribe(TOPIC);
                 var received = CompletableFuture.supplyAsync(() -> event(subscriber));
-                patiently()
+                eventually()
                         .until(
                                 () -> {
                                     publisher.request(Wamp.PUBLISH, Map.of(), TOPIC);
@@ -123,20 +122,20 @@ class ClusterIT {
                                 });
                 assertThat(received.join()).isEqualTo(subscription);
 
-                addUser(Admin.of(first));
-                patiently().until(() -> isLetIn(second) && isLetIn(third));
+                addUser(AdminClient.of(first));
+                eventually().until(() -> canJoin(second) && canJoin(third));
                 assertThat(callee.session()).isPositive();
                 first.kill();
             }
-            patiently().until(() -> call(caller).equals(""));
+            eventually().until(() -> call(caller).equals(""));
 
             first.start();
 
             try (Client callee = callee(first, "again")) {
-                patiently().until(() -> call(caller).equals("again"));
+                eventually().until(() -> call(caller).equals("again"));
                 assertThat(callee.session()).isPositive();
             }
-            patiently().until(() -> isLetIn(first));
+            eventually().until(() -> canJoin(first));
         }
     }
 
@@ -148,10 +147,10 @@ class ClusterIT {
         }
     }
 
-    private static void addUser(Admin admin) throws Exception {
+    private static void addUser(AdminClient admin) throws Exception {
         expect(
                 201,
-                admin.ask(
+                admin.send(
                         "POST",
                         "/realms",
                         ADMIN,
@@ -167,11 +166,11 @@ class ClusterIT {
                                                         "cidr", "127.0.0.0/8")))));
     }
 
-    private static boolean isLetIn(RouterProcess node) throws IOException {
+    private static boolean canJoin(RouterProcess node) throws IOException {
         try (Caller user =
                 Caller.join(node.port("rawsocket-default"), "com.everywhere", "traveller")) {
             return user != null;
-        } catch (AssertionError refused) {
+        } catch (AssertionError rejected) {
             return false;
         }
     }

@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.ManagedRouter.assertRefused;
+import static io.patchbay.itests.distribution.ManagedRouter.assertRejected;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What operators see and do about the nodes of a cluster. */
+/** Tests the {@code bondy.cluster.*} procedures and events. */
 class ClusterManagementIT {
     @TempDir private Path folder;
 
@@ -31,7 +31,7 @@ class ClusterManagementIT {
         "bondy.cluster.leave",
         "bondy.cluster.forget"
     })
-    void nodesJoinLeaveAndAreForgotten() throws IOException {
+    void joinsForgetsAndLeaves() throws IOException {
         try (ManagedRouter n1 = node("n1");
                 ManagedRouter n2 = node("n2");
                 Caller admin = n1.admin();
@@ -52,7 +52,8 @@ class ClusterManagementIT {
                                             .containsEntry("node", "n2")
                                             .containsEntry("address", address)
                                             .containsEntry("connected", true));
-            assertRefused(admin, "bondy.error.invalid_value", "name", "bondy.cluster.forget", "n2");
+            assertRejected(
+                    admin, "bondy.error.invalid_value", "name", "bondy.cluster.forget", "n2");
 
             n2.process().kill();
 
@@ -62,7 +63,7 @@ class ClusterManagementIT {
                     .containsEntry("missing", List.of("n2"));
             admin.result("bondy.cluster.forget", "n2");
             assertThat(Caller.list(admin.result("bondy.cluster.connections"))).isEmpty();
-            assertRefused(admin, "bondy.error.not_found", "name", "bondy.cluster.forget", "n2");
+            assertRejected(admin, "bondy.error.not_found", "name", "bondy.cluster.forget", "n2");
             admin.result("bondy.cluster.leave");
             assertThat(Caller.dict(admin.result("bondy.cluster.info")))
                     .containsEntry("address", "");
@@ -70,12 +71,12 @@ class ClusterManagementIT {
     }
 
     @Test
-    void onlyTheMasterRealmIsAnswered() throws IOException {
+    void rejectsCallsOutsideMasterRealm() throws IOException {
         try (ManagedRouter node = node("n1");
-                Caller boss = node.boss();
+                Caller operator = node.operator();
                 Caller anonymous = node.caller(ManagedRouter.REALM, "anonymous")) {
-            assertRefused(boss, ManagedRouter.NOT_AUTHORIZED, "", "bondy.cluster.members");
-            assertRefused(anonymous, ManagedRouter.NOT_AUTHORIZED, "", "bondy.cluster.leave");
+            assertRejected(operator, ManagedRouter.NOT_AUTHORIZED, "", "bondy.cluster.members");
+            assertRejected(anonymous, ManagedRouter.NOT_AUTHORIZED, "", "bondy.cluster.leave");
         }
     }
 }

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** The commands that {@code docs/clustering.md} shows. */
+/** Runs the commands in {@code docs/clustering.md}. */
 class ClusteringPageIT {
     private static final Path PAGE = Path.of("../distribution/docs/clustering.md");
 
     @TempDir private Path folder;
 
     @Test
-    void theCommandsOfThePageFormAClusterAndMakeCertificates() throws Exception {
+    void documentedCommandsFormClusterAndCreateCertificates() throws Exception {
         List<String> blocks =
                 Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL)
                         .matcher(Files.readString(PAGE))
@@ -29,18 +29,18 @@ class ClusteringPageIT {
                         .map(block -> block.group(1))
                         .toList();
         assertThat(blocks).hasSize(2);
-        try (RouterProcess files = RouterProcess.in(folder)) {
+        try (RouterProcess installation = RouterProcess.in(folder)) {
             Files.writeString(
-                    files.etc("patchbay.properties"),
+                    installation.etc("patchbay.properties"),
                     "port.offset = $[env:PATCHBAY_PORT_OFFSET;default=0]\n");
             String port = Integer.toString(freePort());
-            run(files, port, blocks.get(0).replace("18086", port));
-            run(files, port, blocks.get(1));
+            run(installation, port, blocks.get(0).replace("18086", port));
+            run(installation, port, blocks.get(1));
 
-            assertThat(files.base().resolve("nodes/n2/log/console.log"))
+            assertThat(installation.base().resolve("nodes/n2/log/console.log"))
                     .content()
                     .contains("linked with n1");
-            assertThat(files.etc("tls")).isDirectoryContaining("glob:**/n2.crt");
+            assertThat(installation.etc("tls")).isDirectoryContaining("glob:**/n2.crt");
         }
     }
 
@@ -50,18 +50,18 @@ class ClusteringPageIT {
         }
     }
 
-    private void run(RouterProcess files, String port, String commands) throws Exception {
-        Path printed = folder.resolve("printed.txt");
-        ProcessBuilder shell = files.script("help");
+    private void run(RouterProcess installation, String port, String commands) throws Exception {
+        Path output = folder.resolve("printed.txt");
+        ProcessBuilder shell = installation.script("help");
         String script = shell.command().getFirst();
         shell.command("bash", "-e", "-c", commands.replace("bin/patchbay", "'" + script + "'"));
-        shell.redirectOutput(printed.toFile());
+        shell.redirectOutput(output.toFile());
         shell.environment().put("PATCHBAY_CLUSTER_PORT", port);
         shell.environment().put("PATCHBAY_START_TIMEOUT_S", "240");
         Process process = shell.start();
         try {
             assertThat(process.waitFor(8, TimeUnit.MINUTES)).isTrue();
-            assertThat(process.exitValue()).as(Files.readString(printed)).isZero();
+            assertThat(process.exitValue()).as(Files.readString(output)).isZero();
         } finally {
             process.destroyForcibly();
         }

@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import io.patchbay.itests.client.Caller;
 
@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** An API on two nodes that share their records. */
+/** Tests the replication of API specifications between two nodes. */
 class GatewayClusterIT {
     private static final String API = "bondy.http_gateway.api.";
 
@@ -31,9 +31,9 @@ class GatewayClusterIT {
                 folder.resolve(name), "PATCHBAY_NODE_NAME", name, "PATCHBAY_CLUSTER_SEEDS", seeds);
     }
 
-    /** Nodes that miss something ask for it every ten seconds or so. */
-    private static ConditionFactory soon() {
-        return patiently().atMost(Duration.ofSeconds(60));
+    /** Allows time for anti-entropy, which pulls missed updates about every ten seconds. */
+    private static ConditionFactory awaitReplication() {
+        return eventually().atMost(Duration.ofSeconds(60));
     }
 
     private int status(ManagedRouter node) throws IOException, InterruptedException {
@@ -43,21 +43,25 @@ class GatewayClusterIT {
     }
 
     @Test
-    void whatIsLoadedOnOneNodeIsServedByAll() throws Exception {
+    void replicatesApiLoadAndDelete() throws Exception {
         try (ManagedRouter n1 = node("n1", "");
                 ManagedRouter n2 = node("n2", "127.0.0.1:" + n1.process().port("cluster"));
                 Caller admin1 = n1.admin();
                 Caller admin2 = n2.admin()) {
-            patiently().until(() -> admin1.call(API + "list").error() == null);
-            patiently().until(() -> admin2.call(API + "list").error() == null);
+            eventually().until(() -> admin1.call(API + "list").error() == null);
+            eventually().until(() -> admin2.call(API + "list").error() == null);
 
-            soon().until(() -> admin2.result("bondy.cluster.members").equals(List.of("n1", "n2")));
+            awaitReplication()
+                    .until(
+                            () ->
+                                    admin2.result("bondy.cluster.members")
+                                            .equals(List.of("n1", "n2")));
 
             admin1.result(API + "load", spec());
-            soon().until(() -> status(n2) == 200);
+            awaitReplication().until(() -> status(n2) == 200);
 
             admin2.result(API + "delete", "com.example.shared");
-            soon().until(() -> status(n1) == 404);
+            awaitReplication().until(() -> status(n1) == 404);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.Admin.ADMIN;
-import static io.patchbay.itests.distribution.Admin.PASSWORD;
+import static io.patchbay.itests.distribution.AdminClient.ADMIN;
+import static io.patchbay.itests.distribution.AdminClient.PASSWORD;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -44,7 +44,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.SubmissionPublisher;
 import java.util.concurrent.TimeUnit;
 
-/** APIs that the shipped router serves, with a service of WAMP behind them. */
+/** Tests REST APIs served by the gateway and backed by a WAMP service. */
 class GatewayIT {
     private static final Path EXAMPLE =
             Path.of(System.getProperty("patchbay.distribution"))
@@ -66,7 +66,7 @@ class GatewayIT {
                 {"roles": ["resource_owners"], "permissions": ["wamp.call"], "uri": "*"}]}
             """;
 
-    /** Nearly all of it hangs on variables, down to who may ask. */
+    /** A specification that defines nearly everything, including security, through variables. */
     private static final String MARKET =
             """
             {"id": "com.market", "name": "Market", "host": "_", "realm_uri": "com.market",
@@ -110,32 +110,32 @@ class GatewayIT {
     @TempDir private static Path folder;
 
     private static RouterProcess router;
-    private static Admin admin;
-    private static Workshop workshop;
+    private static AdminClient admin;
+    private static WorkshopService workshop;
     private static HttpServer upstream;
     private static HttpClient http;
 
-    /** The uploads that have begun to arrive. */
+    /** Released once for each upload that starts arriving upstream. */
     private static final Semaphore uploads = new Semaphore(0);
 
     @BeforeAll
     static void start() throws Exception {
-        router = RouterProcess.in(folder).with("PATCHBAY_ADMIN_PASSWORD", PASSWORD).start();
-        admin = Admin.of(router);
-        RouterProcess.patiently().until(() -> admin.ask("GET", "/api_specs").statusCode() == 200);
-        workshop = Workshop.open(router.port("rawsocket-default"), "realm1");
+        router = RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", PASSWORD).start();
+        admin = AdminClient.of(router);
+        RouterProcess.eventually().until(() -> admin.send("GET", "/api_specs").statusCode() == 200);
+        workshop = WorkshopService.open(router.port("rawsocket-default"), "realm1");
         http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-        admin.done("POST", "/services/load_api_spec", Json.read(Files.readAllBytes(EXAMPLE)));
+        admin.sendOk("POST", "/services/load_api_spec", Json.read(Files.readAllBytes(EXAMPLE)));
         upstream = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         upstream.createContext("/", GatewayIT::echo);
-        upstream.createContext("/uploads", GatewayIT::measure);
+        upstream.createContext("/uploads", GatewayIT::countUpload);
         upstream.start();
-        admin.done("POST", "/services/load_api_spec", tests());
-        admin.done("POST", "/services/load_api_spec", limits());
+        admin.sendOk("POST", "/services/load_api_spec", testSpec());
+        admin.sendOk("POST", "/services/load_api_spec", limitsSpec());
     }
 
-    /** An API for what the example does not show. */
-    private static Map<String, Object> tests() {
+    /** Returns an API for the features that the example does not cover. */
+    private static Map<String, Object> testSpec() {
         return Map.of(
                 "id", "com.example.tests",
                 "realm_uri", "realm1",
@@ -149,31 +149,31 @@ class GatewayIT {
                                         true,
                                         "paths",
                                         Map.of(
-                                                "/count", calling("com.example.count"),
-                                                "/never", calling("com.example.never"),
-                                                "/echo", echo(),
-                                                "/head", head(),
-                                                "/events", publishing(),
-                                                "/secret", secret(),
-                                                "/guarded", guarded(),
-                                                "/uploads", uploading(),
+                                                "/count", callPath("com.example.count"),
+                                                "/never", callPath("com.example.never"),
+                                                "/echo", echoPath(),
+                                                "/head", headPath(),
+                                                "/events", publishPath(),
+                                                "/secret", securedPath(),
+                                                "/guarded", securedDeletePath(),
+                                                "/uploads", uploadPath(),
                                                 "/items/:id",
-                                                        forwarding(
+                                                        forwardPath(
                                                                 "/items/{{request.bindings.id}}"),
                                                 "/up/[...]",
-                                                        forwarding(
+                                                        forwardPath(
                                                                 "/there/{{request.bindings.path}}")))));
     }
 
-    private static Map<String, Object> uploading() {
+    private static Map<String, Object> uploadPath() {
         String host = "http://127.0.0.1:" + upstream.getAddress().getPort();
         Map<String, Object> action = Map.of("type", "forward", "host", host, "path", "/uploads");
         return Map.of(
                 "accepts", List.of("application/octet-stream"), "post", Map.of("action", action));
     }
 
-    private static Map<String, Object> forwarding(String path) {
-        Map<String, Object> sent =
+    private static Map<String, Object> forwardPath(String path) {
+        Map<String, Object> operation =
                 Map.of(
                         "action",
                         Map.of(
@@ -183,12 +183,12 @@ class GatewayIT {
                                 "http://127.0.0.1:" + upstream.getAddress().getPort(),
                                 "path",
                                 path));
-        return Map.of("get", sent, "post", sent);
+        return Map.of("get", operation, "post", operation);
     }
 
-    /** Tells what it was asked. */
+    /** Responds with the method, URI, authorization header and body of the request. */
     private static void echo(HttpExchange exchange) throws IOException {
-        String told =
+        String echoed =
                 exchange.getRequestMethod()
                         + " "
                         + exchange.getRequestURI()
@@ -198,34 +198,35 @@ class GatewayIT {
                         + new String(
                                 exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         byte[] body =
-                told.repeat(told.contains("long") ? 10_000 : 1).getBytes(StandardCharsets.UTF_8);
+                echoed.repeat(echoed.contains("long") ? 10_000 : 1)
+                        .getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().add("content-type", "text/plain");
         exchange.getResponseHeaders().add("x-from", "upstream");
-        exchange.sendResponseHeaders(status(told), 0);
+        exchange.sendResponseHeaders(status(echoed), 0);
         try (var out = exchange.getResponseBody()) {
             out.write(body);
         }
     }
 
-    /** Tells that a body has begun, and how long it was. */
-    private static void measure(HttpExchange exchange) throws IOException {
+    /** Signals the first byte of the request body and responds with its total length. */
+    private static void countUpload(HttpExchange exchange) throws IOException {
         InputStream body = exchange.getRequestBody();
         int first = body.read() < 0 ? 0 : 1;
         uploads.release();
         long length = first + body.transferTo(OutputStream.nullOutputStream());
-        byte[] answer = Long.toString(length).getBytes(StandardCharsets.UTF_8);
-        exchange.sendResponseHeaders(200, answer.length);
+        byte[] responseBody = Long.toString(length).getBytes(StandardCharsets.UTF_8);
+        exchange.sendResponseHeaders(200, responseBody.length);
         try (var out = exchange.getResponseBody()) {
-            out.write(answer);
+            out.write(responseBody);
         }
     }
 
-    private static int status(String told) {
-        return told.contains("teapot") ? 418 : told.contains("broken") ? 500 : 200;
+    private static int status(String echoed) {
+        return echoed.contains("teapot") ? 418 : echoed.contains("broken") ? 500 : 200;
     }
 
-    /** An API of which each path limits something. */
-    private static Map<String, Object> limits() {
+    /** Returns an API whose paths each apply a traffic or validation policy. */
+    private static Map<String, Object> limitsSpec() {
         Map<String, Object> get =
                 Map.of(
                         "action",
@@ -249,7 +250,7 @@ class GatewayIT {
     private static Map<String, Object> version(
             String base, int weight, Map<String, Object> get, Map<String, Object> schema) {
         Map<String, Object> rate = Map.of("requests", 2, "window_s", 3600, "by", "user");
-        Map<String, Object> told =
+        Map<String, Object> versionOperation =
                 Map.of(
                         "action",
                         Map.of("type", "static"),
@@ -269,10 +270,10 @@ class GatewayIT {
                                         "cors", Map.of("origins", List.of("https://example.com")),
                                         "get", get),
                         "/checked", Map.of("request_schema", schema, "post", get, "delete", get),
-                        "/version", Map.of("get", told)));
+                        "/version", Map.of("get", versionOperation)));
     }
 
-    private static Map<String, Object> calling(String procedure) {
+    private static Map<String, Object> callPath(String procedure) {
         return Map.of("get", operation(Map.of("type", "wamp_call", "procedure", procedure)));
     }
 
@@ -284,7 +285,7 @@ class GatewayIT {
                 Map.of("on_result", Map.of("body", "{{action.result.args |> head}}")));
     }
 
-    private static Map<String, Object> echo() {
+    private static Map<String, Object> echoPath() {
         return Map.of(
                 "accepts",
                 List.of("application/json", "application/x-www-form-urlencoded"),
@@ -306,18 +307,18 @@ class GatewayIT {
                                         "{{request.body.item}}"))));
     }
 
-    private static Map<String, Object> head() {
-        Map<String, Object> told = Map.of("x-method", "{{request.method}}");
+    private static Map<String, Object> headPath() {
+        Map<String, Object> headers = Map.of("x-method", "{{request.method}}");
         Map<String, Object> operation =
                 Map.of(
                         "action",
                         Map.of("type", "static"),
                         "response",
-                        Map.of("on_result", Map.of("headers", told, "body", "long")));
+                        Map.of("on_result", Map.of("headers", headers, "body", "long")));
         return Map.of("get", operation, "head", operation);
     }
 
-    private static Map<String, Object> publishing() {
+    private static Map<String, Object> publishPath() {
         return Map.of(
                 "post",
                 Map.of(
@@ -336,7 +337,7 @@ class GatewayIT {
                                         "{{action.result.publication_id}}"))));
     }
 
-    private static Map<String, Object> secret() {
+    private static Map<String, Object> securedPath() {
         return Map.of(
                 "security",
                 Map.of("type", "basic"),
@@ -344,8 +345,8 @@ class GatewayIT {
                 operation(Map.of("type", "wamp_call", "procedure", "com.example.tools")));
     }
 
-    /** Only what changes something asks who it is. */
-    private static Map<String, Object> guarded() {
+    /** Returns a path that requires authentication only for DELETE. */
+    private static Map<String, Object> securedDeletePath() {
         Map<String, Object> action = Map.of("type", "static");
         return Map.of(
                 "get",
@@ -367,22 +368,22 @@ class GatewayIT {
         }
     }
 
-    private static HttpRequest.Builder to(String path) {
+    private static HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(
                 URI.create("http://127.0.0.1:" + router.port("http-public") + path));
     }
 
-    private static HttpResponse<String> ask(HttpRequest.Builder request) throws Exception {
+    private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
         return http.send(request.build(), BodyHandlers.ofString());
     }
 
     private static HttpResponse<String> get(String path) throws Exception {
-        return ask(to(path));
+        return send(request(path));
     }
 
     private static HttpResponse<String> post(String path, String type, String body)
             throws Exception {
-        return ask(to(path).header("content-type", type).POST(BodyPublishers.ofString(body)));
+        return send(request(path).header("content-type", type).POST(BodyPublishers.ofString(body)));
     }
 
     private static Object json(HttpResponse<String> response) throws Exception {
@@ -390,22 +391,22 @@ class GatewayIT {
     }
 
     @Test
-    void requestsBecomeCallsAndTheirResultsAnswers() throws Exception {
-        var made = post("/workshop/tools", "application/json", "{\"name\": \"saw\"}");
-        assertThat(made.statusCode()).as(made.body()).isEqualTo(201);
-        assertThat(made.headers().firstValue("location")).hasValue("/workshop/tools/saw");
-        assertThat(json(made)).isEqualTo(Map.of("name", "saw", "shelf", "A"));
+    void mapsRequestsToCallsAndResultsToResponses() throws Exception {
+        var created = post("/workshop/tools", "application/json", "{\"name\": \"saw\"}");
+        assertThat(created.statusCode()).as(created.body()).isEqualTo(201);
+        assertThat(created.headers().firstValue("location")).hasValue("/workshop/tools/saw");
+        assertThat(json(created)).isEqualTo(Map.of("name", "saw", "shelf", "A"));
 
-        var shown = get("/workshop/v1.0/tools/saw");
-        assertThat(shown.statusCode()).isEqualTo(200);
-        assertThat(shown.headers().firstValue("content-type")).hasValue("application/json");
-        assertThat(shown.headers().allValues("access-control-allow-origin")).containsExactly("*");
-        assertThat(json(shown)).isEqualTo(Map.of("name", "saw", "shelf", "A"));
+        var fetched = get("/workshop/v1.0/tools/saw");
+        assertThat(fetched.statusCode()).isEqualTo(200);
+        assertThat(fetched.headers().firstValue("content-type")).hasValue("application/json");
+        assertThat(fetched.headers().allValues("access-control-allow-origin")).containsExactly("*");
+        assertThat(json(fetched)).isEqualTo(Map.of("name", "saw", "shelf", "A"));
         assertThat(json(get("/workshop/tools/")).toString()).contains("saw");
     }
 
     @Test
-    void errorsBecomeTheStatusThatTheSpecificationSays() throws Exception {
+    void mapsErrorsToConfiguredStatus() throws Exception {
         var missing = get("/workshop/tools/hammer");
 
         assertThat(missing.statusCode()).isEqualTo(404);
@@ -419,20 +420,20 @@ class GatewayIT {
     }
 
     @Test
-    void whatIsStaticNeedsNoService() throws Exception {
+    void servesStaticActionWithoutCallee() throws Exception {
         assertThat(get("/workshop/hours").body())
                 .isEqualTo("{\"monday\":\"9-17\",\"sunday\":null}");
     }
 
     @Test
-    void otherMethodsAreToldWhichThereAre() throws Exception {
-        var refused = ask(to("/workshop/hours").DELETE());
-        assertThat(refused.statusCode()).isEqualTo(405);
-        assertThat(refused.headers().firstValue("allow")).hasValue("GET,OPTIONS");
+    void listsAllowedMethods() throws Exception {
+        var rejected = send(request("/workshop/hours").DELETE());
+        assertThat(rejected.statusCode()).isEqualTo(405);
+        assertThat(rejected.headers().firstValue("allow")).hasValue("GET,OPTIONS");
 
-        var asked = ask(to("/workshop/tools").method("OPTIONS", BodyPublishers.noBody()));
-        assertThat(asked.statusCode()).isEqualTo(200);
-        assertThat(asked.headers().firstValue("access-control-allow-methods"))
+        var options = send(request("/workshop/tools").method("OPTIONS", BodyPublishers.noBody()));
+        assertThat(options.statusCode()).isEqualTo(200);
+        assertThat(options.headers().firstValue("access-control-allow-methods"))
                 .hasValue("GET,OPTIONS,POST");
     }
 
@@ -453,17 +454,17 @@ class GatewayIT {
                 "/tests/%FF|application/json|{}|400",
                 "/tests/../tests/echo|application/json|{}|400"
             })
-    void badInputIsRefusedWithItsStatus(String path, String type, String body, int status)
+    void rejectsInvalidInputWithMatchingStatus(String path, String type, String body, int status)
             throws Exception {
-        var answer = post(path, type, body);
+        var response = post(path, type, body);
 
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
-        assertThat(answer.headers().firstValue("set-cookie")).isEmpty();
-        assertThat(answer.body()).doesNotContain("Exception", "io.patchbay");
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+        assertThat(response.headers().firstValue("set-cookie")).isEmpty();
+        assertThat(response.body()).doesNotContain("Exception", "io.patchbay");
     }
 
     @Test
-    void bodiesThatAreTooLargeOrTooDeepAreRefused() throws Exception {
+    void rejectsOversizedAndDeeplyNestedBodies() throws Exception {
         String deep = "{\"item\": " + "[".repeat(500) + "]".repeat(500) + "}";
 
         assertThat(post("/tests/echo", "application/json", deep).statusCode()).isEqualTo(400);
@@ -472,35 +473,35 @@ class GatewayIT {
     }
 
     @Test
-    void headIsAnsweredByItsOperationOrElseAsGet() throws Exception {
-        var own = ask(to("/tests/head").method("HEAD", BodyPublishers.noBody()));
-        assertThat(own.statusCode()).isEqualTo(200);
-        assertThat(own.headers().firstValue("x-method")).hasValue("head");
+    void headFallsBackToGetUnlessDefined() throws Exception {
+        var explicit = send(request("/tests/head").method("HEAD", BodyPublishers.noBody()));
+        assertThat(explicit.statusCode()).isEqualTo(200);
+        assertThat(explicit.headers().firstValue("x-method")).hasValue("head");
         assertThat(get("/tests/head").headers().firstValue("x-method")).hasValue("get");
 
-        var other = ask(to("/tests/count").method("HEAD", BodyPublishers.noBody()));
-        assertThat(other.statusCode()).isEqualTo(200);
-        assertThat(other.headers().firstValue("content-length")).hasValue("1");
-        assertThat(other.body()).isEmpty();
+        var fallback = send(request("/tests/count").method("HEAD", BodyPublishers.noBody()));
+        assertThat(fallback.statusCode()).isEqualTo(200);
+        assertThat(fallback.headers().firstValue("content-length")).hasValue("1");
+        assertThat(fallback.body()).isEmpty();
     }
 
     @Test
-    void eventsArePublished() throws Exception {
+    void publishesEvents() throws Exception {
         try (Caller subscriber =
                 Caller.join(router.port("rawsocket-default"), "realm1", "anonymous")) {
             subscriber.subscribe("com.example.news");
 
-            var answer = post("/tests/events", "application/json", "\"open\"");
+            var response = post("/tests/events", "application/json", "\"open\"");
 
-            assertThat(answer.statusCode()).isEqualTo(202);
-            assertThat(Long.parseLong(answer.body())).isPositive();
+            assertThat(response.statusCode()).isEqualTo(202);
+            assertThat(Long.parseLong(response.body())).isPositive();
             assertThat(subscriber.event().args()).containsExactly("open");
         }
     }
 
     @Test
-    void resultsInPartsAreStreamedToThoseWhoAskForEvents() throws Exception {
-        var events = ask(to("/tests/count").header("accept", "text/event-stream"));
+    void streamsProgressiveResultsWhenAccepted() throws Exception {
+        var events = send(request("/tests/count").header("accept", "text/event-stream"));
         assertThat(events.headers().firstValue("content-type")).hasValue("text/event-stream");
         assertThat(events.body())
                 .isEqualTo(
@@ -511,73 +512,74 @@ class GatewayIT {
                                 + "event: result\n"
                                 + "data: 3\n\n");
 
-        var lines = ask(to("/tests/count").header("accept", "application/x-ndjson"));
+        var lines = send(request("/tests/count").header("accept", "application/x-ndjson"));
         assertThat(lines.body()).isEqualTo("1\n2\n3\n");
         assertThat(get("/tests/count").body()).isEqualTo("3");
     }
 
     @Test
-    void theCallEndsWhenTheClientLeaves() throws Exception {
+    void cancelsCallWhenClientDisconnects() throws Exception {
         workshop.interrupted.clear();
         workshop.details.clear();
-        try (HttpClient leaving = HttpClient.newHttpClient()) {
-            CompletableFuture<HttpResponse<String>> answer =
-                    leaving.sendAsync(to("/tests/never").build(), BodyHandlers.ofString());
-            RouterProcess.patiently().until(() -> !workshop.details.isEmpty());
-            answer.cancel(true);
-            leaving.shutdownNow();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            CompletableFuture<HttpResponse<String>> response =
+                    client.sendAsync(request("/tests/never").build(), BodyHandlers.ofString());
+            RouterProcess.eventually().until(() -> !workshop.details.isEmpty());
+            response.cancel(true);
+            client.shutdownNow();
         }
 
         assertThat(workshop.interrupted.poll(30, TimeUnit.SECONDS)).isNotNull();
     }
 
     @Test
-    void whereARequestCameFromGoesToTheCallee() throws Exception {
+    void propagatesTraceContextAndRequestId() throws Exception {
         String parent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
         workshop.details.clear();
 
-        var answer =
-                ask(
-                        to("/tests/count")
+        var response =
+                send(
+                        request("/tests/count")
                                 .header("traceparent", parent)
                                 .header("x-request-id", "my-request"));
 
-        assertThat(answer.headers().firstValue("x-request-id")).hasValue("my-request");
-        assertThat(answer.headers().firstValue("deprecation")).hasValue("true");
-        RouterProcess.patiently()
+        assertThat(response.headers().firstValue("x-request-id")).hasValue("my-request");
+        assertThat(response.headers().firstValue("deprecation")).hasValue("true");
+        RouterProcess.eventually()
                 .until(
                         () ->
                                 workshop.details.stream()
                                         .anyMatch(
-                                                one ->
-                                                        parent.equals(one.get("_traceparent"))
+                                                details ->
+                                                        parent.equals(details.get("_traceparent"))
                                                                 && "my-request"
                                                                         .equals(
-                                                                                one.get(
+                                                                                details.get(
                                                                                         "_request_id"))));
     }
 
     @Test
-    void aPathWithSecurityAsksWhoItIs() throws Exception {
-        var refused = get("/tests/secret");
+    void securedPathRequiresAuthentication() throws Exception {
+        var rejected = get("/tests/secret");
 
-        assertThat(refused.statusCode()).isEqualTo(401);
-        assertThat(refused.headers().firstValue("www-authenticate"))
+        assertThat(rejected.statusCode()).isEqualTo(401);
+        assertThat(rejected.headers().firstValue("www-authenticate"))
                 .hasValue("Basic realm=\"realm1\"");
     }
 
     @Test
-    void aMethodWithSecurityAsksWhoItIs() throws Exception {
+    void securedMethodRequiresAuthentication() throws Exception {
         assertThat(get("/tests/guarded").statusCode()).isEqualTo(204);
-        assertThat(ask(to("/tests/guarded").DELETE()).statusCode()).isEqualTo(401);
+        assertThat(send(request("/tests/guarded").DELETE()).statusCode()).isEqualTo(401);
     }
 
     @Test
-    void requestsAreForwardedAndTheirAnswersComeAsTheyAre() throws Exception {
-        var answer = ask(to("/tests/up/a%20b?q=1").header("authorization", "Bearer secret"));
-        assertThat(answer.statusCode()).isEqualTo(200);
-        assertThat(answer.headers().firstValue("x-from")).hasValue("upstream");
-        assertThat(answer.body()).isEqualTo("GET /there/a%20b?q=1 null ");
+    void forwardsRequestAndRelaysUpstreamResponse() throws Exception {
+        var response =
+                send(request("/tests/up/a%20b?q=1").header("authorization", "Bearer secret"));
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().firstValue("x-from")).hasValue("upstream");
+        assertThat(response.body()).isEqualTo("GET /there/a%20b?q=1 null ");
 
         assertThat(post("/tests/up/long", "application/json", "{\"a\":1}").body())
                 .isEqualTo("POST /there/long null {\"a\":1}".repeat(10_000));
@@ -587,17 +589,17 @@ class GatewayIT {
     }
 
     @Test
-    void aBodyIsForwardedWhileItComes() throws Exception {
+    void streamsRequestBodyUpstream() throws Exception {
         uploads.drainPermits();
         try (var body = new SubmissionPublisher<ByteBuffer>()) {
             HttpRequest request =
-                    to("/tests/uploads")
+                    request("/tests/uploads")
                             .header("content-type", "application/octet-stream")
                             .POST(BodyPublishers.fromPublisher(body))
                             .build();
-            CompletableFuture<HttpResponse<String>> answer =
+            CompletableFuture<HttpResponse<String>> response =
                     http.sendAsync(request, BodyHandlers.ofString());
-            RouterProcess.patiently().until(body::hasSubscribers);
+            RouterProcess.eventually().until(body::hasSubscribers);
 
             body.submit(ByteBuffer.allocate(1000));
             assertThat(uploads.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
@@ -606,34 +608,34 @@ class GatewayIT {
             }
             body.close();
 
-            assertThat(answer.get(60, TimeUnit.SECONDS).body()).isEqualTo("5001000");
+            assertThat(response.get(60, TimeUnit.SECONDS).body()).isEqualTo("5001000");
         }
-        var whole =
-                ask(
-                        to("/tests/uploads")
+        var fixedLength =
+                send(
+                        request("/tests/uploads")
                                 .header("content-type", "application/octet-stream")
                                 .POST(BodyPublishers.ofByteArray(new byte[2_000_000])));
-        assertThat(whole.body()).isEqualTo("2000000");
+        assertThat(fixedLength.body()).isEqualTo("2000000");
     }
 
     @Test
-    void whoAsksTooOftenIsToldWhenToComeAgain() throws Exception {
+    void rateLimitsWithRetryAfter() throws Exception {
         assertThat(get("/limits/few").headers().firstValue("ratelimit").orElseThrow())
                 .startsWith("\"default\";r=1;t=");
         assertThat(get("/limits/few").statusCode()).isEqualTo(200);
 
-        var refused = get("/limits/few");
+        var rejected = get("/limits/few");
 
-        assertThat(refused.statusCode()).isEqualTo(429);
-        assertThat(refused.headers().firstValue("ratelimit-policy"))
+        assertThat(rejected.statusCode()).isEqualTo(429);
+        assertThat(rejected.headers().firstValue("ratelimit-policy"))
                 .hasValue("\"default\";q=2;w=3600");
-        assertThat(Long.parseLong(refused.headers().firstValue("retry-after").orElseThrow()))
+        assertThat(Long.parseLong(rejected.headers().firstValue("retry-after").orElseThrow()))
                 .isBetween(1L, 1800L);
     }
 
     @Test
-    void whatFailsIsAskedByNoOperationForAWhile() throws Exception {
-        String guarded =
+    void sharesCircuitBreakerAcrossOperationsOfUpstream() throws Exception {
+        String spec =
                 """
                 {"id": "com.example.guarded", "realm_uri": "realm1",
                   "defaults": {"circuit_breaker": {"failures": 2, "pause_ms": 3600000}},
@@ -646,14 +648,14 @@ class GatewayIT {
                       "procedure": "com.example.{{request.bindings.procedure}}"}}}}}}}
                 """
                         .replace("UPSTREAM", "http://127.0.0.1:" + upstream.getAddress().getPort());
-        admin.done("POST", "/api_specs", Json.read(guarded.getBytes(StandardCharsets.UTF_8)));
+        admin.sendOk("POST", "/api_specs", Json.read(spec.getBytes(StandardCharsets.UTF_8)));
 
         assertThat(get("/guarded/one/broken").statusCode()).isEqualTo(500);
         assertThat(get("/guarded/other/broken").statusCode()).isEqualTo(500);
 
-        var spared = get("/guarded/one/broken");
-        assertThat(spared.statusCode()).isEqualTo(503);
-        assertThat(spared.headers().firstValue("retry-after")).isPresent();
+        var shortCircuited = get("/guarded/one/broken");
+        assertThat(shortCircuited.statusCode()).isEqualTo(503);
+        assertThat(shortCircuited.headers().firstValue("retry-after")).isPresent();
         assertThat(get("/guarded/other/well").statusCode()).isEqualTo(503);
         for (int i = 0; i < 3; i++) {
             assertThat(get("/guarded/missing").statusCode()).isEqualTo(501);
@@ -662,7 +664,7 @@ class GatewayIT {
     }
 
     @Test
-    void anAnswerThatHoldsIsKeptAndKnownAgain() throws Exception {
+    void cachesResponseAndRevalidatesEtag() throws Exception {
         var first = get("/limits/kept");
         String tag = first.headers().firstValue("etag").orElseThrow();
 
@@ -671,62 +673,62 @@ class GatewayIT {
         assertThat(get("/limits/kept").headers().firstValue("x-request-id"))
                 .isNotEqualTo(first.headers().firstValue("x-request-id"));
         assertThat(first.headers().allValues("vary")).contains("origin");
-        var known = ask(to("/limits/kept").header("if-none-match", tag));
-        assertThat(known.statusCode()).isEqualTo(304);
-        assertThat(known.body()).isEmpty();
+        var notModified = send(request("/limits/kept").header("if-none-match", tag));
+        assertThat(notModified.statusCode()).isEqualTo(304);
+        assertThat(notModified.body()).isEmpty();
     }
 
     @Test
-    void aBodyIsCheckedAgainstItsSchema() throws Exception {
-        var refused = post("/limits/checked", "application/json", "{\"nam\": 1}");
+    void validatesBodyAgainstSchema() throws Exception {
+        var rejected = post("/limits/checked", "application/json", "{\"nam\": 1}");
 
-        assertThat(refused.statusCode()).isEqualTo(400);
-        assertThat(refused.headers().firstValue("content-type"))
+        assertThat(rejected.statusCode()).isEqualTo(400);
+        assertThat(rejected.headers().firstValue("content-type"))
                 .hasValue("application/problem+json");
-        assertThat(((Map<?, ?>) json(refused)).get("errors").toString()).contains("name");
+        assertThat(((Map<?, ?>) json(rejected)).get("errors").toString()).contains("name");
         assertThat(post("/limits/checked", "application/json", "{\"name\": 1}").statusCode())
                 .isEqualTo(200);
-        var deleted = ask(to("/limits/checked").DELETE());
+        var deleted = send(request("/limits/checked").DELETE());
         assertThat(deleted.statusCode()).isEqualTo(200);
         assertThat(deleted.body()).isNotEmpty();
     }
 
     @Test
-    void anApiDescribesItselfAsOthersUnderstand() throws Exception {
+    void servesValidOpenApiDocument() throws Exception {
         for (String path : List.of("/workshop/openapi.json", "/limits/openapi.json")) {
             String document = get(path).body();
 
-            SwaggerParseResult read = new OpenAPIV3Parser().readContents(document);
+            SwaggerParseResult parsed = new OpenAPIV3Parser().readContents(document);
 
-            assertThat(read.getMessages()).isEmpty();
-            assertThat(read.getOpenAPI().getPaths()).isNotEmpty();
+            assertThat(parsed.getMessages()).isEmpty();
+            assertThat(parsed.getOpenAPI().getPaths()).isNotEmpty();
             assertThat(document).doesNotContain("x-wamp");
         }
     }
 
     @Test
-    void whatAnApiSaysOfItselfHoldsForGoodRequestsAndBadOnes() throws Exception {
+    void responsesConformToOpenApiDocument() throws Exception {
         String server = "http://127.0.0.1:" + router.port("http-public");
         for (String path : List.of("/workshop/openapi.json", "/tests/openapi.json")) {
             var check = new OpenApiCheck(http, server, (Map<?, ?>) json(get(path)));
 
-            assertThat(check.faults("/never")).isEmpty();
-            assertThat(check.asked()).isGreaterThan(30);
+            assertThat(check.findViolations("/never")).isEmpty();
+            assertThat(check.requestCount()).isGreaterThan(30);
         }
     }
 
     @Test
-    void eachVersionGetsItsShareAndThoseWhoAskForIt() throws Exception {
+    void selectsVersionByWeightOrHeader() throws Exception {
         assertThat(get("/limits/version").body()).isEqualTo("100");
-        assertThat(ask(to("/limits/version").header("x-version", "1")).body()).isEqualTo("0");
+        assertThat(send(request("/limits/version").header("x-version", "1")).body()).isEqualTo("0");
     }
 
     @Test
-    void aUserGetsInForAsLongAsItsPasswordIsRight() throws Exception {
+    void rejectsOldPasswordAfterChange() throws Exception {
         Map<String, Object> joe = Map.of("username", "joe", "password", "first secret");
         Map<String, Object> source =
                 Map.of("usernames", "all", "authmethod", "password", "cidr", "127.0.0.0/8");
-        admin.done(
+        admin.sendOk(
                 "POST",
                 "/realms",
                 Map.of(
@@ -734,23 +736,24 @@ class GatewayIT {
                         "authmethods", List.of("password"),
                         "users", List.of(joe),
                         "sources", List.of(source)));
-        admin.done("POST", "/api_specs", people());
+        admin.sendOk("POST", "/api_specs", peopleSpec());
 
-        var answer = ask(as("joe:first secret"));
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.body()).isEqualTo("\"joe\"");
-        assertThat(ask(as("joe:second secret")).statusCode()).isEqualTo(401);
+        var response = send(requestAs("joe:first secret"));
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        assertThat(response.body()).isEqualTo("\"joe\"");
+        assertThat(send(requestAs("joe:second secret")).statusCode()).isEqualTo(401);
 
-        admin.done(
+        admin.sendOk(
                 "POST",
                 "/realms/com.people/users/joe/change_password",
                 Map.of("password", "second secret"));
-        RouterProcess.patiently().until(() -> ask(as("joe:first secret")).statusCode() == 401);
-        assertThat(ask(as("joe:second secret")).statusCode()).isEqualTo(200);
+        RouterProcess.eventually()
+                .until(() -> send(requestAs("joe:first secret")).statusCode() == 401);
+        assertThat(send(requestAs("joe:second secret")).statusCode()).isEqualTo(200);
     }
 
-    private static HttpRequest.Builder as(String user) {
-        return to("/people/me").header("authorization", basic(user));
+    private static HttpRequest.Builder requestAs(String user) {
+        return request("/people/me").header("authorization", basic(user));
     }
 
     private static String basic(String user) {
@@ -758,7 +761,7 @@ class GatewayIT {
         return "Basic " + Base64.getEncoder().encodeToString(pair);
     }
 
-    private static Map<String, Object> people() {
+    private static Map<String, Object> peopleSpec() {
         Map<String, Object> get =
                 Map.of(
                         "action",
@@ -783,34 +786,35 @@ class GatewayIT {
     }
 
     @Test
-    void aSpecificationInTheMannerOfBondyServesThoseWhoHaveATokenOfIts() throws Exception {
-        admin.done("POST", "/realms", Json.read(MARKET_REALM.getBytes(StandardCharsets.UTF_8)));
-        admin.done("POST", "/api_specs", Json.read(MARKET.getBytes(StandardCharsets.UTF_8)));
+    void servesBondySpecWithOAuthTokens() throws Exception {
+        admin.sendOk("POST", "/realms", Json.read(MARKET_REALM.getBytes(StandardCharsets.UTF_8)));
+        admin.sendOk("POST", "/api_specs", Json.read(MARKET.getBytes(StandardCharsets.UTF_8)));
         HttpRequest.Builder login =
-                to("/oauth/token")
+                request("/oauth/token")
                         .header("authorization", basic("app:app secret"))
                         .header("content-type", "application/x-www-form-urlencoded")
                         .POST(
                                 BodyPublishers.ofString(
                                         "grant_type=password&username=jane&password=long+secret"));
-        try (Workshop market = Workshop.open(router.port("rawsocket-default"), "com.market")) {
-            var granted = ask(login);
-            assertThat(granted.statusCode()).as(granted.body()).isEqualTo(200);
-            String token = "Bearer " + ((Map<?, ?>) json(granted)).get("access_token");
+        try (WorkshopService market =
+                WorkshopService.open(router.port("rawsocket-default"), "com.market")) {
+            var tokenResponse = send(login);
+            assertThat(tokenResponse.statusCode()).as(tokenResponse.body()).isEqualTo(200);
+            String token = "Bearer " + ((Map<?, ?>) json(tokenResponse)).get("access_token");
 
-            var sold =
-                    ask(
-                            to("/market/item")
+            var created =
+                    send(
+                            request("/market/item")
                                     .header("authorization", token)
                                     .header("content-type", "application/json")
                                     .POST(
                                             BodyPublishers.ofString(
                                                     "{\"name\": \"saw\", \"shelf\": \"B\"}")));
-            assertThat(sold.statusCode()).as(sold.body()).isEqualTo(200);
-            var shown = ask(to("/v1.0/market/item/saw").header("authorization", token));
-            assertThat(json(shown)).isEqualTo(Map.of("name", "saw", "shelf", "B"));
-            assertThat(shown.headers().firstValue("access-control-max-age")).hasValue("86400");
-            var missing = ask(to("/market/item/hammer").header("authorization", token));
+            assertThat(created.statusCode()).as(created.body()).isEqualTo(200);
+            var fetched = send(request("/v1.0/market/item/saw").header("authorization", token));
+            assertThat(json(fetched)).isEqualTo(Map.of("name", "saw", "shelf", "B"));
+            assertThat(fetched.headers().firstValue("access-control-max-age")).hasValue("86400");
+            var missing = send(request("/market/item/hammer").header("authorization", token));
             assertThat(missing.statusCode()).isEqualTo(404);
             assertThat(missing.body()).contains("com.example.error.not_found");
             assertThat(get("/market/item/saw").statusCode()).isEqualTo(401);
@@ -819,8 +823,8 @@ class GatewayIT {
     }
 
     @Test
-    void noRequestFailsWhileItsApiIsLoadedAgain() throws Exception {
-        var answers = new ArrayList<Integer>();
+    void servesRequestsDuringReload() throws Exception {
+        var statuses = new ArrayList<Integer>();
         var load =
                 CompletableFuture.runAsync(
                         () -> {
@@ -829,15 +833,15 @@ class GatewayIT {
                             }
                         });
         while (!load.isDone()) {
-            answers.add(get("/reloaded").statusCode());
+            statuses.add(get("/reloaded").statusCode());
         }
         load.join();
 
-        assertThat(answers).isNotEmpty().containsOnly(200, 404);
+        assertThat(statuses).isNotEmpty().containsOnly(200, 404);
         assertThat(
-                        answers.subList(
-                                answers.indexOf(200) < 0 ? 0 : answers.indexOf(200),
-                                answers.size()))
+                        statuses.subList(
+                                statuses.indexOf(200) < 0 ? 0 : statuses.indexOf(200),
+                                statuses.size()))
                 .doesNotContain(404);
         assertThat(get("/reloaded").body()).isEqualTo("9");
     }
@@ -846,7 +850,7 @@ class GatewayIT {
         var spec = new LinkedHashMap<String, Object>();
         spec.put("id", "com.example.reloaded");
         spec.put("realm_uri", "realm1");
-        Map<String, Object> answer =
+        Map<String, Object> operation =
                 Map.of(
                         "action",
                         Map.of("type", "static"),
@@ -860,9 +864,9 @@ class GatewayIT {
                                 "base_path",
                                 "/",
                                 "paths",
-                                Map.of("/reloaded", Map.of("get", answer)))));
+                                Map.of("/reloaded", Map.of("get", operation)))));
         try {
-            assertThat(admin.ask("POST", "/api_specs", ADMIN, spec).statusCode()).isEqualTo(201);
+            assertThat(admin.send("POST", "/api_specs", ADMIN, spec).statusCode()).isEqualTo(201);
         } catch (IOException | InterruptedException e) {
             throw new IllegalStateException(e);
         }

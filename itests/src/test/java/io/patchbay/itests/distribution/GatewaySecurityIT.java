@@ -1,11 +1,11 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Caller;
-import io.patchbay.testkit.TestIdentity;
+import io.patchbay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,7 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 
-/** Paths of an API that ask for a key, for a certificate or for the cookie of a login. */
+/** Tests gateway paths secured by an API key, a client certificate or a login cookie. */
 class GatewaySecurityIT {
     private static final String REALM = "com.shop";
     private static final String REALMS =
@@ -43,7 +43,10 @@ class GatewaySecurityIT {
                   "match": "prefix"}]}]
             """;
 
-    /** Each path tells who asks. Realms are the same whatever the case of their letters. */
+    /**
+     * Each path returns the caller's authid. The realm URI is in mixed case to show that case is
+     * ignored.
+     */
     private static final String API =
             """
             {"id": "com.shop.api", "realm_uri": "com.Shop",
@@ -68,23 +71,26 @@ class GatewaySecurityIT {
 
     private static RouterProcess router;
 
-    /** By whom their certificates name; that of the router is none that it takes from clients. */
+    /**
+     * Clients by certificate name. The empty name uses the router's own certificate, which is not
+     * trusted for clients.
+     */
     private static Map<String, HttpClient> clients = Map.of();
 
     @BeforeAll
     static void start() throws Exception {
-        TestIdentity server = TestIdentity.create(folder, "router");
-        TestIdentity olga = TestIdentity.create(folder, "olga");
-        TestIdentity nobody = TestIdentity.create(folder, "nobody");
+        TestCertificate server = TestCertificate.create(folder, "router");
+        TestCertificate olga = TestCertificate.create(folder, "olga");
+        TestCertificate unknownUser = TestCertificate.create(folder, "nobody");
         Path authorities = folder.resolve("authorities.crt");
         Files.writeString(
                 authorities,
-                Files.readString(olga.certificate()) + Files.readString(nobody.certificate()));
+                Files.readString(olga.certificate()) + Files.readString(unknownUser.certificate()));
         clients =
                 Map.of(
                         "", client(server, server),
                         "olga", client(olga, server),
-                        "nobody", client(nobody, server));
+                        "nobody", client(unknownUser, server));
         router = RouterProcess.in(folder);
         Files.writeString(router.etc("realms.json"), REALMS);
         Files.writeString(router.etc("apis.json"), API);
@@ -103,18 +109,21 @@ class GatewaySecurityIT {
                         .formatted(server.certificate(), server.key(), authorities),
                 StandardOpenOption.APPEND);
         router.start();
-        // Plug-ins are not waited for when the router says that it is ready.
-        patiently()
+        // The router reports readiness without waiting for plug-ins.
+        eventually()
                 .ignoreExceptions()
                 .untilAsserted(
                         () -> {
-                            assertIs("olga", ask("olga", "GET", "/certificate"));
-                            assertIs("jane", ask("", "GET", "/key", "x-api-key", key()));
-                            assertIs("jane", ask("", "GET", "/page", "cookie", cookie()));
+                            assertAuthenticatedAs("olga", send("olga", "GET", "/certificate"));
+                            assertAuthenticatedAs(
+                                    "jane", send("", "GET", "/key", "x-api-key", issueKey()));
+                            assertAuthenticatedAs(
+                                    "jane", send("", "GET", "/page", "cookie", cookie()));
                         });
     }
 
-    private static HttpClient client(TestIdentity identity, TestIdentity server) throws Exception {
+    private static HttpClient client(TestCertificate identity, TestCertificate server)
+            throws Exception {
         return HttpClient.newBuilder().sslContext(identity.trusting(server)).build();
     }
 
@@ -126,7 +135,7 @@ class GatewaySecurityIT {
         }
     }
 
-    private static HttpResponse<String> ask(
+    private static HttpResponse<String> send(
             String client, String method, String path, String... headers)
             throws IOException, InterruptedException {
         URI uri = URI.create("https://127.0.0.1:" + router.port("http-public") + "/api" + path);
@@ -138,21 +147,21 @@ class GatewaySecurityIT {
         return clients.get(client).send(request.build(), BodyHandlers.ofString());
     }
 
-    private static void assertIs(String user, HttpResponse<String> answer) {
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.body()).isEqualTo("\"" + user + "\"");
+    private static void assertAuthenticatedAs(String user, HttpResponse<String> response) {
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        assertThat(response.body()).isEqualTo("\"" + user + "\"");
     }
 
-    private static void assertRefused(int status, HttpResponse<String> answer) {
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
-        assertThat(answer.headers().firstValue("content-type"))
+    private static void assertRejected(int status, HttpResponse<String> response) {
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+        assertThat(response.headers().firstValue("content-type"))
                 .hasValue("application/problem+json");
-        assertThat(answer.headers().firstValue("www-authenticate").isPresent())
+        assertThat(response.headers().firstValue("www-authenticate").isPresent())
                 .isEqualTo(status == 401);
     }
 
-    /** A ticket for Jane. */
-    private static String key() throws IOException {
+    /** Issues a ticket for Jane. */
+    private static String issueKey() throws IOException {
         try (Caller jane = Caller.join(router.port("rawsocket-default"), REALM, "jane")) {
             return (String) Caller.dict(jane.result("bondy.ticket.issue")).get("ticket");
         }
@@ -164,52 +173,54 @@ class GatewaySecurityIT {
         }
     }
 
-    /** What a browser has after a login. */
+    /** Returns the cookies that a browser sends after a login. */
     private static String cookie() throws IOException {
-        return "bondy_ticket_com.shop=" + key() + "; bondy_csrf_com.shop=abc";
+        return "bondy_ticket_com.shop=" + issueKey() + "; bondy_csrf_com.shop=abc";
     }
 
     @Test
-    void aKeyLetsItsUserInUntilItIsRevoked() throws Exception {
-        String key = key();
+    void acceptsApiKeyUntilRevoked() throws Exception {
+        String key = issueKey();
 
-        assertIs("jane", ask("", "GET", "/key", "x-api-key", key));
-        assertRefused(401, ask("olga", "GET", "/key"));
-        assertRefused(401, ask("", "GET", "/key", "authorization", "Bearer " + key));
-        assertRefused(401, ask("", "GET", "/key", "x-api-key", key, "x-api-key", key));
-        assertRefused(401, ask("", "GET", "/key", "x-api-key", "a.b.c"));
-        assertRefused(401, ask("", "GET", "/key", "x-api-key", key.substring(0, key.length() - 9)));
+        assertAuthenticatedAs("jane", send("", "GET", "/key", "x-api-key", key));
+        assertRejected(401, send("olga", "GET", "/key"));
+        assertRejected(401, send("", "GET", "/key", "authorization", "Bearer " + key));
+        assertRejected(401, send("", "GET", "/key", "x-api-key", key, "x-api-key", key));
+        assertRejected(401, send("", "GET", "/key", "x-api-key", "a.b.c"));
+        assertRejected(
+                401, send("", "GET", "/key", "x-api-key", key.substring(0, key.length() - 9)));
 
         revoke(key);
-        patiently().until(() -> ask("", "GET", "/key", "x-api-key", key).statusCode() == 401);
+        eventually().until(() -> send("", "GET", "/key", "x-api-key", key).statusCode() == 401);
     }
 
     @Test
-    void aCertificateLetsInWhomItNames() throws Exception {
-        assertIs("olga", ask("olga", "GET", "/certificate"));
-        assertRefused(401, ask("nobody", "GET", "/certificate"));
-        assertRefused(401, ask("", "GET", "/certificate"));
-        assertRefused(401, ask("", "GET", "/certificate", "x-api-key", key()));
+    void authenticatesCertificateSubject() throws Exception {
+        assertAuthenticatedAs("olga", send("olga", "GET", "/certificate"));
+        assertRejected(401, send("nobody", "GET", "/certificate"));
+        assertRejected(401, send("", "GET", "/certificate"));
+        assertRejected(401, send("", "GET", "/certificate", "x-api-key", issueKey()));
     }
 
     @Test
-    void theCookieOfALoginLetsItsBrowserIn() throws Exception {
+    void authenticatesLoginCookie() throws Exception {
         String cookie = cookie();
 
-        assertIs("jane", ask("", "GET", "/page", "cookie", cookie));
-        assertIs("jane", ask("", "POST", "/page", "cookie", cookie, "x-csrf-token", "abc"));
-        assertRefused(401, ask("olga", "GET", "/page"));
-        assertRefused(401, ask("", "GET", "/page", "cookie", cookie.replace("shop", "other")));
-        assertRefused(401, ask("", "GET", "/page", "cookie", "bondy_ticket_com.shop=a.b.c"));
+        assertAuthenticatedAs("jane", send("", "GET", "/page", "cookie", cookie));
+        assertAuthenticatedAs(
+                "jane", send("", "POST", "/page", "cookie", cookie, "x-csrf-token", "abc"));
+        assertRejected(401, send("olga", "GET", "/page"));
+        assertRejected(401, send("", "GET", "/page", "cookie", cookie.replace("shop", "other")));
+        assertRejected(401, send("", "GET", "/page", "cookie", "bondy_ticket_com.shop=a.b.c"));
     }
 
     @Test
-    void aPageOfAnotherSiteCannotUseTheCookieToChangeSomething() throws Exception {
+    void rejectsCookiePostWithoutValidCsrfToken() throws Exception {
         String cookie = cookie();
 
-        assertRefused(403, ask("", "POST", "/page", "cookie", cookie));
-        assertRefused(403, ask("", "POST", "/page", "cookie", cookie, "x-csrf-token", "abd"));
-        String without = cookie.replaceFirst("; bondy_csrf.*", "");
-        assertRefused(403, ask("", "POST", "/page", "cookie", without, "x-csrf-token", ""));
+        assertRejected(403, send("", "POST", "/page", "cookie", cookie));
+        assertRejected(403, send("", "POST", "/page", "cookie", cookie, "x-csrf-token", "abd"));
+        String withoutCsrf = cookie.replaceFirst("; bondy_csrf.*", "");
+        assertRejected(403, send("", "POST", "/page", "cookie", withoutCsrf, "x-csrf-token", ""));
     }
 }

@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.Admin.PASSWORD;
+import static io.patchbay.itests.distribution.AdminClient.PASSWORD;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The commands of the tutorial, as a reader would type them. */
+/** Runs the commands of the tutorial in {@code docs/gateway.md}. */
 class GatewayTutorialIT {
     private static final Path PAGE =
             Path.of(System.getProperty("patchbay.distribution")).resolve("docs/gateway.md");
@@ -24,21 +24,21 @@ class GatewayTutorialIT {
     @TempDir private Path folder;
 
     @Test
-    void whoFollowsTheTutorialHasAServedApi() throws Exception {
+    void tutorialCommandsProduceDocumentedOutput() throws Exception {
         try (RouterProcess router =
-                RouterProcess.in(folder).with("PATCHBAY_ADMIN_PASSWORD", PASSWORD).start()) {
-            Admin admin = Admin.of(router);
-            RouterProcess.patiently()
-                    .until(() -> admin.ask("GET", "/api_specs").statusCode() == 200);
+                RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", PASSWORD).start()) {
+            AdminClient admin = AdminClient.of(router);
+            RouterProcess.eventually()
+                    .until(() -> admin.send("GET", "/api_specs").statusCode() == 200);
             Matcher blocks = BLOCK.matcher(Files.readString(PAGE));
-            String printed = "";
+            String output = "";
             int compared = 0;
             while (blocks.find()) {
                 if (blocks.group(1).equals("text")) {
-                    assertThat(printed).contains(blocks.group(2).strip());
+                    assertThat(output).contains(blocks.group(2).strip());
                     compared++;
                 } else if (!blocks.group(2).contains("bin/patchbay start")) {
-                    printed = run(blocks.group(2), router);
+                    output = run(blocks.group(2), router);
                 }
             }
             assertThat(compared).isEqualTo(2);
@@ -47,15 +47,14 @@ class GatewayTutorialIT {
 
     private String run(String commands, RouterProcess router)
             throws IOException, InterruptedException {
-        String here =
+        String script =
                 commands.replace("127.0.0.1:18080", "127.0.0.1:" + router.port("http-public"))
                         .replace("127.0.0.1:18081", "127.0.0.1:" + router.port("http-admin"));
-        var builder = new ProcessBuilder("bash", "-euc", here).directory(folder.toFile());
+        var builder = new ProcessBuilder("bash", "-euc", script).directory(folder.toFile());
         builder.environment().put("PATCHBAY_ADMIN_PASSWORD", PASSWORD);
         Process process = builder.redirectErrorStream(true).start();
-        String printed =
-                new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as("%s%n%s", commands, printed).isZero();
-        return printed;
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as("%s%n%s", commands, output).isZero();
+        return output;
     }
 }

@@ -1,11 +1,11 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import io.patchbay.itests.client.Caller;
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
-import io.patchbay.itests.client.RawSocketLink;
+import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 
 import java.io.IOException;
@@ -16,14 +16,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A callee that greets whoever calls, until its router goes. */
+/** A callee that returns "hello" to every call until its connection closes. */
 final class Greeter {
     static final String PROCEDURE = "com.example.greet";
 
     private Greeter() {}
 
     /**
-     * @param user whom the realm trusts, or {@code anonymous}
+     * Joins a realm and registers the procedure.
+     *
+     * @param user an authid for the {@code trust} method, or {@code anonymous}
      */
     static void join(int port, String realm, String user) throws IOException {
         var details = new HashMap<String, Object>(Map.of("roles", Map.of("callee", Map.of())));
@@ -31,7 +33,8 @@ final class Greeter {
             details.put("authmethods", List.of("trust"));
             details.put("authid", user);
         }
-        Client client = Client.on(RawSocketLink.connect(port, Format.JSON), Format.JSON);
+        Client client =
+                Client.wrap(RawSocketClientConnection.connect(port, Format.JSON), Format.JSON);
         client.send(Wamp.HELLO, realm, details);
         client.expect(Wamp.WELCOME);
         client.register(PROCEDURE);
@@ -47,16 +50,16 @@ final class Greeter {
                 }
                 client.send(Wamp.YIELD, message.get(1), Map.of(), List.of("hello"));
             } catch (SocketTimeoutException e) {
-                // nobody called for a while
+                // Idle; keep waiting for calls.
             } catch (IOException e) {
                 return;
             }
         }
     }
 
-    /** Waits until calls get through. */
+    /** Waits until a call to the procedure succeeds. */
     static void await(Caller caller) {
-        patiently().until(() -> caller.call(PROCEDURE).args().equals(List.of("hello")));
+        eventually().until(() -> caller.call(PROCEDURE).args().equals(List.of("hello")));
     }
 
     static int freePort() throws IOException {

@@ -1,14 +1,14 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
+import io.patchbay.itests.client.HandshakeFailedException;
 import io.patchbay.itests.client.PluginJar;
-import io.patchbay.itests.client.Refused;
 import io.patchbay.itests.client.Wamp;
 
 import org.junit.jupiter.api.AfterAll;
@@ -25,8 +25,8 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
 /**
- * An operator's changes, by file operations alone, to a router that runs. Each test has a session
- * that must not notice.
+ * Tests deployment and reconfiguration of a running router through file changes alone. Each test
+ * keeps an unrelated session open, which must not be affected.
  */
 class HotDeployByFilesIT {
     private static final String CBOR = "io.patchbay.serializer.cbor";
@@ -38,7 +38,7 @@ class HotDeployByFilesIT {
 
     private static RouterProcess router;
 
-    private Client bystander;
+    private Client unaffected;
     private int port;
 
     @BeforeAll
@@ -56,76 +56,79 @@ class HotDeployByFilesIT {
     @BeforeEach
     void join() throws IOException {
         port = router.port("rawsocket-default");
-        bystander = Client.overRawSocket(port, Format.MSGPACK);
+        unaffected = Client.overRawSocket(port, Format.MSGPACK);
         router.markLog();
     }
 
     @AfterEach
-    void bystanderHasNotNoticed() throws IOException {
-        bystander.callItself();
-        bystander.close();
+    void assertOtherSessionUnaffected() throws IOException {
+        unaffected.assertSelfCall();
+        unaffected.close();
     }
 
     @Test
-    void aSerializerComesChangesAndGoesWithItsJar() throws Exception {
+    void undeploysDeploysAndUpdatesSerializer() throws Exception {
         try (var user = Client.overRawSocket(port, Format.CBOR)) {
             router.undeploy(CBOR);
             user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
         }
         assertThatThrownBy(() -> Client.overRawSocket(port, Format.CBOR))
                 .isInstanceOfSatisfying(
-                        Refused.class, refused -> assertThat(refused.code()).isEqualTo(1));
+                        HandshakeFailedException.class,
+                        failure -> assertThat(failure.code()).isEqualTo(1));
 
         router.deploy(CBOR);
-        try (var user = joinOnceItIsThere(() -> Client.overRawSocket(port, Format.CBOR))) {
-            user.callItself();
+        try (var user = joinWhenAvailable(() -> Client.overRawSocket(port, Format.CBOR))) {
+            user.assertSelfCall();
             byte[] changed = PluginJar.withVersion(router.shipped(CBOR), "0.2.0");
             Files.write(router.deployed(CBOR), changed);
             user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
         }
-        try (var user = joinOnceItIsThere(() -> Client.overRawSocket(port, Format.CBOR))) {
-            user.callItself();
+        try (var user = joinWhenAvailable(() -> Client.overRawSocket(port, Format.CBOR))) {
+            user.assertSelfCall();
         }
     }
 
-    private static Client joinOnceItIsThere(Callable<Client> join) {
-        return patiently().ignoreExceptionsInstanceOf(Refused.class).until(join, client -> true);
+    private static Client joinWhenAvailable(Callable<Client> join) {
+        return eventually()
+                .ignoreExceptionsInstanceOf(HandshakeFailedException.class)
+                .until(join, client -> true);
     }
 
     @Test
-    void aTransportComesChangesAndGoesWithItsJar() throws Exception {
+    void undeploysDeploysAndUpdatesTransport() throws Exception {
         int webSocket = router.port("http-public");
         try (var user = Client.overWebSocket(webSocket, Format.JSON)) {
             router.undeploy(WEB_SOCKET);
             user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
         }
-        patiently() // the port is still open for the other transports
+        eventually() // the port is still open for the other transports
                 .untilAsserted(
                         () ->
                                 assertThatThrownBy(
                                                 () -> Client.overWebSocket(webSocket, Format.JSON))
-                                        .isInstanceOf(Refused.class));
+                                        .isInstanceOf(HandshakeFailedException.class));
 
         router.deploy(WEB_SOCKET);
-        try (var user = joinOnceItIsThere(() -> Client.overWebSocket(webSocket, Format.JSON))) {
-            user.callItself();
+        try (var user = joinWhenAvailable(() -> Client.overWebSocket(webSocket, Format.JSON))) {
+            user.assertSelfCall();
             byte[] changed = PluginJar.withVersion(router.shipped(WEB_SOCKET), "0.2.0");
             Files.write(router.deployed(WEB_SOCKET), changed);
             user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
         }
-        try (var user = joinOnceItIsThere(() -> Client.overWebSocket(webSocket, Format.JSON))) {
-            user.callItself();
+        try (var user = joinWhenAvailable(() -> Client.overWebSocket(webSocket, Format.JSON))) {
+            user.assertSelfCall();
         }
     }
 
     @Test
-    void aListenerMovesWithItsFileAndNoOtherDoes() throws Exception {
+    void rebindsOnlyReconfiguredListener() throws Exception {
         Files.writeString(router.etc(SECOND_CFG), "host = 127.0.0.1\nport = 0\n");
         router.awaitLog("rawsocket-second listens on");
         int first = router.port("rawsocket-second");
         router.markLog();
         try (var user = Client.overRawSocket(first, Format.JSON)) {
-            user.callItself();
+            user.assertSelfCall();
             Files.writeString(router.etc(SECOND_CFG), "host = 0.0.0.0\nport = 0\n");
             user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
         }
@@ -136,7 +139,7 @@ class HotDeployByFilesIT {
                 .isInstanceOf(ConnectException.class);
 
         Files.delete(router.etc(SECOND_CFG));
-        patiently()
+        eventually()
                 .untilAsserted(
                         () ->
                                 assertThatThrownBy(() -> Client.overRawSocket(second, Format.JSON))
@@ -146,20 +149,20 @@ class HotDeployByFilesIT {
     }
 
     @Test
-    void aLimitChangesWithoutEndingSessions() throws Exception {
-        String good = Files.readString(router.etc(RAW_SOCKET_CFG));
+    void changesLimitWithoutClosingSessions() throws Exception {
+        String original = Files.readString(router.etc(RAW_SOCKET_CFG));
 
-        Files.writeString(router.etc(RAW_SOCKET_CFG), good + "\nmessage.limit.bytes = 1024\n");
-        patiently().until(() -> Handshakes.lengthNibble(port) == 1);
+        Files.writeString(router.etc(RAW_SOCKET_CFG), original + "\nmessage.limit.bytes = 1024\n");
+        eventually().until(() -> Handshakes.lengthNibble(port) == 1);
 
-        bystander.callItself();
-        Files.writeString(router.etc(RAW_SOCKET_CFG), good);
-        patiently().until(() -> Handshakes.lengthNibble(port) == 15);
+        unaffected.assertSelfCall();
+        Files.writeString(router.etc(RAW_SOCKET_CFG), original);
+        eventually().until(() -> Handshakes.lengthNibble(port) == 15);
     }
 
     @Test
-    void aBadValueIsToldAndTheFormerConfigurationStays() throws Exception {
-        String good = Files.readString(router.etc(RAW_SOCKET_CFG));
+    void logsInvalidListenerSettingAndKeepsConfiguration() throws Exception {
+        String original = Files.readString(router.etc(RAW_SOCKET_CFG));
 
         Files.writeString(router.etc(RAW_SOCKET_CFG), "host = 127.0.0.1\nport = seventy\n");
 
@@ -168,30 +171,35 @@ class HotDeployByFilesIT {
                 RAW_SOCKET_CFG,
                 "port",
                 "seventy",
-                "expected a whole number",
-                "configuration stays in force");
+                "expected an integer",
+                "keeping the previous configuration");
         Client.overRawSocket(port, Format.JSON).close();
-        Files.writeString(router.etc(RAW_SOCKET_CFG), good);
+        Files.writeString(router.etc(RAW_SOCKET_CFG), original);
     }
 
     @Test
-    void aBadRealmFileIsToldAndTheRealmsStay() throws Exception {
-        String good = Files.readString(router.etc("realms.json"));
+    void logsInvalidRealmFileAndKeepsRealms() throws Exception {
+        String original = Files.readString(router.etc("realms.json"));
 
         Files.writeString(
-                router.etc("realms.json"), good.replace("127.0.0.0/8", "127.0.0.0/eight"));
+                router.etc("realms.json"), original.replace("127.0.0.0/8", "127.0.0.0/eight"));
 
         router.awaitLog(
-                "ERROR", "realms.json", "cidr", "127.0.0.0/eight", "expected", "realms stay");
+                "ERROR",
+                "realms.json",
+                "cidr",
+                "127.0.0.0/eight",
+                "expected",
+                "realms are unchanged");
         Client.overRawSocket(port, Format.JSON).close();
 
         router.markLog();
-        Files.writeString(router.etc("realms.json"), good);
+        Files.writeString(router.etc("realms.json"), original);
         router.awaitLog("realms.json", "[realm1]");
     }
 
     @Test
-    void aBadCoreValueIsToldAndTheFormerConfigurationStays() throws Exception {
+    void logsInvalidCoreSettingAndKeepsConfiguration() throws Exception {
         Files.writeString(router.etc("io.patchbay.core.cfg"), "hello.timeout.ms = soon\n");
 
         router.awaitLog("ERROR", "io.patchbay.core.cfg", "hello.timeout.ms", "soon", "expected");
@@ -201,53 +209,55 @@ class HotDeployByFilesIT {
     }
 
     @Test
-    void aBundleThatMissesSomethingIsToldWithWhatItMisses() throws Exception {
-        byte[] lacking =
-                PluginJar.with(
+    void logsUnresolvedBundleRequirement() throws Exception {
+        byte[] unresolvable =
+                PluginJar.withHeader(
                         router.shipped(CBOR),
                         "Import-Package",
                         "com.example.missing;version=\"[1.2,2)\"");
         Path jar = router.deployed("com.example.lacking");
 
-        Files.write(jar, PluginJar.with(lacking, "Bundle-SymbolicName", "com.example.lacking"));
+        Files.write(
+                jar,
+                PluginJar.withHeader(unresolvable, "Bundle-SymbolicName", "com.example.lacking"));
 
         router.awaitLog("ERROR", "com.example.lacking.jar", "com.example.missing", "1.2", "nobody");
         Files.delete(jar);
     }
 
     @Test
-    void aFileThatIsNoJarIsTold() throws Exception {
+    void logsInvalidJar() throws Exception {
         Path jar = router.deployed("broken");
 
         Files.writeString(jar, "This was cut short");
 
-        router.awaitLog("ERROR", "broken.jar", "no bundle");
+        router.awaitLog("ERROR", "broken.jar", "not a bundle");
         Files.delete(jar);
     }
 
     @Test
-    void aJarIsNotTakenBeforeItIsWhole() throws Exception {
+    void deploysJarOnlyWhenFullyWritten() throws Exception {
         byte[] jar = Files.readAllBytes(router.shipped(CBOR));
         router.undeploy(CBOR);
-        patiently()
+        eventually()
                 .untilAsserted(
                         () ->
                                 assertThatThrownBy(() -> Client.overRawSocket(port, Format.CBOR))
-                                        .isInstanceOf(Refused.class));
+                                        .isInstanceOf(HandshakeFailedException.class));
 
         try (var out = Files.newOutputStream(router.deployed(CBOR))) {
             int half = jar.length / 2;
             out.write(jar, 0, half);
             out.flush();
-            router.awaitLog("ERROR", CBOR + ".jar", "no bundle");
+            router.awaitLog("ERROR", CBOR + ".jar", "not a bundle");
             out.write(jar, half, jar.length - half);
         }
 
-        joinOnceItIsThere(() -> Client.overRawSocket(port, Format.CBOR)).close();
+        joinWhenAvailable(() -> Client.overRawSocket(port, Format.CBOR)).close();
     }
 
     @Test
-    void operatorsCanAskHowItIs() throws Exception {
+    void servesHealthAndMetrics() throws Exception {
         assertThat(router.get("/ping").statusCode()).isEqualTo(204);
         assertThat(router.get("/ready").statusCode()).isEqualTo(204);
         assertThat(router.metric("patchbay_sessions")).isGreaterThanOrEqualTo(1);

@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +17,7 @@ import com.sun.net.httpserver.HttpServer;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
-import io.patchbay.itests.client.RawSocketLink;
+import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Map;
 
-/** Clients come in by tokens of an issuer that the shipped router is told of while it runs. */
+/** Tests JWT authentication, including issuers configured at runtime. */
 class JwtIT {
     private static final String ISSUER = "https://id.example.com";
     private static final String REALMS =
@@ -49,15 +49,15 @@ class JwtIT {
         return new ECKeyGenerator(Curve.P_256).keyID(kid).generate();
     }
 
-    /** An issuer that publishes its keys, and tells where they are. */
-    private static HttpServer publishing(ECKey key) throws IOException {
+    /** Starts an issuer that serves a JWKS and an OpenID discovery document. */
+    private static HttpServer startIssuer(ECKey key) throws IOException {
         var server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         serve(server, "/keys", new JWKSet(key.toPublicJWK()).toString());
         serve(
                 server,
                 "/.well-known/openid-configuration",
-                "{\"issuer\":\"%1$s\",\"jwks_uri\":\"%1$s/keys\"}".formatted(root(server)));
+                "{\"issuer\":\"%1$s\",\"jwks_uri\":\"%1$s/keys\"}".formatted(baseUrl(server)));
         server.start();
         return server;
     }
@@ -73,7 +73,7 @@ class JwtIT {
                 });
     }
 
-    private static String root(HttpServer server) {
+    private static String baseUrl(HttpServer server) {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
@@ -96,8 +96,9 @@ class JwtIT {
         return token.serialize();
     }
 
-    private static List<Object> answer(int port, String token) throws IOException {
-        try (Client client = Client.on(RawSocketLink.connect(port, Format.JSON), Format.JSON)) {
+    private static List<Object> authenticate(int port, String token) throws IOException {
+        try (Client client =
+                Client.wrap(RawSocketClientConnection.connect(port, Format.JSON), Format.JSON)) {
             client.send(
                     Wamp.HELLO,
                     "com.acme",
@@ -114,9 +115,9 @@ class JwtIT {
     }
 
     @Test
-    void whoHasATokenOfATrustedIssuerComesInInItsRoles() throws Exception {
+    void acceptsTokenOfTrustedIssuerWithItsRoles() throws Exception {
         ECKey key = key("k1");
-        HttpServer server = publishing(key);
+        HttpServer server = startIssuer(key);
         try (RouterProcess router = RouterProcess.in(folder)) {
             Files.writeString(router.etc("realms.json"), REALMS);
             router.start();
@@ -130,24 +131,25 @@ class JwtIT {
                     realms = com.acme
                     roles.claim = roles
                     """
-                            .formatted(ISSUER, root(server)));
+                            .formatted(ISSUER, baseUrl(server)));
 
-            patiently().until(() -> (long) answer(port, token(key)).get(0) == Wamp.WELCOME);
+            eventually().until(() -> (long) authenticate(port, token(key)).get(0) == Wamp.WELCOME);
 
-            Map<?, ?> welcome = (Map<?, ?>) answer(port, token(key)).get(2);
+            Map<?, ?> welcome = (Map<?, ?>) authenticate(port, token(key)).get(2);
             assertThat(welcome.get("authid")).isEqualTo("joe");
             assertThat(welcome.get("authrole")).isEqualTo("ops");
             assertThat(welcome.get("authmethod")).isEqualTo("jwt");
-            assertThat(answer(port, token(key("k1"))).get(2)).isEqualTo(Wamp.AUTHENTICATION_FAILED);
+            assertThat(authenticate(port, token(key("k1"))).get(2))
+                    .isEqualTo(Wamp.AUTHENTICATION_FAILED);
         } finally {
             server.stop(0);
         }
     }
 
     @Test
-    void anIssuerTellsWhereItsKeysAre() throws Exception {
+    void discoversJwksUrl() throws Exception {
         ECKey key = key("k1");
-        HttpServer server = publishing(key);
+        HttpServer server = startIssuer(key);
         try (RouterProcess router = RouterProcess.in(folder)) {
             Files.writeString(router.etc("realms.json"), REALMS);
             Files.writeString(
@@ -158,14 +160,14 @@ class JwtIT {
                     realms = com.acme
                     roles.claim = roles
                     """
-                            .formatted(root(server)));
+                            .formatted(baseUrl(server)));
             router.start();
             int port = router.port("rawsocket-default");
-            String token = token(key, root(server));
+            String token = token(key, baseUrl(server));
 
-            patiently().until(() -> (long) answer(port, token).get(0) == Wamp.WELCOME);
+            eventually().until(() -> (long) authenticate(port, token).get(0) == Wamp.WELCOME);
 
-            assertThat(answer(port, token(key)).get(2)).isEqualTo(Wamp.AUTHENTICATION_FAILED);
+            assertThat(authenticate(port, token(key)).get(2)).isEqualTo(Wamp.AUTHENTICATION_FAILED);
         } finally {
             server.stop(0);
         }

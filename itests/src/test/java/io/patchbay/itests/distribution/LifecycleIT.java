@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,14 +21,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** How the router starts and ends. */
+/** Tests startup and shutdown of the router. */
 class LifecycleIT {
     private static final String PROCEDURE = "com.example.slow";
 
     @TempDir private Path folder;
 
     @Test
-    void callsInFlightAreAnsweredBeforeTheRouterSaysGoodbyeAndEnds() throws Exception {
+    void drainsCallsBeforeShutdown() throws Exception {
         try (var router = RouterProcess.in(folder).start()) {
             int port = router.port("rawsocket-default");
             try (var callee = Client.overRawSocket(port, Format.MSGPACK);
@@ -53,41 +53,41 @@ class LifecycleIT {
     }
 
     @Test
-    void clientsThatDoNotListenCannotKeepTheRouterFromEnding() throws Exception {
+    void unresponsiveClientsDoNotBlockShutdown() throws Exception {
         try (var router = RouterProcess.in(folder)) {
             Files.writeString(
                     router.etc("io.patchbay.core.cfg"),
                     "shutdown.grace.ms = 500\ngoodbye.timeout.ms = 500\n");
             router.start();
             int port = router.port("rawsocket-default");
-            try (var deaf = Client.overRawSocket(port, Format.MSGPACK);
+            try (var unresponsive = Client.overRawSocket(port, Format.MSGPACK);
                     var caller = Client.overRawSocket(port, Format.JSON)) {
-                deaf.register(PROCEDURE);
+                unresponsive.register(PROCEDURE);
                 caller.request(Wamp.CALL, Map.of(), PROCEDURE);
-                deaf.expect(Wamp.INVOCATION);
+                unresponsive.expect(Wamp.INVOCATION);
 
                 router.terminate();
 
                 assertThat(router.exitCode()).isZero();
-                List<Object> heard = caller.receive();
-                if ((long) heard.get(0) == Wamp.ERROR) {
-                    // That its callee has gone may reach the caller before its own GOODBYE.
-                    heard = caller.receive();
+                List<Object> message = caller.receive();
+                if ((long) message.get(0) == Wamp.ERROR) {
+                    // The ERROR caused by the callee's departure may arrive before GOODBYE.
+                    message = caller.receive();
                 }
-                assertThat(heard.get(0)).isEqualTo(Wamp.GOODBYE);
-                assertThat(heard.get(2)).isEqualTo(Wamp.SYSTEM_SHUTDOWN);
+                assertThat(message.get(0)).isEqualTo(Wamp.GOODBYE);
+                assertThat(message.get(2)).isEqualTo(Wamp.SYSTEM_SHUTDOWN);
             }
         }
     }
 
     @Test
-    void aNodeEndsInOrderThoughAnotherOneIsFrozen() throws Exception {
+    void shutsDownGracefullyWhilePeerIsFrozen() throws Exception {
         try (var frozen = node("n1", "").start();
                 var router = node("n2", "127.0.0.1:" + frozen.port("cluster")).start();
                 var callee = Client.overRawSocket(frozen.port("rawsocket-default"), Format.JSON);
                 var caller = Client.overRawSocket(router.port("rawsocket-default"), Format.JSON)) {
             callee.register(PROCEDURE);
-            patiently().until(() -> isKnown(caller));
+            eventually().until(() -> isRegistered(caller));
             caller.request(Wamp.CALL, Map.of(), PROCEDURE);
             callee.expect(Wamp.INVOCATION);
             String pid = Long.toString(frozen.handle().pid());
@@ -102,56 +102,56 @@ class LifecycleIT {
 
     private RouterProcess node(String name, String seeds) throws IOException {
         return RouterProcess.in(folder.resolve(name))
-                .with("PATCHBAY_NODE_NAME", name)
-                .with("PATCHBAY_CLUSTER_SEEDS", seeds);
+                .withEnv("PATCHBAY_NODE_NAME", name)
+                .withEnv("PATCHBAY_CLUSTER_SEEDS", seeds);
     }
 
-    private static boolean isKnown(Client client) throws IOException {
+    private static boolean isRegistered(Client client) throws IOException {
         client.request(Wamp.CALL, Map.of(), "wamp.registration.match", List.of(PROCEDURE));
         return !((List<?>) client.expect(Wamp.RESULT).get(3)).contains(null);
     }
 
     @Test
-    void itStartsAgainAfterItWasKilled() throws Exception {
+    void restartsAfterKill() throws Exception {
         try (var router = RouterProcess.in(folder).start()) {
             Client.overRawSocket(router.port("rawsocket-default"), Format.JSON).close();
             router.kill();
-            assertThat(run(router, "status", 1)).contains("did not end in order");
+            assertThat(run(router, "status", 1)).contains("did not shut down cleanly");
 
             router.start();
 
             try (var client = Client.overRawSocket(router.port("rawsocket-default"), Format.JSON)) {
-                client.callItself();
+                client.assertSelfCall();
             }
-            assertThat(run(router, "status", 0)).contains("runs as process");
+            assertThat(run(router, "status", 0)).contains("is running as process");
             assertThat(run(router, "run", 1))
                     .contains("in use by process " + router.handle().pid());
         }
     }
 
     @Test
-    void theScriptStartsAndStopsItInTheBackground() throws Exception {
+    void scriptStartsAndStopsDaemon() throws Exception {
         try (var router = RouterProcess.in(folder)) {
             try {
-                assertThat(run(router, "start", 0)).contains("runs as process");
-                assertThat(run(router, "status", 0)).contains("runs as process");
+                assertThat(run(router, "start", 0)).contains("is running as process");
+                assertThat(run(router, "status", 0)).contains("is running as process");
             } finally {
                 assertThat(run(router, "stop", 0)).contains("stopped");
             }
-            assertThat(run(router, "status", 3)).contains("does not run");
+            assertThat(run(router, "status", 3)).contains("is not running");
         }
     }
 
     @Test
-    void theScriptDoesNotWaitForeverForARouterThatIsNotReady() throws Exception {
+    void startScriptTimesOutWhenRouterIsNotReady() throws Exception {
         try (var router = RouterProcess.in(folder)) {
             Files.writeString(router.etc("io.patchbay.store.cfg"), "value.limit.bytes = big\n");
             ProcessBuilder start = router.script("start");
             start.environment().put("PATCHBAY_START_TIMEOUT_S", "1");
             Path console = router.base().resolve("log/console.log");
             try {
-                assertThat(run(router, start, 1)).contains("runs but is not ready after 1 s");
-                patiently()
+                assertThat(run(router, start, 1)).contains("is running but not ready after 1 s");
+                eventually()
                         .untilAsserted(
                                 () ->
                                         assertThat(console)
@@ -165,22 +165,22 @@ class LifecycleIT {
     }
 
     @Test
-    void aBadSettingOfTheLauncherIsToldAndNothingStarts() throws Exception {
+    void failsToStartWithInvalidLauncherSetting() throws Exception {
         try (var router = RouterProcess.in(folder)) {
             Files.writeString(router.etc("patchbay.properties"), "drain.timeout.s = long\n");
 
             assertThat(run(router, "run", 1))
-                    .contains("patchbay.properties", "drain.timeout.s", "long", "whole number");
+                    .contains("patchbay.properties", "drain.timeout.s", "long", "an integer");
         }
     }
 
     @Test
-    void badValuesAtStartAreToldAndCanBeCorrectedWhileItRuns() throws Exception {
+    void becomesReadyAfterInvalidSettingsAreCorrected() throws Exception {
         try (var router = RouterProcess.in(folder)) {
             Path listener = router.etc("io.patchbay.transport.rawsocket-default.cfg");
             Files.writeString(listener, "host = 127.0.0.1\nport = seventy\n");
             Files.writeString(router.etc("io.patchbay.core.cfg"), "hello.timeout.ms = soon\n");
-            router.startInVain();
+            router.startExpectingNotReady();
             router.awaitLog("ERROR", "rawsocket-default.cfg", "port", "seventy", "expected");
             router.awaitLog("ERROR", "core.cfg", "hello.timeout.ms", "soon", "expected");
             assertThat(router.get("/ready").statusCode()).isEqualTo(503);
@@ -194,49 +194,49 @@ class LifecycleIT {
             router.awaitLog("rawsocket-default listens on");
             int port = router.port("rawsocket-default");
             try (var client = Client.overRawSocket(port, Format.JSON)) {
-                client.callItself();
+                client.assertSelfCall();
             }
-            patiently().until(() -> router.get("/ready").statusCode() == 204);
+            eventually().until(() -> router.get("/ready").statusCode() == 204);
             router.awaitLog(" ready in ");
             assertThat(router.base().resolve("data/ready")).exists();
         }
     }
 
     @Test
-    void whatAStartHasTaughtJavaIsUsedByTheNextOnes() throws Exception {
+    void usesAotCacheAtStartup() throws Exception {
         assumeThat(Runtime.version().feature()).isGreaterThanOrEqualTo(25);
-        try (var router = RouterProcess.in(folder, "-Xlog:class+load:file=" + classes())) {
-            ProcessBuilder elsewhere = router.script("version");
-            elsewhere.environment().put("PATCHBAY_HOME", folder.toString());
-            assertThat(run(router, elsewhere, 0)).contains("start not prepared");
-            // The build has told the script to prepare what it has built.
-            assertThat(run(router, "version", 0)).contains("start prepared");
+        try (var router = RouterProcess.in(folder, "-Xlog:class+load:file=" + classLoadLog())) {
+            ProcessBuilder otherHome = router.script("version");
+            otherHome.environment().put("PATCHBAY_HOME", folder.toString());
+            assertThat(run(router, otherHome, 0)).contains("no AOT cache");
+            // The build has already created the AOT cache of the distribution.
+            assertThat(run(router, "version", 0)).contains("AOT cache available");
 
             router.start();
 
-            assertThat(classes())
+            assertThat(classLoadLog())
                     .content()
                     .containsPattern("io.patchbay.core.Router source: shared objects file");
         }
     }
 
-    private Path classes() {
+    private Path classLoadLog() {
         return folder.resolve("classes.txt");
     }
 
-    /** What the script says; it must end with that code. */
-    private static String run(RouterProcess router, String command, int code)
+    /** Runs the script, asserts its exit code and returns its output. */
+    private static String run(RouterProcess router, String command, int exitCode)
             throws IOException, InterruptedException {
-        return run(router, router.script(command), code);
+        return run(router, router.script(command), exitCode);
     }
 
-    private static String run(RouterProcess router, ProcessBuilder script, int code)
+    private static String run(RouterProcess router, ProcessBuilder script, int exitCode)
             throws IOException, InterruptedException {
-        Path output = Files.createTempFile(router.base(), "said", ".txt");
+        Path output = Files.createTempFile(router.base(), "output", ".txt");
         Process process = script.redirectOutput(output.toFile()).start();
-        patiently().until(() -> !process.isAlive());
-        String said = Files.readString(output, StandardCharsets.UTF_8);
-        assertThat(process.exitValue()).as(said).isEqualTo(code);
-        return said;
+        eventually().until(() -> !process.isAlive());
+        String text = Files.readString(output, StandardCharsets.UTF_8);
+        assertThat(process.exitValue()).as(text).isEqualTo(exitCode);
+        return text;
     }
 }

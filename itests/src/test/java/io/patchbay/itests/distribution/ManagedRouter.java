@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,9 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The shipped router with the master realm, whose user {@code admin} may do everything, and the
- * realm {@code com.acme}, where {@code boss} may, {@code limited} may but for what is about users,
- * and {@code guest} may nothing. Anonymous clients are granted all, in both.
+ * A router process with users for management tests. In the master realm, {@code admin} may call
+ * everything. In {@code com.acme}, the operator {@code boss} may call everything, {@code limited}
+ * everything except {@code bondy.user.*}, and {@code guest} has no grants. Both realms grant
+ * anonymous clients {@code wamp.call} on all URIs.
  */
 final class ManagedRouter implements AutoCloseable {
     static final String MASTER = "com.leapsight.bondy";
@@ -52,22 +53,27 @@ final class ManagedRouter implements AutoCloseable {
     }
 
     /**
-     * @param variables of its environment, and their values in turn
+     * Starts the router and waits until management procedures are available.
+     *
+     * @param variables alternating names and values of environment variables
      */
     static ManagedRouter start(Path folder, String... variables) throws IOException {
         RouterProcess process = RouterProcess.in(folder);
         for (int i = 0; i < variables.length; i += 2) {
-            process.with(variables[i], variables[i + 1]);
+            process.withEnv(variables[i], variables[i + 1]);
         }
         Files.writeString(process.etc("realms.json"), REALMS);
         process.start();
         var router = new ManagedRouter(process);
-        patiently().until(router::answers);
+        eventually().until(router::respondsToPing);
         return router;
     }
 
-    /** Plug-ins are not waited for when the router says that it is ready. */
-    private boolean answers() throws IOException {
+    /**
+     * Checks the management plug-in, because the router reports readiness without waiting for
+     * plug-ins.
+     */
+    private boolean respondsToPing() throws IOException {
         try (Caller caller = caller(REALM, "guest")) {
             return caller.call("bondy.ping").error() == null;
         }
@@ -77,7 +83,7 @@ final class ManagedRouter implements AutoCloseable {
         return Caller.join(process.port("rawsocket-default"), realm, user);
     }
 
-    Caller boss() throws IOException {
+    Caller operator() throws IOException {
         return caller(REALM, "boss");
     }
 
@@ -90,16 +96,18 @@ final class ManagedRouter implements AutoCloseable {
     }
 
     /**
-     * @param field the argument or part of it that is named; empty if none is
+     * Asserts that a call fails with the given error URI.
+     *
+     * @param field the argument or field that the error must name; empty to skip this check
      */
-    static void assertRefused(
+    static void assertRejected(
             Caller caller, String error, String field, String procedure, Object... args)
             throws IOException {
-        Caller.Answer answer = caller.call(procedure, args);
-        assertThat(answer.error()).as("%s: %s", procedure, answer).isEqualTo(error);
+        Caller.Response response = caller.call(procedure, args);
+        assertThat(response.error()).as("%s: %s", procedure, response).isEqualTo(error);
         if (!field.isEmpty()) {
-            assertThat(answer.kwargs())
-                    .as("%s: %s", procedure, answer)
+            assertThat(response.kwargs())
+                    .as("%s: %s", procedure, response)
                     .containsEntry("field", field);
         }
     }

@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-/** The tests of management procedures over WAMP. */
+/** Lists the test classes that cover management procedures over WAMP. */
 public final class ManagementTests {
     public static final Class<?>[] ALL = {
         ManagementIT.class,

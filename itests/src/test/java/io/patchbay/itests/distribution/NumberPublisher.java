@@ -19,11 +19,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Publishes numbers to {@code com.example.orders}, each with its remainder by {@link
- * KafkaBroker#KEYS} as key, and remembers which were acknowledged.
+ * Publishes consecutive numbers to {@code com.example.orders}, each keyed by its value modulo
+ * {@link KafkaBroker#KEYS}, and records which were acknowledged.
  */
 final class NumberPublisher implements AutoCloseable {
-    private static final int STEPS_PER_S = 50;
+    private static final int BATCHES_PER_SECOND = 50;
 
     private final List<String> acknowledged = Collections.synchronizedList(new ArrayList<>());
     private final Client client;
@@ -49,8 +49,8 @@ final class NumberPublisher implements AutoCloseable {
     }
 
     /**
-     * Publishes so many in a second, many at once, until so many are acknowledged or the router is
-     * gone.
+     * Starts a thread that publishes {@code rate} events per second in batches, until {@code count}
+     * are acknowledged or the connection closes.
      */
     Thread publishAtRate(int rate, int from, int count) {
         return Thread.ofPlatform()
@@ -59,36 +59,36 @@ final class NumberPublisher implements AutoCloseable {
                             try {
                                 pace(rate, from, from + count);
                             } catch (IOException e) {
-                                // The router is gone: what it did not acknowledge may be lost.
+                                // The router is down; unacknowledged events may be lost.
                             }
                         });
     }
 
     private void pace(int rate, int from, int to) throws IOException {
-        int step = Math.max(1, rate / STEPS_PER_S);
+        int batchSize = Math.max(1, rate / BATCHES_PER_SECOND);
         long due = System.nanoTime();
-        for (int number = from; number < to; number += step) {
+        for (int number = from; number < to; number += batchSize) {
             LockSupport.parkNanos(due - System.nanoTime());
-            due += 1_000_000_000L * step / rate;
-            for (int one = number; one < number + step; one++) {
-                send(one);
+            due += 1_000_000_000L * batchSize / rate;
+            for (int n = number; n < number + batchSize; n++) {
+                send(n);
             }
-            for (int one = number; one < number + step; one++) {
+            for (int n = number; n < number + batchSize; n++) {
                 if (client.receive() == null) {
                     return;
                 }
-                acknowledged.add(Integer.toString(one));
+                acknowledged.add(Integer.toString(n));
             }
         }
     }
 
-    /** Publishes one after another until that is so. */
-    Thread publishUntil(AtomicBoolean isOver) {
+    /** Starts a thread that publishes sequentially until the flag is set. */
+    Thread publishUntil(AtomicBoolean stopped) {
         return Thread.ofVirtual()
                 .start(
                         () -> {
                             try {
-                                for (int n = 0; !isOver.get(); n += 10) {
+                                for (int n = 0; !stopped.get(); n += 10) {
                                     publish(n, 10);
                                 }
                             } catch (IOException e) {
@@ -101,7 +101,7 @@ final class NumberPublisher implements AutoCloseable {
         return acknowledged;
     }
 
-    /** Whether numbers with the same key came in their order, repetitions aside. */
+    /** Asserts that numbers with the same key are in ascending order, ignoring duplicates. */
     static void assertInOrder(List<String> numbers) {
         var last = new HashMap<Integer, Integer>();
         for (String text : new LinkedHashSet<>(numbers)) {

@@ -1,14 +1,14 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
-import io.patchbay.itests.client.RawSocketLink;
+import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
-import io.patchbay.json.InvalidJson;
+import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 
 import org.junit.jupiter.api.AfterAll;
@@ -34,7 +34,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/** Tokens of the shipped router, as programs and people get them over HTTP. */
+/** Tests the HTTP endpoints of the OAuth 2 authorization server. */
 class OAuthIT {
     private static final String REALMS =
             """
@@ -78,7 +78,7 @@ class OAuthIT {
                 router.etc("io.patchbay.login-shop.cfg"), "realm = com.shop\nbase.path = /shop\n");
         Files.writeString(router.etc("apis.json"), API);
         router.start();
-        patiently().until(() -> ask("token", "app:app secret", JANE).statusCode() == 200);
+        eventually().until(() -> post("token", "app:app secret", JANE).statusCode() == 200);
     }
 
     @AfterAll
@@ -94,7 +94,7 @@ class OAuthIT {
                 "http://127.0.0.1:" + router.port("http-public") + "/shop/oauth/" + endpoint);
     }
 
-    private static HttpResponse<String> ask(String endpoint, String client, String form)
+    private static HttpResponse<String> post(String endpoint, String client, String form)
             throws IOException, InterruptedException {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri(endpoint))
@@ -107,38 +107,39 @@ class OAuthIT {
         return http.send(request.build(), BodyHandlers.ofString());
     }
 
-    private static Map<?, ?> json(HttpResponse<String> response) throws InvalidJson {
+    private static Map<?, ?> json(HttpResponse<String> response) throws InvalidJsonException {
         return (Map<?, ?>) Json.read(response.body().getBytes(StandardCharsets.UTF_8));
     }
 
     private static Map<?, ?> tokens(String form) throws Exception {
-        HttpResponse<String> response = ask("token", "app:app secret", form);
+        HttpResponse<String> response = post("token", "app:app secret", form);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         assertThat(response.headers().firstValue("cache-control")).contains("no-store");
         return json(response);
     }
 
     private static boolean isActive(Object token) throws Exception {
-        return json(ask("introspect", "other:app secret", "token=" + token))
+        return json(post("introspect", "other:app secret", "token=" + token))
                 .get("active")
                 .equals(true);
     }
 
     private static String error(String form) throws Exception {
-        HttpResponse<String> response = ask("token", "app:app secret", form);
+        HttpResponse<String> response = post("token", "app:app secret", form);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(400);
         return (String) json(response).get("error");
     }
 
     @Test
-    void aTokenForAPasswordLetsItsUserIn() throws Exception {
+    void passwordGrantTokenAuthenticatesWampSession() throws Exception {
         Map<?, ?> granted = tokens(JANE);
 
         assertThat(granted.get("token_type")).isEqualTo("bearer");
         assertThat(granted.get("scope")).isEqualTo("resource_owners,ops");
         try (Client client =
-                Client.on(
-                        RawSocketLink.connect(router.port("rawsocket-default"), Format.JSON),
+                Client.wrap(
+                        RawSocketClientConnection.connect(
+                                router.port("rawsocket-default"), Format.JSON),
                         Format.JSON)) {
             client.send(
                     Wamp.HELLO,
@@ -154,11 +155,11 @@ class OAuthIT {
     }
 
     @Test
-    void anApiGivesTheTokensThatItTakes() throws Exception {
+    void gatewayApiAcceptsTokensItIssues() throws Exception {
         String api = "http://127.0.0.1:" + router.port("http-public") + "/api/v1";
-        patiently().until(() -> me(api, "").statusCode() == 401);
+        eventually().until(() -> me(api, "").statusCode() == 401);
         byte[] client = "app:app secret".getBytes(StandardCharsets.UTF_8);
-        HttpRequest ask =
+        HttpRequest request =
                 HttpRequest.newBuilder(URI.create(api + "/oauth/token"))
                         .header("content-type", "application/x-www-form-urlencoded")
                         .header(
@@ -166,13 +167,13 @@ class OAuthIT {
                                 "Basic " + Base64.getEncoder().encodeToString(client))
                         .POST(BodyPublishers.ofString(JANE + "&client_device_id=api"))
                         .build();
-        HttpResponse<String> granted = http.send(ask, BodyHandlers.ofString());
+        HttpResponse<String> granted = http.send(request, BodyHandlers.ofString());
         assertThat(granted.statusCode()).as(granted.body()).isEqualTo(200);
 
-        HttpResponse<String> answer = me(api, "Bearer " + json(granted).get("access_token"));
+        HttpResponse<String> response = me(api, "Bearer " + json(granted).get("access_token"));
 
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.body()).contains("jane");
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        assertThat(response.body()).contains("jane");
         assertThat(me(api, "Bearer a.b.c").statusCode()).isEqualTo(401);
     }
 
@@ -186,24 +187,26 @@ class OAuthIT {
     }
 
     @Test
-    void whatATokenSaysCanBeAskedAndEnded() throws Exception {
+    void introspectsAndRevokesToken() throws Exception {
         Map<?, ?> granted = tokens(JANE + "&client_device_id=phone");
         Object token = granted.get("access_token");
 
-        Map<?, ?> told = json(ask("introspect", "other:app secret", "token=" + token));
-        assertThat(told.get("username")).isEqualTo("jane");
-        assertThat(told.get("client_id")).isEqualTo("app");
-        assertThat(((Number) told.get("exp")).longValue() - ((Number) told.get("iat")).longValue())
+        Map<?, ?> introspection = json(post("introspect", "other:app secret", "token=" + token));
+        assertThat(introspection.get("username")).isEqualTo("jane");
+        assertThat(introspection.get("client_id")).isEqualTo("app");
+        assertThat(
+                        ((Number) introspection.get("exp")).longValue()
+                                - ((Number) introspection.get("iat")).longValue())
                 .isEqualTo(((Number) granted.get("expires_in")).longValue());
-        ask("revoke", "other:app secret", "token=" + token);
-        assertThat(isActive(token)).as("after the word of another client").isTrue();
-        assertThat(ask("revoke", "app:app secret", "token=" + token).statusCode()).isEqualTo(200);
+        post("revoke", "other:app secret", "token=" + token);
+        assertThat(isActive(token)).as("after a revocation request from another client").isTrue();
+        assertThat(post("revoke", "app:app secret", "token=" + token).statusCode()).isEqualTo(200);
         assertThat(isActive(token)).isFalse();
         assertThat(isActive("nonsense")).isFalse();
     }
 
     @Test
-    void aClientHasTokensOfItsOwn() throws Exception {
+    void clientCredentialsGrantOmitsRefreshToken() throws Exception {
         Map<?, ?> granted = tokens("grant_type=client_credentials");
 
         assertThat(granted.containsKey("refresh_token")).isFalse();
@@ -211,7 +214,7 @@ class OAuthIT {
     }
 
     @Test
-    void aRefreshTokenThatComesTwiceEndsAll() throws Exception {
+    void refreshTokenReuseRevokesGrant() throws Exception {
         Map<?, ?> first = tokens(JANE + "&client_device_id=tablet");
         String refresh = "grant_type=refresh_token&refresh_token=" + first.get("refresh_token");
 
@@ -222,7 +225,7 @@ class OAuthIT {
         assertThat(isActive(second.get("access_token"))).isFalse();
     }
 
-    private static String authorize(String verifier) throws Exception {
+    private static String authorizeQuery(String verifier) throws Exception {
         byte[] hash =
                 MessageDigest.getInstance("SHA-256")
                         .digest(verifier.getBytes(StandardCharsets.US_ASCII));
@@ -232,23 +235,23 @@ class OAuthIT {
     }
 
     @Test
-    void aUserLogsInOnAPageAndItsClientGetsACode() throws Exception {
-        String asked = authorize(VERIFIER);
+    void completesAuthorizationCodeFlowWithPkce() throws Exception {
+        String query = authorizeQuery(VERIFIER);
         HttpResponse<String> page =
                 http.send(
-                        HttpRequest.newBuilder(uri("authorize?" + asked)).build(),
+                        HttpRequest.newBuilder(uri("authorize?" + query)).build(),
                         BodyHandlers.ofString());
         assertThat(page.statusCode()).isEqualTo(200);
         assertThat(page.body()).contains("type=password", "name=state value=\"a&amp;b\"");
         assertThat(page.headers().firstValue("x-frame-options")).contains("DENY");
 
-        assertThat(ask("authorize", "", asked + "&username=jane&password=no").statusCode())
+        assertThat(post("authorize", "", query + "&username=jane&password=no").statusCode())
                 .isEqualTo(401);
-        HttpResponse<String> back =
-                ask("authorize", "", asked + "&username=jane&password=correct+horse");
+        HttpResponse<String> redirect =
+                post("authorize", "", query + "&username=jane&password=correct+horse");
 
-        assertThat(back.statusCode()).isEqualTo(303);
-        String location = back.headers().firstValue("location").orElseThrow();
+        assertThat(redirect.statusCode()).isEqualTo(303);
+        String location = redirect.headers().firstValue("location").orElseThrow();
         assertThat(location).startsWith("http://localhost:1/back?code=").endsWith("&state=a%26b");
         String code = location.replaceAll(".*code=([^&]*)&.*", "$1");
         String redeem =
@@ -259,7 +262,9 @@ class OAuthIT {
         assertThat(isActive(URLDecoder.decode(code, StandardCharsets.UTF_8))).isFalse();
         Map<?, ?> granted = tokens(redeem + VERIFIER);
         assertThat(isActive(granted.get("access_token"))).isTrue();
-        assertThat(error(redeem + VERIFIER)).as("a second time").isEqualTo("invalid_grant");
+        assertThat(error(redeem + VERIFIER))
+                .as("reused authorization code")
+                .isEqualTo("invalid_grant");
         assertThat(isActive(granted.get("access_token"))).isFalse();
     }
 
@@ -271,16 +276,18 @@ class OAuthIT {
         "client_id=app, client_id=joe, 400, not registered",
         "client_id=app, x=y, 400, 'client_id' is missing",
     })
-    void aLinkThatIsWrong(String part, String instead, int status, String told) throws Exception {
-        String asked = authorize(VERIFIER).replace(part, instead);
+    void rejectsInvalidAuthorizationRequest(
+            String part, String replacement, int status, String expected) throws Exception {
+        String query = authorizeQuery(VERIFIER).replace(part, replacement);
 
         HttpResponse<String> page =
                 http.send(
-                        HttpRequest.newBuilder(uri("authorize?" + asked)).build(),
+                        HttpRequest.newBuilder(uri("authorize?" + query)).build(),
                         BodyHandlers.ofString());
 
         assertThat(page.statusCode()).isEqualTo(status);
-        assertThat(page.headers().firstValue("location").orElse("") + page.body()).contains(told);
+        assertThat(page.headers().firstValue("location").orElse("") + page.body())
+                .contains(expected);
     }
 
     @ParameterizedTest
@@ -293,14 +300,14 @@ class OAuthIT {
         "grant_type=password&grant_type=password, invalid_request",
         "a=b, invalid_request",
     })
-    void aRequestThatIsWrong(String form, String error) throws Exception {
+    void rejectsInvalidTokenRequest(String form, String error) throws Exception {
         assertThat(error(form)).isEqualTo(error);
     }
 
     @ParameterizedTest
     @CsvSource({"app:wrong", "jane:correct horse", "nobody:x", "''"})
-    void whoIsNoClientGetsNothing(String client) throws Exception {
-        HttpResponse<String> response = ask("token", client, JANE);
+    void rejectsInvalidClient(String client) throws Exception {
+        HttpResponse<String> response = post("token", client, JANE);
 
         assertThat(response.statusCode()).isEqualTo(401);
         assertThat(response.headers().firstValue("www-authenticate")).isPresent();
@@ -308,16 +315,16 @@ class OAuthIT {
     }
 
     @Test
-    void anybodyCanCheckTokens() throws Exception {
+    void publishesPublicSigningKeys() throws Exception {
         HttpResponse<String> keys =
                 http.send(HttpRequest.newBuilder(uri("jwks")).build(), BodyHandlers.ofString());
         String token = (String) tokens(JANE).get("access_token");
         byte[] decoded = Base64.getUrlDecoder().decode(token.split("\\.")[0]);
-        String head = new String(decoded, StandardCharsets.UTF_8);
+        String header = new String(decoded, StandardCharsets.UTF_8);
 
         assertThat(keys.statusCode()).isEqualTo(200);
         Map<?, ?> key = (Map<?, ?>) ((List<?>) json(keys).get("keys")).get(0);
-        assertThat(head).contains("\"kid\":\"" + key.get("kid") + "\"");
+        assertThat(header).contains("\"kid\":\"" + key.get("kid") + "\"");
         assertThat(key.containsKey("d")).isFalse();
     }
 }

@@ -1,7 +1,7 @@
 package io.patchbay.itests.distribution;
 
 import io.patchbay.gateway.traffic.BodySchema;
-import io.patchbay.json.InvalidJson;
+import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 
 import java.io.IOException;
@@ -20,13 +20,13 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Asks an API for whatever its OpenAPI document allows, and for much that it does not, and looks
- * whether each answer is one that the document tells of.
+ * Sends valid and invalid requests generated from an OpenAPI document, and checks that every
+ * response conforms to the document.
  */
 final class OpenApiCheck {
     private static final String JSON = "application/json";
 
-    /** What stands for the parameters of paths. */
+    /** Sample values for path parameters. */
     private static final List<String> SEGMENTS =
             List.of(
                     "saw",
@@ -37,7 +37,7 @@ final class OpenApiCheck {
                     "a%2F..%2Fb",
                     "x".repeat(4000));
 
-    private static final List<Object> ANYTHING =
+    private static final List<Object> ARBITRARY_VALUES =
             List.of(
                     "text",
                     "",
@@ -49,8 +49,8 @@ final class OpenApiCheck {
                     Map.of(),
                     Map.of("a", 1));
 
-    /** No JSON, and no MessagePack either. */
-    private static final List<byte[]> BROKEN =
+    /** Bodies that are neither valid JSON nor valid MessagePack. */
+    private static final List<byte[]> MALFORMED_BODIES =
             List.of(
                     "{\"name\": ".getBytes(StandardCharsets.UTF_8),
                     "[1,]".getBytes(StandardCharsets.UTF_8),
@@ -58,48 +58,51 @@ final class OpenApiCheck {
                     new byte[] {(byte) 0xc1, 0, (byte) 0xdf});
 
     private final HttpClient http;
-    private final String root;
+    private final String baseUrl;
     private final Map<?, ?> document;
-    private final List<String> faults = new ArrayList<>();
-    private int asked;
+    private final List<String> violations = new ArrayList<>();
+    private int requestCount;
 
-    /** What the answer has to be, beside being described. */
+    /** The required outcome of a request, in addition to conforming to the document. */
     private enum Expected {
-        DONE,
-        REFUSED,
+        ACCEPTED,
+        REJECTED,
         EITHER
     }
 
     /**
-     * @param server whose API it is, without a path
-     * @param document as {@code Json.read} yields it
+     * Creates a check.
+     *
+     * @param server the server URL without a path
+     * @param document the OpenAPI document as parsed by {@code Json.read}
      */
     OpenApiCheck(HttpClient http, String server, Map<?, ?> document) {
         this.http = http;
-        this.root = server + map(((List<?>) document.get("servers")).getFirst()).get("url");
+        this.baseUrl = server + map(((List<?>) document.get("servers")).getFirst()).get("url");
         this.document = document;
     }
 
-    /** How many requests were sent. */
-    int asked() {
-        return asked;
+    /** Returns the number of requests sent. */
+    int requestCount() {
+        return requestCount;
     }
 
     /**
-     * The requests that were not answered as the document says.
+     * Sends the requests and returns a description of each non-conforming response.
      *
-     * @param silent a path that is not asked, as it never answers
+     * @param skippedPath a path to skip because it never responds
      */
-    List<String> faults(String silent) throws IOException, InterruptedException {
+    List<String> findViolations(String skippedPath) throws IOException, InterruptedException {
         for (Map.Entry<?, ?> path : map(document.get("paths")).entrySet()) {
-            Map<?, ?> operations = path.getKey().equals(silent) ? Map.of() : map(path.getValue());
+            Map<?, ?> operations =
+                    path.getKey().equals(skippedPath) ? Map.of() : map(path.getValue());
             for (String method : List.of("get", "post", "put", "patch", "delete")) {
                 if (operations.containsKey(method)) {
                     check((String) path.getKey(), method, map(operations.get(method)));
                 }
             }
         }
-        return faults;
+        return violations;
     }
 
     private static Map<?, ?> map(Object value) {
@@ -108,64 +111,70 @@ final class OpenApiCheck {
 
     private void check(String template, String method, Map<?, ?> operation)
             throws IOException, InterruptedException {
-        var described =
+        var documented =
                 new Operation(method.toUpperCase(Locale.ROOT), map(operation.get("responses")));
         for (String segment : template.contains("{") ? SEGMENTS : List.of("")) {
             String path = template.replaceAll("\\{[^}]*}", segment);
             if (!operation.containsKey("requestBody")) {
-                send(described, path, "", new byte[0], Expected.EITHER);
+                send(documented, path, "", new byte[0], Expected.EITHER);
             }
         }
         String path = template.replaceAll("\\{[^}]*}", SEGMENTS.getFirst());
         for (Map.Entry<?, ?> type :
                 map(map(operation.get("requestBody")).get("content")).entrySet()) {
             boolean isRaw = type.getKey().equals("application/octet-stream");
-            for (byte[] body : BROKEN) {
+            for (byte[] body : MALFORMED_BODIES) {
                 send(
-                        described,
+                        documented,
                         path,
                         (String) type.getKey(),
                         body,
-                        isRaw ? Expected.EITHER : Expected.REFUSED);
+                        isRaw ? Expected.EITHER : Expected.REJECTED);
             }
             if (type.getKey().equals(JSON)) {
-                bodies(described, path, map(map(type.getValue()).get("schema")));
+                checkBodies(documented, path, map(map(type.getValue()).get("schema")));
             }
-            send(described, path, "image/png", new byte[] {1}, Expected.REFUSED);
+            send(documented, path, "image/png", new byte[] {1}, Expected.REJECTED);
         }
     }
 
-    private void bodies(Operation operation, String path, Map<?, ?> schema)
+    private void checkBodies(Operation operation, String path, Map<?, ?> schema)
             throws IOException, InterruptedException {
-        Expected usual = schema.isEmpty() ? Expected.EITHER : Expected.DONE;
-        for (Object body : valid(schema)) {
-            send(operation, path, JSON, Json.write(body), usual);
+        Expected expected = schema.isEmpty() ? Expected.EITHER : Expected.ACCEPTED;
+        for (Object body : validValues(schema)) {
+            send(operation, path, JSON, Json.write(body), expected);
         }
-        for (Object body : invalid(schema)) {
-            send(operation, path, JSON, Json.write(body), Expected.REFUSED);
+        for (Object body : invalidValues(schema)) {
+            send(operation, path, JSON, Json.write(body), Expected.REJECTED);
         }
     }
 
-    /** Values of a schema; for objects each value of each member at least once. */
-    private static List<Object> valid(Map<?, ?> schema) {
+    /**
+     * Returns values that match the schema. For objects, each sample of each property occurs at
+     * least once.
+     */
+    private static List<Object> validValues(Map<?, ?> schema) {
         return switch (String.valueOf(schema.get("type"))) {
             case "string" ->
                     List.of("saw", "a/b ?#%", "\u00fc\u20ac\ud83d\ude00", "a\r\nset-cookie: b");
             case "integer", "number" -> List.of(0, -1, Integer.MAX_VALUE);
             case "boolean" -> List.of(true, false);
-            case "array" -> List.of(List.of(), valid(map(schema.get("items"))));
+            case "array" -> List.of(List.of(), validValues(map(schema.get("items"))));
             case "object" -> objects(map(schema.get("properties")));
-            default -> ANYTHING;
+            default -> ARBITRARY_VALUES;
         };
     }
 
     private static List<Object> objects(Map<?, ?> properties) {
-        var usual = new HashMap<String, Object>();
-        properties.forEach((name, of) -> usual.put((String) name, valid(map(of)).getFirst()));
-        var objects = new ArrayList<Object>(List.of(usual));
+        var baseline = new HashMap<String, Object>();
         properties.forEach(
-                (name, of) ->
-                        valid(map(of)).forEach(value -> objects.add(with(usual, name, value))));
+                (name, property) ->
+                        baseline.put((String) name, validValues(map(property)).getFirst()));
+        var objects = new ArrayList<Object>(List.of(baseline));
+        properties.forEach(
+                (name, property) ->
+                        validValues(map(property))
+                                .forEach(value -> objects.add(with(baseline, name, value))));
         return objects;
     }
 
@@ -175,8 +184,8 @@ final class OpenApiCheck {
         return changed;
     }
 
-    /** What has another type than the schema says, here or in a member, or lacks one. */
-    private static List<Object> invalid(Map<?, ?> schema) {
+    /** Returns values that have the wrong type, at any level, or lack a required property. */
+    private static List<Object> invalidValues(Map<?, ?> schema) {
         Object type = schema.get("type");
         if (type == null) {
             return List.of();
@@ -185,14 +194,14 @@ final class OpenApiCheck {
         if (type.equals("object")) {
             Map<?, ?> properties = map(schema.get("properties"));
             @SuppressWarnings("unchecked") // the first one is an object
-            var usual = (Map<String, Object>) objects(properties).getFirst();
+            var baseline = (Map<String, Object>) objects(properties).getFirst();
             properties.forEach(
-                    (name, of) ->
-                            invalid(map(of))
-                                    .forEach(value -> invalid.add(with(usual, name, value))));
+                    (name, property) ->
+                            invalidValues(map(property))
+                                    .forEach(value -> invalid.add(with(baseline, name, value))));
             if (schema.get("required") instanceof List<?> required) {
                 for (Object name : required) {
-                    var without = new HashMap<>(usual);
+                    var without = new HashMap<>(baseline);
                     without.remove(name);
                     invalid.add(without);
                 }
@@ -202,7 +211,7 @@ final class OpenApiCheck {
     }
 
     private record Operation(String method, Map<?, ?> responses) {
-        /** What the document says of answers with that status. */
+        /** Returns the documented response for the given status. */
         Map<?, ?> response(int status) {
             for (String name : List.of("" + status, status / 100 + "XX", "default")) {
                 if (responses.containsKey(name)) {
@@ -216,65 +225,69 @@ final class OpenApiCheck {
     private void send(Operation operation, String path, String type, byte[] body, Expected expected)
             throws IOException, InterruptedException {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(root + path))
+                HttpRequest.newBuilder(URI.create(baseUrl + path))
                         .method(operation.method(), BodyPublishers.ofByteArray(body));
         if (!type.isEmpty()) {
             request.header("content-type", type);
         }
-        HttpResponse<byte[]> answer = http.send(request.build(), BodyHandlers.ofByteArray());
-        asked++;
-        String fault = fault(operation.response(answer.statusCode()), answer, expected);
-        if (!fault.isEmpty()) {
-            faults.add(
+        HttpResponse<byte[]> response = http.send(request.build(), BodyHandlers.ofByteArray());
+        requestCount++;
+        String violation =
+                checkResponse(operation.response(response.statusCode()), response, expected);
+        if (!violation.isEmpty()) {
+            violations.add(
                     "%s %s with %s %s: %d %s %s"
                             .formatted(
                                     operation.method(),
                                     path,
                                     type,
                                     new String(body, StandardCharsets.UTF_8),
-                                    answer.statusCode(),
-                                    new String(answer.body(), StandardCharsets.UTF_8),
-                                    fault));
+                                    response.statusCode(),
+                                    new String(response.body(), StandardCharsets.UTF_8),
+                                    violation));
         }
     }
 
-    private String fault(Map<?, ?> described, HttpResponse<byte[]> answer, Expected expected) {
-        int status = answer.statusCode();
-        boolean isDone = status < 400;
+    private String checkResponse(
+            Map<?, ?> documented, HttpResponse<byte[]> response, Expected expected) {
+        int status = response.statusCode();
+        boolean isSuccess = status < 400;
         if (status >= 500
-                || (isDone && expected == Expected.REFUSED)
-                || (!isDone && expected == Expected.DONE)) {
+                || (isSuccess && expected == Expected.REJECTED)
+                || (!isSuccess && expected == Expected.ACCEPTED)) {
             return "is not " + expected;
         }
-        if (described.isEmpty()) {
-            return "has a status that is not described";
+        if (documented.isEmpty()) {
+            return "has an undocumented status";
         }
-        String text = new String(answer.body(), StandardCharsets.UTF_8);
+        String text = new String(response.body(), StandardCharsets.UTF_8);
         if (text.contains("Exception") || text.contains("io.patchbay")) {
-            return "tells how it is inside";
+            return "leaks implementation details";
         }
-        if (answer.body().length == 0) {
+        if (response.body().length == 0) {
             return "";
         }
-        Map<?, ?> content = map(described.get("content"));
-        String type = answer.headers().firstValue("content-type").orElse("none");
-        Object known = content.containsKey(type) ? content.get(type) : content.get("*/*");
-        if (known == null) {
-            return "has the type " + type + ", which is not described";
+        Map<?, ?> content = map(documented.get("content"));
+        String type = response.headers().firstValue("content-type").orElse("none");
+        Object mediaType = content.containsKey(type) ? content.get(type) : content.get("*/*");
+        if (mediaType == null) {
+            return "has the undocumented content type " + type;
         }
-        return type.endsWith("json") ? differs(map(map(known).get("schema")), answer.body()) : "";
+        return type.endsWith("json")
+                ? checkSchema(map(map(mediaType).get("schema")), response.body())
+                : "";
     }
 
-    private String differs(Map<?, ?> schema, byte[] body) {
+    private String checkSchema(Map<?, ?> schema, byte[] body) {
         try {
-            List<?> found = new BodySchema(resolved(schema)).faults(Json.read(body));
-            return found.isEmpty() ? "" : "is not of its schema: " + found;
-        } catch (InvalidJson e) {
-            return "is no JSON";
+            List<?> found = new BodySchema(resolved(schema)).validate(Json.read(body));
+            return found.isEmpty() ? "" : "violates its schema: " + found;
+        } catch (InvalidJsonException e) {
+            return "is not valid JSON";
         }
     }
 
-    /** The schema that a reference within the document names. */
+    /** Resolves a {@code $ref} within the document. */
     private Map<?, ?> resolved(Map<?, ?> schema) {
         if (!(schema.get("$ref") instanceof String reference)) {
             return schema;

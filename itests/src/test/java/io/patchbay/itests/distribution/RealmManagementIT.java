@@ -2,8 +2,8 @@ package io.patchbay.itests.distribution;
 
 import static io.patchbay.itests.distribution.ManagedRouter.MASTER;
 import static io.patchbay.itests.distribution.ManagedRouter.NOT_AUTHORIZED;
-import static io.patchbay.itests.distribution.ManagedRouter.assertRefused;
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.ManagedRouter.assertRejected;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Realms, groups, sources, grants, sessions and backups, managed by clients. */
+/** Tests the management procedures for realms, groups, sources, grants, sessions and backups. */
 class RealmManagementIT {
-    private static final List<String> OF_TIA = List.of("quiet", "operators");
+    private static final List<String> TIA_GROUPS = List.of("quiet", "operators");
 
     @TempDir private static Path folder;
 
@@ -54,13 +54,13 @@ class RealmManagementIT {
         "bondy.realm.security.status",
         "bondy.realm.security.is_enabled"
     })
-    void aRealmLivesFromItsCreationToItsEnd() throws IOException {
+    void managesRealmLifecycle() throws IOException {
         try (Caller admin = router.admin();
                 Caller watcher = router.admin()) {
             watcher.subscribe("bondy.realm.created");
             watcher.subscribe("bondy.realm.updated");
             watcher.subscribe("bondy.realm.deleted");
-            Map<String, Object> made =
+            Map<String, Object> created =
                     Caller.dict(
                             admin.result(
                                     "bondy.realm.create",
@@ -71,7 +71,7 @@ class RealmManagementIT {
                                             "sources", sources(),
                                             "grants", grants("all"))));
             assertThat(watcher.event().args()).containsExactly("com.made");
-            assertThat(made)
+            assertThat(created)
                     .containsEntry("security_status", "enabled")
                     .doesNotContainKeys("private_keys", "encryption_keys", "users");
             assertThat(Caller.dict(admin.result("bondy.realm.get", "COM.MADE")))
@@ -88,32 +88,32 @@ class RealmManagementIT {
             assertThat(Caller.dict(admin.result("bondy.realm.get", "com.made")))
                     .containsEntry("description", "other");
             assertThat(watcher.event().args()).containsExactly("com.made");
-            Caller inside = router.caller("com.made", "joe");
-            assertThat(inside.call("com.made.nothing").error()).isEqualTo(NOT_AUTHORIZED);
+            Caller session = router.caller("com.made", "joe");
+            assertThat(session.call("com.made.nothing").error()).isEqualTo(NOT_AUTHORIZED);
             admin.result("bondy.realm.security.disable", "com.made");
             assertThat(admin.result("bondy.realm.security.status", "com.made"))
                     .isEqualTo("disabled");
             assertThat(admin.result("bondy.realm.security.is_enabled", "com.made"))
                     .isEqualTo(false);
-            assertThat(inside.call("com.made.nothing").error())
+            assertThat(session.call("com.made.nothing").error())
                     .isEqualTo("wamp.error.no_such_procedure");
             admin.result("bondy.realm.security.enable", "com.made");
-            assertThat(inside.call("com.made.nothing").error()).isEqualTo(NOT_AUTHORIZED);
-            inside.close();
+            assertThat(session.call("com.made.nothing").error()).isEqualTo(NOT_AUTHORIZED);
+            session.close();
             assertThat(admin.result("bondy.realm.security.status", "com.made"))
                     .isEqualTo("enabled");
             watcher.event();
             watcher.event();
 
             try (Caller joe = router.caller("com.made", "joe")) {
-                patiently().until(() -> joe.call("bondy.user.list").error() == null);
+                eventually().until(() -> joe.call("bondy.user.list").error() == null);
             }
-            assertRefused(admin, "bondy.error.active_users", "", "bondy.realm.delete", "com.made");
-            Caller.Answer gone =
+            assertRejected(admin, "bondy.error.active_users", "", "bondy.realm.delete", "com.made");
+            Caller.Response deleted =
                     admin.call("bondy.realm.delete", List.of("com.made"), Map.of("force", true));
-            assertThat(gone.error()).isNull();
+            assertThat(deleted.error()).isNull();
             assertThat(watcher.event().args()).containsExactly("com.made");
-            assertRefused(admin, "bondy.error.not_found", "", "bondy.realm.get", "com.made");
+            assertRejected(admin, "bondy.error.not_found", "", "bondy.realm.get", "com.made");
         }
     }
 
@@ -135,20 +135,20 @@ class RealmManagementIT {
     }
 
     @Test
-    void whatIsWrongWithARealmIsNamed() throws IOException {
+    void reportsInvalidRealmRequests() throws IOException {
         try (Caller admin = router.admin()) {
             String create = "bondy.realm.create";
-            assertRefused(admin, "bondy.error.missing_required_value", "data", create);
-            assertRefused(admin, "bondy.error.missing_required_value", "uri", create, Map.of());
-            assertRefused(
+            assertRejected(admin, "bondy.error.missing_required_value", "data", create);
+            assertRejected(admin, "bondy.error.missing_required_value", "uri", create, Map.of());
+            assertRejected(
                     admin, "bondy.error.already_exists", "", create, Map.of("uri", "com.acme"));
-            assertRefused(
+            assertRejected(
                     admin,
                     "bondy.error.invalid_data",
                     "authmethods",
                     create,
                     Map.of("uri", "com.wrong", "authmethods", 7));
-            assertRefused(
+            assertRejected(
                     admin,
                     "bondy.error.invalid_data",
                     "description",
@@ -164,19 +164,19 @@ class RealmManagementIT {
                             "security.disable",
                             "security.status",
                             "security.is_enabled")) {
-                assertRefused(
+                assertRejected(
                         admin, "bondy.error.not_found", "", "bondy.realm." + procedure, "com.no");
-                assertRefused(
+                assertRejected(
                         admin,
                         "bondy.error.invalid_datatype",
                         "uri",
                         "bondy.realm." + procedure,
                         1);
             }
-            assertRefused(
+            assertRejected(
                     admin, "bondy.error.invalid_value", "", "bondy.realm.security.disable", MASTER);
-            assertRefused(admin, "bondy.error.invalid_value", "", "bondy.realm.delete", MASTER);
-            Caller.Answer forced =
+            assertRejected(admin, "bondy.error.invalid_value", "", "bondy.realm.delete", MASTER);
+            Caller.Response forced =
                     admin.call("bondy.realm.delete", List.of("com.acme"), Map.of("force", "yes"));
             assertThat(forced.error()).isEqualTo("bondy.error.invalid_datatype");
         }
@@ -195,74 +195,79 @@ class RealmManagementIT {
         "bondy.group.remove_groups",
         "bondy.group.grants"
     })
-    void aGroupIsManagedFromItsRealm() throws IOException {
-        try (Caller boss = router.boss();
-                Caller watcher = router.boss()) {
+    void managesGroupFromOwnRealm() throws IOException {
+        try (Caller operator = router.operator();
+                Caller watcher = router.operator()) {
             watcher.subscribe("bondy.group.added");
             watcher.subscribe("bondy.group.updated");
             watcher.subscribe("bondy.group.deleted");
-            boss.result("bondy.group.add", Map.of("name", "outer"));
-            boss.result("bondy.group.add", Map.of("name", "inner", "groups", List.of("outer")));
+            operator.result("bondy.group.add", Map.of("name", "outer"));
+            operator.result("bondy.group.add", Map.of("name", "inner", "groups", List.of("outer")));
             assertThat(watcher.event().args()).containsExactly("com.acme", "outer");
             assertThat(watcher.event().args()).containsExactly("com.acme", "inner");
 
-            assertThat(group(boss)).containsEntry("groups", List.of("outer"));
-            boss.result("bondy.group.remove_group", "inner", "outer");
-            boss.result("bondy.group.add_group", "inner", "operators");
-            boss.result("bondy.group.add_groups", "inner", List.of("outer"));
-            boss.result("bondy.group.remove_groups", "inner", List.of("operators"));
-            boss.result("bondy.group.update", "inner", Map.of("meta", Map.of("a", 1L)));
-            assertThat(group(boss))
+            assertThat(group(operator)).containsEntry("groups", List.of("outer"));
+            operator.result("bondy.group.remove_group", "inner", "outer");
+            operator.result("bondy.group.add_group", "inner", "operators");
+            operator.result("bondy.group.add_groups", "inner", List.of("outer"));
+            operator.result("bondy.group.remove_groups", "inner", List.of("operators"));
+            operator.result("bondy.group.update", "inner", Map.of("meta", Map.of("a", 1L)));
+            assertThat(group(operator))
                     .containsEntry("groups", List.of("outer"))
                     .containsEntry("meta", Map.of("a", 1L));
             assertThat(watcher.event().args()).containsExactly("com.acme", "inner");
-            assertThat(Caller.list(boss.result("bondy.group.list"))).contains(group(boss));
-            boss.result("bondy.grant.create", grants("inner").get(0));
-            assertThat(Caller.list(boss.result("bondy.group.grants", "inner"))).hasSize(1);
+            assertThat(Caller.list(operator.result("bondy.group.list"))).contains(group(operator));
+            operator.result("bondy.grant.create", grants("inner").get(0));
+            assertThat(Caller.list(operator.result("bondy.group.grants", "inner"))).hasSize(1);
 
-            boss.result("bondy.group.delete", "inner");
-            assertRefused(boss, "bondy.error.not_found", "", "bondy.group.get", "inner");
+            operator.result("bondy.group.delete", "inner");
+            assertRejected(operator, "bondy.error.not_found", "", "bondy.group.get", "inner");
         }
     }
 
-    private static Map<String, Object> group(Caller boss) throws IOException {
-        return Caller.dict(boss.result("bondy.group.get", "inner"));
+    private static Map<String, Object> group(Caller operator) throws IOException {
+        return Caller.dict(operator.result("bondy.group.get", "inner"));
     }
 
     @Test
-    void whatIsWrongWithAGroupIsNamed() throws IOException {
-        try (Caller boss = router.boss()) {
-            assertRefused(boss, "bondy.error.missing_required_value", "data", "bondy.group.add");
-            assertRefused(
-                    boss,
+    void reportsInvalidGroupRequests() throws IOException {
+        try (Caller operator = router.operator()) {
+            assertRejected(
+                    operator, "bondy.error.missing_required_value", "data", "bondy.group.add");
+            assertRejected(
+                    operator,
                     "bondy.error.already_exists",
                     "",
                     "bondy.group.add",
                     Map.of("name", "operators"));
-            assertRefused(
-                    boss,
+            assertRejected(
+                    operator,
                     "bondy.error.invalid_data",
                     "meta",
                     "bondy.group.update",
                     "operators",
                     Map.of("meta", "none"));
-            assertRefused(
-                    boss,
+            assertRejected(
+                    operator,
                     "bondy.error.no_such_groups",
                     "groups/0",
                     "bondy.group.add_group",
                     "operators",
                     "nobody");
-            assertRefused(
-                    boss,
+            assertRejected(
+                    operator,
                     "bondy.error.invalid_datatype",
                     "groups",
                     "bondy.group.add_groups",
                     "operators",
                     1);
             for (String procedure : List.of("get", "delete", "grants")) {
-                assertRefused(
-                        boss, "bondy.error.not_found", "", "bondy.group." + procedure, "nobody");
+                assertRejected(
+                        operator,
+                        "bondy.error.not_found",
+                        "",
+                        "bondy.group." + procedure,
+                        "nobody");
             }
         }
     }
@@ -275,8 +280,8 @@ class RealmManagementIT {
         "bondy.source.match",
         "bondy.source.delete"
     })
-    void sourcesSayFromWhereAUserMayCome() throws IOException {
-        try (Caller boss = router.boss()) {
+    void managesSources() throws IOException {
+        try (Caller operator = router.operator()) {
             Map<String, Object> source =
                     Map.of(
                             "usernames",
@@ -287,41 +292,46 @@ class RealmManagementIT {
                             "10.0.0.0/8",
                             "meta",
                             Map.of());
-            assertThat(boss.result("bondy.source.add", source)).isEqualTo(source);
-            assertThat(Caller.list(boss.result("bondy.source.list"))).contains(source);
-            assertThat(boss.result("bondy.source.get", "guest", "10.0.0.0/8"))
+            assertThat(operator.result("bondy.source.add", source)).isEqualTo(source);
+            assertThat(Caller.list(operator.result("bondy.source.list"))).contains(source);
+            assertThat(operator.result("bondy.source.get", "guest", "10.0.0.0/8"))
                     .isEqualTo(List.of(source));
-            assertThat(Caller.list(boss.result("bondy.source.match", "guest"))).hasSize(2);
-            assertThat(boss.result("bondy.source.match", "com.acme", "guest", "10.1.1.1"))
+            assertThat(Caller.list(operator.result("bondy.source.match", "guest"))).hasSize(2);
+            assertThat(operator.result("bondy.source.match", "com.acme", "guest", "10.1.1.1"))
                     .isEqualTo(List.of(source));
-            boss.result("bondy.source.delete", List.of("guest"), "10.0.0.0/8");
+            operator.result("bondy.source.delete", List.of("guest"), "10.0.0.0/8");
 
-            assertRefused(
-                    boss, "bondy.error.not_found", "", "bondy.source.get", "guest", "10.0.0.0/8");
-            assertRefused(
-                    boss,
+            assertRejected(
+                    operator,
+                    "bondy.error.not_found",
+                    "",
+                    "bondy.source.get",
+                    "guest",
+                    "10.0.0.0/8");
+            assertRejected(
+                    operator,
                     "bondy.error.not_found",
                     "",
                     "bondy.source.delete",
                     "guest",
                     "10.0.0.0/8");
-            assertRefused(
-                    boss,
+            assertRejected(
+                    operator,
                     "bondy.error.invalid_value",
                     "cidr",
                     "bondy.source.delete",
                     "guest",
                     "10.0.0.0/99");
-            assertRefused(
-                    boss,
+            assertRejected(
+                    operator,
                     "bondy.error.invalid_value",
                     "ip",
                     "bondy.source.match",
                     "com.acme",
                     "guest",
                     "localhost");
-            assertRefused(
-                    boss,
+            assertRejected(
+                    operator,
                     "bondy.error.missing_required_value",
                     "usernames",
                     "bondy.source.add",
@@ -331,56 +341,59 @@ class RealmManagementIT {
 
     @Test
     @Exercises({"bondy.grant.create", "bondy.grant.revoke", "bondy.rbac.authorize"})
-    void aGrantCountsAtOnceUntilItIsRevoked() throws IOException {
-        try (Caller boss = router.boss();
+    void grantAndRevokeApplyImmediately() throws IOException {
+        try (Caller operator = router.operator();
                 Caller guest = router.caller("com.acme", "guest")) {
             Map<String, Object> grant =
                     Map.of(
                             "roles", "guest",
                             "permissions", List.of("wamp.call"),
                             "uri", "bondy.group.list");
-            assertRefused(guest, NOT_AUTHORIZED, "", "bondy.group.list");
-            assertThat(allowed(boss)).isEqualTo(false);
+            assertRejected(guest, NOT_AUTHORIZED, "", "bondy.group.list");
+            assertThat(allowed(operator)).isEqualTo(false);
 
-            boss.result("bondy.grant.create", grant);
+            operator.result("bondy.grant.create", grant);
             assertThat(guest.result("bondy.group.list")).isNotNull();
-            assertThat(allowed(boss)).isEqualTo(true);
+            assertThat(allowed(operator)).isEqualTo(true);
 
-            boss.result("bondy.grant.revoke", grant);
-            assertRefused(guest, NOT_AUTHORIZED, "", "bondy.group.list");
-            assertRefused(
-                    boss,
+            operator.result("bondy.grant.revoke", grant);
+            assertRejected(guest, NOT_AUTHORIZED, "", "bondy.group.list");
+            assertRejected(
+                    operator,
                     "bondy.error.unknown_roles",
                     "roles",
                     "bondy.grant.create",
                     Map.of("roles", "nobody", "permissions", List.of("wamp.call"), "uri", "a"));
-            assertRefused(boss, "bondy.error.missing_required_value", "", "bondy.grant.revoke");
+            assertRejected(
+                    operator, "bondy.error.missing_required_value", "", "bondy.grant.revoke");
         }
     }
 
-    private static Object allowed(Caller boss) throws IOException {
-        return boss.result("bondy.rbac.authorize", "guest", "wamp.call", "bondy.group.list");
+    private static Object allowed(Caller operator) throws IOException {
+        return operator.result("bondy.rbac.authorize", "guest", "wamp.call", "bondy.group.list");
     }
 
     @Test
-    void whoAsksForRightsLearnsWhatIsMissing() throws IOException {
-        try (Caller boss = router.boss()) {
+    void authorizeReportsMissingPermission() throws IOException {
+        try (Caller operator = router.operator()) {
             String authorize = "bondy.rbac.authorize";
-            Caller.Answer answer = boss.call(authorize, "guest", "wamp.publish", "com.a");
-            assertThat(answer.args()).containsExactly(false);
-            assertThat(answer.kwargs().toString()).contains("wamp.publish on 'com.a'");
-            assertThat(boss.result(authorize, "anonymous", "wamp.call", "com.a")).isEqualTo(true);
-            assertRefused(boss, "bondy.error.not_found", "", authorize, "nobody", "wamp.call", "a");
-            assertRefused(
-                    boss,
+            Caller.Response response = operator.call(authorize, "guest", "wamp.publish", "com.a");
+            assertThat(response.args()).containsExactly(false);
+            assertThat(response.kwargs().toString()).contains("wamp.publish on 'com.a'");
+            assertThat(operator.result(authorize, "anonymous", "wamp.call", "com.a"))
+                    .isEqualTo(true);
+            assertRejected(
+                    operator, "bondy.error.not_found", "", authorize, "nobody", "wamp.call", "a");
+            assertRejected(
+                    operator,
                     "bondy.error.invalid_value",
                     "permission",
                     authorize,
                     "guest",
                     "wamp..fly",
                     "a");
-            assertRefused(
-                    boss,
+            assertRejected(
+                    operator,
                     "bondy.error.invalid_value",
                     "context",
                     authorize,
@@ -393,30 +406,30 @@ class RealmManagementIT {
     }
 
     @Test
-    void changesOfSourcesAndGrantsAreTold() throws IOException {
-        try (Caller boss = router.boss();
-                Caller watcher = router.boss()) {
-            boss.result("bondy.user.add", Map.of("username", "sue"));
+    void publishesSourceAndGrantEvents() throws IOException {
+        try (Caller operator = router.operator();
+                Caller watcher = router.operator()) {
+            operator.result("bondy.user.add", Map.of("username", "sue"));
             for (String topic :
                     List.of("source.added", "source.deleted", "grant.added", "grant.deleted")) {
                 watcher.subscribe("bondy." + topic);
             }
             Map<String, Object> source =
                     Map.of("usernames", "sue", "authmethod", "trust", "cidr", "10.0.0.0/8");
-            boss.result("bondy.source.add", source);
+            operator.result("bondy.source.add", source);
             assertThat(watcher.event().args()).containsExactly("com.acme", "sue");
-            boss.result("bondy.source.delete", "sue", "10.0.0.0/8");
+            operator.result("bondy.source.delete", "sue", "10.0.0.0/8");
             assertThat(watcher.event().args()).containsExactly("com.acme", "sue");
-            boss.result("bondy.grant.create", grants("sue").get(0));
+            operator.result("bondy.grant.create", grants("sue").get(0));
             assertThat(watcher.event().args()).containsExactly("com.acme", "user/sue");
-            boss.result("bondy.grant.revoke", grants("sue").get(0));
+            operator.result("bondy.grant.revoke", grants("sue").get(0));
             assertThat(watcher.event().args()).containsExactly("com.acme", "user/sue");
         }
     }
 
     @Test
-    void everyPermissionCanBeAskedForInAContext() throws IOException {
-        try (Caller boss = router.boss()) {
+    void authorizeChecksAnyPermissionWithMatchPolicy() throws IOException {
+        try (Caller operator = router.operator()) {
             String authorize = "bondy.rbac.authorize";
             List<String> permissions =
                     List.of("bondy.authenticate", "bondy.issue", "wamp.publish", "com.acme.fly");
@@ -432,19 +445,19 @@ class RealmManagementIT {
                             "permissions", permissions,
                             "uri", "com.fly.low",
                             "effect", "deny");
-            boss.result("bondy.grant.create", allowed);
-            boss.result("bondy.grant.create", denied);
+            operator.result("bondy.grant.create", allowed);
+            operator.result("bondy.grant.create", denied);
 
             Map<String, Object> prefix = Map.of("match", "prefix");
             for (String permission : permissions) {
-                assertThat(boss.result(authorize, "limited", permission, "com.fly.high"))
+                assertThat(operator.result(authorize, "limited", permission, "com.fly.high"))
                         .isEqualTo(true);
-                assertThat(boss.result(authorize, "limited", permission, "com.fly.low"))
+                assertThat(operator.result(authorize, "limited", permission, "com.fly.low"))
                         .isEqualTo(false);
-                assertThat(boss.result(authorize, "guest", permission, "com.fly.high"))
+                assertThat(operator.result(authorize, "guest", permission, "com.fly.high"))
                         .isEqualTo(false);
                 assertThat(
-                                boss.result(
+                                operator.result(
                                         authorize,
                                         "com.acme",
                                         "limited",
@@ -453,7 +466,7 @@ class RealmManagementIT {
                                         prefix))
                         .isEqualTo(true);
                 assertThat(
-                                boss.result(
+                                operator.result(
                                         authorize,
                                         "com.acme",
                                         "limited",
@@ -462,47 +475,50 @@ class RealmManagementIT {
                                         prefix))
                         .isEqualTo(false);
             }
-            boss.result("bondy.grant.revoke", allowed);
-            boss.result("bondy.grant.revoke", denied);
+            operator.result("bondy.grant.revoke", allowed);
+            operator.result("bondy.grant.revoke", denied);
         }
     }
 
     @Test
-    void rolesOfTheContextNarrowWhatIsAllowed() throws IOException {
-        try (Caller boss = router.boss()) {
-            boss.result("bondy.group.add", Map.of("name", "quiet"));
-            boss.result("bondy.user.add", Map.of("username", "tia", "groups", OF_TIA));
+    void authorizeIsRestrictedToContextRoles() throws IOException {
+        try (Caller operator = router.operator()) {
+            operator.result("bondy.group.add", Map.of("name", "quiet"));
+            operator.result("bondy.user.add", Map.of("username", "tia", "groups", TIA_GROUPS));
             String authorize = "bondy.rbac.authorize";
-            Object[] asked = {"com.acme", "tia", "wamp.call", "com.a"};
+            Object[] args = {"com.acme", "tia", "wamp.call", "com.a"};
 
-            assertThat(boss.result(authorize, asked)).isEqualTo(true);
-            assertThat(boss.result(authorize, with(asked, Map.of("authrole", "operators"))))
+            assertThat(operator.result(authorize, args)).isEqualTo(true);
+            assertThat(operator.result(authorize, append(args, Map.of("authrole", "operators"))))
                     .isEqualTo(true);
-            assertThat(boss.result(authorize, with(asked, Map.of("x_authroles", List.of("quiet")))))
+            assertThat(
+                            operator.result(
+                                    authorize,
+                                    append(args, Map.of("x_authroles", List.of("quiet")))))
                     .isEqualTo(false);
-            for (Map<String, ?> wrong :
+            for (Map<String, ?> invalid :
                     List.of(
                             Map.of("authrole", 1),
                             Map.of("match", "nearly"),
                             Map.of("weather", "fine"))) {
-                assertRefused(
-                        boss,
+                assertRejected(
+                        operator,
                         "bondy.error.invalid_value",
                         "context",
                         authorize,
-                        with(asked, wrong));
+                        append(args, invalid));
             }
-            boss.result("bondy.user.disable", "tia");
-            assertThat(boss.result(authorize, asked)).isEqualTo(false);
+            operator.result("bondy.user.disable", "tia");
+            assertThat(operator.result(authorize, args)).isEqualTo(false);
         }
     }
 
-    private static Object[] with(Object[] args, Object more) {
-        return Stream.concat(Stream.of(args), Stream.of(more)).toArray();
+    private static Object[] append(Object[] args, Object extra) {
+        return Stream.concat(Stream.of(args), Stream.of(extra)).toArray();
     }
 
     @Test
-    void whatIsToldOfARealmMayBeSentBack() throws IOException {
+    void acceptsReturnedRecordsAsUpdates() throws IOException {
         try (Caller admin = router.admin()) {
             admin.result(
                     "bondy.realm.create",
@@ -526,43 +542,46 @@ class RealmManagementIT {
                             "sources", sources(),
                             "grants", grants("ops")));
 
-            sendBack(admin, "bondy.realm.get", "bondy.realm.update", "com.round");
-            sendBack(admin, "bondy.user.get", "bondy.user.update", "com.round", "joe");
-            sendBack(admin, "bondy.group.get", "bondy.group.update", "com.round", "ops");
-            for (var each :
+            assertRoundTrip(admin, "bondy.realm.get", "bondy.realm.update", "com.round");
+            assertRoundTrip(admin, "bondy.user.get", "bondy.user.update", "com.round", "joe");
+            assertRoundTrip(admin, "bondy.group.get", "bondy.group.update", "com.round", "ops");
+            for (var procedures :
                     Map.of(
                                     "bondy.source.list", "bondy.source.add",
                                     "bondy.realm.grants", "bondy.grant.create")
                             .entrySet()) {
-                Object before = admin.result(each.getKey(), "com.round");
+                Object before = admin.result(procedures.getKey(), "com.round");
                 for (Object entry : Caller.list(before)) {
-                    admin.result(each.getValue(), "com.round", entry);
+                    admin.result(procedures.getValue(), "com.round", entry);
                 }
-                assertThat(admin.result(each.getKey(), "com.round")).isEqualTo(before);
+                assertThat(admin.result(procedures.getKey(), "com.round")).isEqualTo(before);
             }
         }
     }
 
-    /** What follows from the rest is told, and nobody can set it. */
-    private static void sendBack(Caller admin, String get, String update, Object... names)
+    /**
+     * Asserts that a fetched record can be written back unchanged and that its derived fields are
+     * read-only.
+     */
+    private static void assertRoundTrip(Caller admin, String get, String update, Object... names)
             throws IOException {
         Map<String, Object> before = Caller.dict(admin.result(get, names));
-        assertThat(admin.result(update, with(names, before))).isEqualTo(before);
+        assertThat(admin.result(update, append(names, before))).isEqualTo(before);
         assertThat(admin.result(get, names)).isEqualTo(before);
         for (String derived :
                 List.of("security_status", "public_keys", "has_password", "has_authorized_keys")) {
             if (before.containsKey(derived)) {
-                Object[] changed = with(names, Map.of(derived, "otherwise"));
-                assertRefused(admin, "bondy.error.invalid_data", derived, update, changed);
+                Object[] changed = append(names, Map.of(derived, "otherwise"));
+                assertRejected(admin, "bondy.error.invalid_data", derived, update, changed);
             }
         }
     }
 
     @Test
     @Exercises("bondy.session.self")
-    void aSessionLearnsWhoItIs() throws IOException {
-        try (Caller boss = router.boss()) {
-            assertThat(Caller.dict(boss.result("bondy.session.self")))
+    void sessionSelfReturnsIdentity() throws IOException {
+        try (Caller operator = router.operator()) {
+            assertThat(Caller.dict(operator.result("bondy.session.self")))
                     .containsEntry("authid", "boss")
                     .containsEntry("realm", "com.acme")
                     .containsEntry("x_authroles", List.of("operators"))
@@ -581,11 +600,11 @@ class RealmManagementIT {
         "bondy.subscription.get",
         "bondy.subscription.summary"
     })
-    void registrationsAndSubscriptionsAreListed() throws IOException {
-        try (Caller boss = router.boss();
+    void listsRegistrationsAndSubscriptions() throws IOException {
+        try (Caller operator = router.operator();
                 Caller admin = router.admin()) {
-            long registration = boss.register("com.acme.procedure");
-            long subscription = boss.subscribe("com.acme.topic");
+            long registration = operator.register("com.acme.procedure");
+            long subscription = operator.subscribe("com.acme.topic");
 
             assertThat(Caller.list(admin.result("bondy.registration.list", "com.acme")))
                     .singleElement()
@@ -595,67 +614,79 @@ class RealmManagementIT {
                                             .containsEntry("entry_id", registration)
                                             .containsEntry("uri", "com.acme.procedure")
                                             .containsEntry("callees", 1L));
-            assertThat(Caller.list(boss.result("bondy.subscription.list")))
+            assertThat(Caller.list(operator.result("bondy.subscription.list")))
                     .anySatisfy(
                             entry ->
                                     assertThat(Caller.dict(entry))
                                             .containsEntry("uri", "com.acme.topic")
                                             .containsEntry("subscribers", 1L));
-            List<Object> callees = Caller.list(boss.result("bondy.registration.callee.list"));
+            List<Object> callees = Caller.list(operator.result("bondy.registration.callee.list"));
             assertThat(callees).hasSize(1);
             assertThat(
-                            boss.result(
+                            operator.result(
                                     "bondy.registration.callee.list",
                                     "com.acme",
                                     "com.acme.procedure"))
                     .isEqualTo(callees);
-            assertThat(boss.result("bondy.registration.callee.list", "com.acme", "com.none"))
+            assertThat(operator.result("bondy.registration.callee.list", "com.acme", "com.none"))
                     .isEqualTo(List.of());
 
-            assertThat(Caller.dict(boss.result("bondy.registration.get", registration)).get("uri"))
+            assertThat(
+                            Caller.dict(operator.result("bondy.registration.get", registration))
+                                    .get("uri"))
                     .isEqualTo("com.acme.procedure");
-            assertThat(boss.result("bondy.registration.callee.list", "com.acme", registration))
+            assertThat(operator.result("bondy.registration.callee.list", "com.acme", registration))
                     .isEqualTo(callees);
             Object session = Caller.dict(callees.get(0)).get("session_id");
             assertThat(
-                            Caller.dict(boss.result("bondy.registration.callee.get", session))
+                            Caller.dict(operator.result("bondy.registration.callee.get", session))
                                     .get("registrations")
                                     .toString())
                     .contains("com.acme.procedure");
-            assertThat(Caller.dict(boss.result("bondy.registration.summary")))
+            assertThat(Caller.dict(operator.result("bondy.registration.summary")))
                     .containsEntry("registrations", 1L)
                     .containsEntry("callees", 1L)
                     .containsEntry("match_policy", Map.of("exact", 1L))
                     .containsEntry("invoke", Map.of("single", 1L));
-            assertThat(Caller.dict(boss.result("bondy.subscription.get", subscription)).get("uri"))
+            assertThat(
+                            Caller.dict(operator.result("bondy.subscription.get", subscription))
+                                    .get("uri"))
                     .isEqualTo("com.acme.topic");
-            assertThat(Caller.dict(boss.result("bondy.subscription.summary")))
+            assertThat(Caller.dict(operator.result("bondy.subscription.summary")))
                     .containsKeys("subscriptions", "subscribers", "match_policy");
-            for (var noun :
+            for (var lookup :
                     Map.of(
                                     "registration.get", "registration",
                                     "registration.callee.get", "session",
                                     "subscription.get", "subscription")
                             .entrySet()) {
-                String one = "bondy." + noun.getKey();
-                assertRefused(boss, "bondy.error.not_found", noun.getValue(), one, 1);
-                assertRefused(boss, "bondy.error.invalid_value", noun.getValue(), one, 0);
-                assertRefused(boss, "bondy.error.invalid_datatype", noun.getValue(), one, "x");
+                String procedure = "bondy." + lookup.getKey();
+                assertRejected(operator, "bondy.error.not_found", lookup.getValue(), procedure, 1);
+                assertRejected(
+                        operator, "bondy.error.invalid_value", lookup.getValue(), procedure, 0);
+                assertRejected(
+                        operator,
+                        "bondy.error.invalid_datatype",
+                        lookup.getValue(),
+                        procedure,
+                        "x");
             }
 
             for (String list :
                     List.of("registration.list", "registration.callee.list", "subscription.list")) {
-                assertRefused(admin, "bondy.error.not_found", "", "bondy." + list, "com.no");
-                assertRefused(boss, NOT_AUTHORIZED, "", "bondy." + list, MASTER);
+                assertRejected(admin, "bondy.error.not_found", "", "bondy." + list, "com.no");
+                assertRejected(operator, NOT_AUTHORIZED, "", "bondy." + list, MASTER);
             }
-            assertThat(boss.call("bondy.registration.list", List.of(), Map.of("limit", -1)).error())
+            assertThat(
+                            operator.call("bondy.registration.list", List.of(), Map.of("limit", -1))
+                                    .error())
                     .isEqualTo("bondy.error.invalid_value");
         }
     }
 
     @Test
     @Exercises({"bondy.backup.create", "bondy.backup.restore", "bondy.backup.status"})
-    void aBackupIsMadeAndRestored() throws IOException {
+    void createsAndRestoresBackup() throws IOException {
         try (Caller admin = router.admin();
                 Caller watcher = router.admin()) {
             for (String topic :
@@ -682,44 +713,44 @@ class RealmManagementIT {
     }
 
     @Test
-    void whatIsWrongWithABackupIsNamed() throws IOException {
+    void reportsInvalidBackupRequests() throws IOException {
         try (Caller admin = router.admin();
-                Caller boss = router.boss()) {
-            assertRefused(
+                Caller operator = router.operator()) {
+            assertRejected(
                     admin,
                     "bondy.error.invalid_value",
                     "path",
                     "bondy.backup.create",
                     Map.of("path", "../../etc"));
-            assertRefused(
+            assertRejected(
                     admin,
                     "bondy.error.invalid_value",
                     "filename",
                     "bondy.backup.restore",
                     Map.of("filename", "/etc/passwd"));
-            assertRefused(
+            assertRejected(
                     admin,
                     "bondy.error.not_found",
                     "filename",
                     "bondy.backup.status",
                     Map.of("filename", "none.bak"));
-            assertRefused(
+            assertRejected(
                     admin,
                     "bondy.error.missing_required_value",
                     "filename",
                     "bondy.backup.restore",
                     Map.of());
             for (String procedure : List.of("create", "status")) {
-                assertRefused(boss, NOT_AUTHORIZED, "", "bondy.backup." + procedure);
+                assertRejected(operator, NOT_AUTHORIZED, "", "bondy.backup." + procedure);
             }
-            assertRefused(boss, NOT_AUTHORIZED, "", "bondy.backup.restore", Map.of());
+            assertRejected(operator, NOT_AUTHORIZED, "", "bondy.backup.restore", Map.of());
         }
     }
 
     @Test
-    void nobodyRegistersOrPublishesInTheNamesOfManagement() throws IOException {
-        try (Caller boss = router.boss()) {
-            boss.result(
+    void rejectsRegisterAndPublishOnReservedUris() throws IOException {
+        try (Caller operator = router.operator()) {
+            operator.result(
                     "bondy.grant.create",
                     Map.of(
                             "roles", "boss",
@@ -727,8 +758,8 @@ class RealmManagementIT {
                             "uri", "",
                             "match", "prefix"));
             for (String uri : List.of("bondy.user.add", "com.bondy.x", "com.leapsight.bondy.x")) {
-                assertThat(boss.registering(uri)).isEqualTo("wamp.error.invalid_uri");
-                assertThat(boss.publishing(uri)).isEqualTo("wamp.error.invalid_uri");
+                assertThat(operator.registerError(uri)).isEqualTo("wamp.error.invalid_uri");
+                assertThat(operator.publishError(uri)).isEqualTo("wamp.error.invalid_uri");
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.ManagedRouter.assertRefused;
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.ManagedRouter.assertRejected;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,10 +16,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** A router that is joined to a distant one while both run, stop and come back. */
+/** Tests a relay between two routers, including restarts of either router. */
 class RelayIT {
     private static final String BRIDGE = "bondy.router.bridge.";
-    private static final Map<String, Object> BOTH_WAYS =
+    private static final Map<String, Object> BIDIRECTIONAL =
             Map.of("uri", "com.example.", "match", "prefix", "direction", "both");
 
     @TempDir private Path folder;
@@ -38,34 +38,34 @@ class RelayIT {
                                 "uri",
                                 ManagedRouter.REALM,
                                 "procedures",
-                                List.of(BOTH_WAYS),
+                                List.of(BIDIRECTIONAL),
                                 "topics",
-                                List.of(BOTH_WAYS))));
+                                List.of(BIDIRECTIONAL))));
     }
 
-    private static void greet(ManagedRouter router) throws IOException {
+    private static void startGreeter(ManagedRouter router) throws IOException {
         Greeter.join(router.process().port("rawsocket-default"), ManagedRouter.REALM, "boss");
     }
 
     private static void awaitGreeting(ManagedRouter router) throws IOException {
-        try (Caller caller = router.boss()) {
+        try (Caller caller = router.operator()) {
             Greeter.await(caller);
         }
     }
 
-    /** Waits until the router takes clients again. */
-    private static void awaitClients(ManagedRouter router) {
-        patiently()
+    /** Waits until the router accepts clients again. */
+    private static void awaitReady(ManagedRouter router) {
+        eventually()
                 .ignoreExceptions()
                 .until(
                         () -> {
-                            try (Caller caller = router.boss()) {
+                            try (Caller caller = router.operator()) {
                                 return caller.call("bondy.ping").error() == null;
                             }
                         });
     }
 
-    private static Map<String, Object> realm(Caller admin) throws IOException {
+    private static Map<String, Object> realmStatus(Caller admin) throws IOException {
         Map<String, Object> status = Caller.dict(admin.result(BRIDGE + "status", "core"));
         return status.get("status").equals("running")
                 ? Caller.dict(Caller.list(status.get("realms")).getFirst())
@@ -84,17 +84,17 @@ class RelayIT {
         "bondy.router.bridge.update",
         "bondy.router.bridge.remove"
     })
-    void aRelayIsManagedAndOutlivesBothRouters() throws Exception {
+    void managesRelayAndReconnectsAfterRestarts() throws Exception {
         int port = Greeter.freePort();
         String variable = "PATCHBAY_RAWSOCKET_PORT";
         try (ManagedRouter edge = ManagedRouter.start(folder.resolve("edge"));
                 ManagedRouter core =
                         ManagedRouter.start(folder.resolve("core"), variable, "" + port)) {
-            greet(core);
+            startGreeter(core);
             Map<String, Object> spec = spec(port);
             try (Caller admin = edge.admin()) {
                 assertThat(admin.result(BRIDGE + "check_spec", spec)).isEqualTo(spec);
-                assertRefused(
+                assertRejected(
                         admin,
                         "bondy.error.invalid_value",
                         "spec",
@@ -108,11 +108,15 @@ class RelayIT {
                 assertThat(Caller.dict(admin.result(BRIDGE + "get", "core")))
                         .containsEntry("enabled", true);
 
-                // Clients without a name may call there, and no more.
-                patiently()
-                        .until(() -> realm(admin).toString().contains("wamp.error.not_authorized"));
-                try (Caller distant = core.admin()) {
-                    distant.result(
+                // The remote realm only allows anonymous clients to call.
+                eventually()
+                        .until(
+                                () ->
+                                        realmStatus(admin)
+                                                .toString()
+                                                .contains("wamp.error.not_authorized"));
+                try (Caller remoteAdmin = core.admin()) {
+                    remoteAdmin.result(
                             "bondy.grant.create",
                             ManagedRouter.REALM,
                             Map.of(
@@ -128,8 +132,8 @@ class RelayIT {
                 awaitGreeting(edge);
 
                 admin.result(BRIDGE + "stop", "core");
-                assertThat(realm(admin)).containsEntry("status", "stopped");
-                try (Caller caller = edge.boss()) {
+                assertThat(realmStatus(admin)).containsEntry("status", "stopped");
+                try (Caller caller = edge.operator()) {
                     assertThat(caller.call(Greeter.PROCEDURE).error())
                             .isEqualTo("wamp.error.no_such_procedure");
                 }
@@ -139,13 +143,13 @@ class RelayIT {
 
             core.process().kill();
             core.process().start();
-            awaitClients(core);
-            greet(core);
+            awaitReady(core);
+            startGreeter(core);
             awaitGreeting(edge);
 
             edge.process().kill();
             edge.process().start();
-            awaitClients(edge);
+            awaitReady(edge);
             awaitGreeting(edge);
 
             try (Caller admin = edge.admin()) {
@@ -153,7 +157,7 @@ class RelayIT {
                 awaitGreeting(edge);
                 assertThat(edge.process().metric("patchbay_relay_up")).isEqualTo(1);
                 admin.result(BRIDGE + "remove", "core");
-                assertRefused(admin, "bondy.error.not_found", "name", BRIDGE + "status", "core");
+                assertRejected(admin, "bondy.error.not_found", "name", BRIDGE + "status", "core");
             }
         }
     }

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The commands that {@code docs/relay.md} shows. */
+/** Runs the commands in {@code docs/relay.md}. */
 class RelayPageIT {
     private static final Path PAGE = Path.of("../distribution/docs/relay.md");
     private static final String REALM = "com.example.shop";
@@ -25,44 +25,44 @@ class RelayPageIT {
     @TempDir private Path folder;
 
     @Test
-    void theCommandsOfThePageJoinTwoRouters() throws Exception {
+    void documentedCommandsConnectTwoRouters() throws Exception {
         String commands =
                 Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL)
                         .matcher(Files.readString(PAGE))
                         .results()
                         .map(block -> block.group(1))
                         .collect(Collectors.joining());
-        RouterProcess files = RouterProcess.in(folder);
+        RouterProcess installation = RouterProcess.in(folder);
         try {
-            run(files, commands.replace("18085", Integer.toString(Greeter.freePort())));
-            Greeter.join(port(files, "core"), REALM, "anonymous");
-            try (Caller caller = Caller.join(port(files, "edge"), REALM, "anonymous")) {
+            run(installation, commands.replace("18085", Integer.toString(Greeter.freePort())));
+            Greeter.join(port(installation, "core"), REALM, "anonymous");
+            try (Caller caller = Caller.join(port(installation, "edge"), REALM, "anonymous")) {
                 Greeter.await(caller);
             }
         } finally {
-            run(files, "bin/patchbay stop --name edge; bin/patchbay stop --name core");
+            run(installation, "bin/patchbay stop --name edge; bin/patchbay stop --name core");
         }
     }
 
-    private static int port(RouterProcess files, String node) throws IOException {
-        Path log = files.base().resolve("nodes").resolve(node).resolve("log/console.log");
+    private static int port(RouterProcess installation, String node) throws IOException {
+        Path log = installation.base().resolve("nodes").resolve(node).resolve("log/console.log");
         Matcher matcher = PORT.matcher(Files.readString(log));
         assertThat(matcher.find()).as("a port in %s", log).isTrue();
         return Integer.parseInt(matcher.group(1));
     }
 
-    private void run(RouterProcess files, String commands) throws Exception {
-        Path printed = folder.resolve("printed.txt");
-        ProcessBuilder shell = files.script("help");
+    private void run(RouterProcess installation, String commands) throws Exception {
+        Path output = folder.resolve("printed.txt");
+        ProcessBuilder shell = installation.script("help");
         String script = shell.command().getFirst();
         shell.command("bash", "-e", "-c", commands.replace("bin/patchbay", "'" + script + "'"));
-        shell.directory(files.base().toFile());
-        shell.redirectOutput(printed.toFile());
+        shell.directory(installation.base().toFile());
+        shell.redirectOutput(output.toFile());
         shell.environment().put("PATCHBAY_START_TIMEOUT_S", "240");
         Process process = shell.start();
         try {
             assertThat(process.waitFor(8, TimeUnit.MINUTES)).isTrue();
-            assertThat(process.exitValue()).as(Files.readString(printed)).isZero();
+            assertThat(process.exitValue()).as(Files.readString(output)).isZero();
         } finally {
             process.destroyForcibly();
         }

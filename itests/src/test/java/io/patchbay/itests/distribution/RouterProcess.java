@@ -29,13 +29,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The shipped router, run by its script, with files of its own in a folder with an awkward name and
- * listeners on free ports of this machine. What it says is kept, as an operator would read it.
+ * The built distribution, run by its script with listeners on ephemeral loopback ports and its
+ * console output captured. The name of its base directory contains spaces and an apostrophe to test
+ * shell quoting.
  */
 public final class RouterProcess implements AutoCloseable {
-    private static final Duration START_MAX = Duration.ofSeconds(180);
-    private static final int EXIT_MAX_S = 120;
-    private static final Pattern LISTENS =
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(180);
+    private static final int EXIT_TIMEOUT_S = 120;
+    private static final Pattern LISTENING =
             Pattern.compile("([a-z0-9-]+) listens on \\S*:(\\d+) \\(t(?:cp|ls)\\)");
 
     private Path home;
@@ -43,9 +44,9 @@ public final class RouterProcess implements AutoCloseable {
     private final Path output;
     private final String options;
     private final Map<String, String> variables = new HashMap<>();
-    private List<String> runner = List.of();
+    private List<String> commandPrefix = List.of();
     private Process process;
-    private int mark;
+    private int logMark;
 
     private RouterProcess(Path home, Path folder, String options) throws IOException {
         this.home = home;
@@ -58,18 +59,22 @@ public final class RouterProcess implements AutoCloseable {
         Files.writeString(etc("patchbay.properties"), "watch.interval.ms = 100\n");
     }
 
-    /** Copies what is to be changed to a folder, and starts nothing. */
+    /**
+     * Copies {@code etc/} and {@code deploy/} to a new base directory without starting the router.
+     */
     public static RouterProcess in(Path folder, String... jvmOptions) throws IOException {
         Path home = Path.of(System.getProperty("patchbay.distribution"));
         return new RouterProcess(home, folder, String.join(" ", jvmOptions));
     }
 
-    /** Likewise, of another build that lies in {@code home}. */
+    /**
+     * Prepares a base directory for the distribution in {@code home}, which may be another build.
+     */
     public static RouterProcess of(Path home, Path folder) throws IOException {
         return new RouterProcess(home, folder, "");
     }
 
-    /** The next start is of the build that is tested, as after an upgrade by an operator. */
+    /** Simulates an upgrade: the next start uses the build under test and its plug-ins. */
     public void upgrade() throws IOException {
         home = Path.of(System.getProperty("patchbay.distribution"));
         Path deploy = base.resolve("deploy");
@@ -89,46 +94,47 @@ public final class RouterProcess implements AutoCloseable {
         }
     }
 
-    /** With a variable in its environment. */
-    public RouterProcess with(String variable, String value) {
+    /** Sets an environment variable. */
+    public RouterProcess withEnv(String variable, String value) {
         variables.put(variable, value);
         return this;
     }
 
-    /** To be run by that command, which takes that of the router as its last arguments. */
-    public RouterProcess by(String... command) {
-        runner = List.of(command);
+    /** Sets a wrapper command to which the router's command line is appended. */
+    public RouterProcess withCommandPrefix(String... command) {
+        commandPrefix = List.of(command);
         return this;
     }
 
-    /** Runs the router; returns once it is ready. */
+    /** Starts the router and waits until it is ready. */
     public RouterProcess start() throws IOException {
         return startUntil(" ready in ");
     }
 
-    /** Runs the router; returns once it has told that it is not ready. */
-    public RouterProcess startInVain() throws IOException {
+    /** Starts the router and waits until it logs that it is not ready. */
+    public RouterProcess startExpectingNotReady() throws IOException {
         return startUntil(" is not ready: ");
     }
 
-    private RouterProcess startUntil(String told) throws IOException {
+    private RouterProcess startUntil(String logText) throws IOException {
         process = script("run").redirectOutput(output.toFile()).start();
-        mark = 0;
+        logMark = 0;
         try {
-            await().atMost(START_MAX).until(() -> log().contains(told) || !process.isAlive());
+            await().atMost(START_TIMEOUT)
+                    .until(() -> log().contains(logText) || !process.isAlive());
         } catch (ConditionTimeoutException e) {
-            kill(); // nobody else knows that it runs
-            throw new AssertionError("does not say '" + told + "':\n" + log(), e);
+            kill(); // the caller has no handle with which to stop it
+            throw new AssertionError("Router did not log '" + logText + "':\n" + log(), e);
         }
         if (!process.isAlive()) {
-            throw new AssertionError("does not start:\n" + log());
+            throw new AssertionError("Router exited during startup:\n" + log());
         }
         return this;
     }
 
-    /** The script with that command, not started. */
+    /** Returns a process builder for {@code bin/patchbay} with the given command. */
     public ProcessBuilder script(String command) {
-        var line = new ArrayList<>(runner);
+        var line = new ArrayList<>(commandPrefix);
         line.addAll(List.of(home.resolve("bin/patchbay").toString(), command));
         var builder = new ProcessBuilder(line);
         builder.redirectErrorStream(true);
@@ -148,17 +154,17 @@ public final class RouterProcess implements AutoCloseable {
         return base;
     }
 
-    /** A file of {@code etc/}. */
+    /** Returns the path of a file in {@code etc/}. */
     public Path etc(String name) {
         return base.resolve("etc").resolve(name);
     }
 
-    /** Where the jar of a plug-in lies while it is deployed. */
+    /** Returns the path of a plug-in's jar in {@code deploy/}. */
     public Path deployed(String bundle) {
         return base.resolve("deploy").resolve(bundle + ".jar");
     }
 
-    /** The jar of a plug-in as it is shipped. */
+    /** Returns the path of a plug-in's original jar in the distribution. */
     public Path shipped(String bundle) {
         Path connector = home.resolve("connectors").resolve(bundle + ".jar");
         return Files.exists(connector)
@@ -166,7 +172,7 @@ public final class RouterProcess implements AutoCloseable {
                 : home.resolve("deploy").resolve(bundle + ".jar");
     }
 
-    /** Deploys a plug-in as it is shipped. */
+    /** Deploys the original jar of a plug-in. */
     public void deploy(String bundle) throws IOException {
         Files.copy(shipped(bundle), deployed(bundle), StandardCopyOption.REPLACE_EXISTING);
     }
@@ -175,7 +181,7 @@ public final class RouterProcess implements AutoCloseable {
         Files.delete(deployed(bundle));
     }
 
-    /** Whatever the router has said since it was started. */
+    /** Returns the router's output since its last start. */
     public String log() {
         try {
             return Files.readString(output);
@@ -184,36 +190,47 @@ public final class RouterProcess implements AutoCloseable {
         }
     }
 
-    /** What is said from now on is asked for by {@link #awaitLog}. */
+    /** Makes {@link #awaitLog} ignore all output so far. */
     public void markLog() {
-        mark = log().length();
+        logMark = log().length();
     }
 
-    /** Waits until something was said, since the mark, that has all these parts in one line. */
+    /** Waits for a log line after the mark that contains all given strings, and returns it. */
     public String awaitLog(String... parts) {
-        return patiently()
+        return eventually()
                 .until(
-                        () -> log().substring(mark).lines().filter(has(parts)).findFirst(),
+                        () ->
+                                log().substring(logMark)
+                                        .lines()
+                                        .filter(containsAll(parts))
+                                        .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();
     }
 
-    private static Predicate<String> has(String... parts) {
+    private static Predicate<String> containsAll(String... parts) {
         return line -> Stream.of(parts).allMatch(line::contains);
     }
 
-    /** The port on which that listener said it listens, the last time. */
+    /** Returns the port that the named listener logged most recently. */
     public int port(String listener) {
         return Integer.parseInt(
-                LISTENS.matcher(log())
+                LISTENING
+                        .matcher(log())
                         .results()
                         .filter(result -> result.group(1).equals(listener))
                         .reduce((earlier, later) -> later)
                         .map((MatchResult result) -> result.group(2))
-                        .orElseThrow(() -> new AssertionError("no " + listener + ":\n" + log())));
+                        .orElseThrow(
+                                () ->
+                                        new AssertionError(
+                                                "No port logged for listener "
+                                                        + listener
+                                                        + ":\n"
+                                                        + log())));
     }
 
-    /** Asks the listener for operators. */
+    /** Sends a GET request to the admin listener. */
     public HttpResponse<String> get(String path) throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + port("http-admin") + path);
         try (var client = HttpClient.newHttpClient()) {
@@ -221,7 +238,7 @@ public final class RouterProcess implements AutoCloseable {
         }
     }
 
-    /** The sum of the samples of that metric. */
+    /** Returns the sum of all samples of a metric. */
     public double metric(String name) throws IOException, InterruptedException {
         return get("/metrics")
                 .body()
@@ -235,7 +252,7 @@ public final class RouterProcess implements AutoCloseable {
         return process.toHandle();
     }
 
-    /** Asks the router to end, as {@code kill} does. */
+    /** Sends SIGTERM to the router. */
     public void terminate() {
         process.destroy();
     }
@@ -244,16 +261,16 @@ public final class RouterProcess implements AutoCloseable {
         process.destroyForcibly().onExit().join();
     }
 
-    /** Waits until the router has ended. */
+    /** Waits for the router to exit and returns its exit code. */
     public int exitCode() throws InterruptedException {
-        if (!process.waitFor(EXIT_MAX_S, SECONDS)) {
-            throw new AssertionError("does not end:\n" + log());
+        if (!process.waitFor(EXIT_TIMEOUT_S, SECONDS)) {
+            throw new AssertionError("Router did not exit in time:\n" + log());
         }
         return process.exitValue();
     }
 
-    /** For what takes the router a moment, on a busy machine too. */
-    public static ConditionFactory patiently() {
+    /** Returns an Awaitility factory whose timeout is long enough for a busy machine. */
+    public static ConditionFactory eventually() {
         return await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20));
     }
 

@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Calls that an HTTP service answers. */
+/** Tests WAMP procedures that are backed by an external HTTP service. */
 public class RpcGatewayIT {
     private static final String SETTINGS =
             """
@@ -47,22 +47,22 @@ public class RpcGatewayIT {
 
     @TempDir private static Path folder;
 
-    private static final AtomicInteger tokens = new AtomicInteger();
-    private static final AtomicInteger busy = new AtomicInteger();
+    private static final AtomicInteger issuedTokens = new AtomicInteger();
+    private static final AtomicInteger busyRequests = new AtomicInteger();
     private static HttpServer server;
     private static ManagedRouter router;
 
     @BeforeAll
     static void start() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/token", RpcGatewayIT::giveToken);
-        server.createContext("/", RpcGatewayIT::answer);
+        server.createContext("/token", RpcGatewayIT::issueToken);
+        server.createContext("/", RpcGatewayIT::echo);
         server.start();
         router = ManagedRouter.start(folder);
         int port = server.getAddress().getPort();
         Files.writeString(
                 router.process().etc("io.patchbay.rpc.cfg"), SETTINGS.formatted(port, port));
-        patiently().until(() -> call("com.thing.get", Map.of("id", 1)).error() == null);
+        eventually().until(() -> call("com.thing.get", Map.of("id", 1)).error() == null);
     }
 
     @AfterAll
@@ -75,27 +75,31 @@ public class RpcGatewayIT {
         }
     }
 
-    private static void giveToken(HttpExchange exchange) throws IOException {
-        boolean isRight = read(exchange).equals("secret=known");
+    private static void issueToken(HttpExchange exchange) throws IOException {
+        boolean isValid = read(exchange).equals("secret=known");
         send(
                 exchange,
-                isRight ? 200 : 400,
-                "{\"access_token\": \"" + tokens.incrementAndGet() + "\", \"expires_in\": 3600}");
+                isValid ? 200 : 400,
+                "{\"access_token\": \""
+                        + issuedTokens.incrementAndGet()
+                        + "\", \"expires_in\": 3600}");
     }
 
-    /** Tells what it was asked; the first token is good for one request. */
-    private static void answer(HttpExchange exchange) throws IOException {
+    /**
+     * Echoes the request, or simulates an expired first token or an error status for special paths.
+     */
+    private static void echo(HttpExchange exchange) throws IOException {
         String uri = exchange.getRequestURI().toString();
         String token = String.valueOf(exchange.getRequestHeaders().getFirst("authorization"));
         if (uri.equals("/things/old") && token.equals("Bearer 1")) {
             send(exchange, 401, "{}");
-        } else if (uri.equals("/things/busy") && busy.getAndIncrement() == 0) {
+        } else if (uri.equals("/things/busy") && busyRequests.getAndIncrement() == 0) {
             send(exchange, 503, "{}");
         } else if (uri.startsWith("/things/status-")) {
             send(exchange, Integer.parseInt(uri.substring("/things/status-".length())), "{}");
         } else {
-            String asked = exchange.getRequestMethod() + " " + uri + " " + read(exchange);
-            send(exchange, 200, "{\"asked\": \"" + asked.replace("\"", "'") + "\"}");
+            String echoed = exchange.getRequestMethod() + " " + uri + " " + read(exchange);
+            send(exchange, 200, "{\"asked\": \"" + echoed.replace("\"", "'") + "\"}");
         }
     }
 
@@ -111,36 +115,40 @@ public class RpcGatewayIT {
         exchange.close();
     }
 
-    private static Caller.Answer call(String procedure, Map<String, ?> kwargs) throws IOException {
-        try (Caller boss = router.boss()) {
-            return boss.call(procedure, List.of(), kwargs);
+    private static Caller.Response call(String procedure, Map<String, ?> kwargs)
+            throws IOException {
+        try (Caller operator = router.operator()) {
+            return operator.call(procedure, List.of(), kwargs);
         }
     }
 
-    private static Object asked(String procedure, Map<String, ?> kwargs) throws IOException {
-        Caller.Answer answer = call(procedure, kwargs);
-        assertThat(answer.error()).as("%s", answer).isNull();
-        assertThat(answer.kwargs().get("status")).isEqualTo(200L);
-        return ((Map<?, ?>) answer.kwargs().get("body")).get("asked");
+    private static Object upstreamRequest(String procedure, Map<String, ?> kwargs)
+            throws IOException {
+        Caller.Response response = call(procedure, kwargs);
+        assertThat(response.error()).as("%s", response).isNull();
+        assertThat(response.kwargs().get("status")).isEqualTo(200L);
+        return ((Map<?, ?>) response.kwargs().get("body")).get("asked");
     }
 
     @Test
-    void argumentsBecomePathQueryAndBody() throws IOException {
-        assertThat(asked("com.thing.get", Map.of("id", "a/b ?", "size", "1&2")))
+    void mapsArgumentsToPathQueryAndBody() throws IOException {
+        assertThat(upstreamRequest("com.thing.get", Map.of("id", "a/b ?", "size", "1&2")))
                 .isEqualTo("GET /things/a%2Fb%20%3F?size=1%262 ");
-        assertThat(asked("com.thing.add", Map.of("name", "x"))).isEqualTo("POST / {'name':'x'}");
+        assertThat(upstreamRequest("com.thing.add", Map.of("name", "x")))
+                .isEqualTo("POST / {'name':'x'}");
     }
 
     @Test
-    void aTokenThatIsRefusedIsFetchedAnew() throws IOException {
-        asked("com.thing.get", Map.of("id", "old"));
+    void refetchesRejectedToken() throws IOException {
+        upstreamRequest("com.thing.get", Map.of("id", "old"));
 
-        assertThat(tokens).hasValueGreaterThanOrEqualTo(2);
+        assertThat(issuedTokens).hasValueGreaterThanOrEqualTo(2);
     }
 
     @Test
-    void whatPassesIsTriedAgain() throws IOException {
-        assertThat(asked("com.thing.get", Map.of("id", "busy"))).isEqualTo("GET /things/busy ");
+    void retriesTransientFailure() throws IOException {
+        assertThat(upstreamRequest("com.thing.get", Map.of("id", "busy")))
+                .isEqualTo("GET /things/busy ");
     }
 
     @ParameterizedTest
@@ -155,7 +163,7 @@ public class RpcGatewayIT {
         ".., wamp.error.invalid_argument",
         "'', wamp.error.invalid_argument",
     })
-    void whatGoesWrongHasAName(String id, String error) throws IOException {
+    void mapsFailuresToErrorUris(String id, String error) throws IOException {
         assertThat(call("com.thing.get", Map.of("id", id)).error()).isEqualTo(error);
     }
 
@@ -166,25 +174,25 @@ public class RpcGatewayIT {
         "bondy.rpc_gateway.service.list",
         "bondy.rpc_gateway.service.delete"
     })
-    void servicesAreMadeByCalls() throws IOException {
+    void managesServicesAtRuntime() throws IOException {
         String url = "http://127.0.0.1:" + server.getAddress().getPort();
         var procedure = Map.of("uri", "com.more.get", "realm", "com.acme", "path", "/more");
         var procedures = Map.of("get", procedure);
         var secret = Map.of("vars", Map.of("key", "s3cret"));
-        var hidden = Map.of("vars", Map.of("key", "***"));
+        var redacted = Map.of("vars", Map.of("key", "***"));
         var service = Map.of("base_url", url, "procedures", procedures, "auth", secret);
         try (Caller admin = router.admin()) {
             assertThat(admin.call("bondy.rpc_gateway.service.load", "more", Map.of()).kwargs())
                     .containsEntry("field", "data");
             admin.result("bondy.rpc_gateway.service.load", "more", service);
-            patiently().until(() -> call("com.more.get", Map.of()).error() == null);
+            eventually().until(() -> call("com.more.get", Map.of()).error() == null);
 
             assertThat(admin.result("bondy.rpc_gateway.service.get", "more"))
-                    .isEqualTo(Map.of("base_url", url, "procedures", procedures, "auth", hidden));
+                    .isEqualTo(Map.of("base_url", url, "procedures", procedures, "auth", redacted));
             assertThat(admin.result("bondy.rpc_gateway.service.list").toString())
                     .contains("more", "things");
             admin.result("bondy.rpc_gateway.service.delete", "more");
-            patiently().until(() -> call("com.more.get", Map.of()).error() != null);
+            eventually().until(() -> call("com.more.get", Map.of()).error() != null);
         }
     }
 }

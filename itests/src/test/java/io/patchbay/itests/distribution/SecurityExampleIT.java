@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
-import io.patchbay.itests.client.RawSocketLink;
+import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** What {@code docs/security.md} shows does what it says. */
+/** Runs the example in {@code docs/security.md}. */
 class SecurityExampleIT {
     private static final Path PAGE = Path.of("../distribution/docs/security.md");
     private static final String ADMIN_PASSWORD = "of the operator";
@@ -26,13 +26,13 @@ class SecurityExampleIT {
     @TempDir private Path folder;
 
     @Test
-    void theExampleOfThePageLetsClerksOrderAndOwnersClose() throws Exception {
+    void documentedExampleEnforcesRolePermissions() throws Exception {
         try (var router =
-                RouterProcess.in(folder).with("PATCHBAY_ADMIN_PASSWORD", ADMIN_PASSWORD)) {
+                RouterProcess.in(folder).withEnv("PATCHBAY_ADMIN_PASSWORD", ADMIN_PASSWORD)) {
             Files.writeString(router.etc("realms.json"), block("json"));
             router.start();
             int port = router.port("rawsocket-default");
-            try (Client ann = joined(port, "ann", "change me soon")) {
+            try (Client ann = join(port, "ann", "change me soon")) {
                 assertThat(call(ann, 1, "com.example.shop.close"))
                         .isEqualTo("wamp.error.no_such_procedure");
 
@@ -40,8 +40,8 @@ class SecurityExampleIT {
 
                 ann.expect(Wamp.GOODBYE);
             }
-            try (Client ann = joined(port, "ann", "a much better one");
-                    Client bob = joined(port, "bob", "another secret")) {
+            try (Client ann = join(port, "ann", "a much better one");
+                    Client bob = join(port, "bob", "another secret")) {
                 assertThat(call(ann, 1, "com.example.shop.close"))
                         .isEqualTo("wamp.error.not_authorized");
                 assertThat(call(ann, 2, "com.example.shop.order.place"))
@@ -52,35 +52,36 @@ class SecurityExampleIT {
         }
     }
 
-    /** The page has one block of each kind. */
-    private static String block(String kind) throws IOException {
+    /** Returns the page's only code block in the given language. */
+    private static String block(String language) throws IOException {
         var blocks =
-                Pattern.compile("```" + kind + "\n(.*?)```", Pattern.DOTALL)
+                Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
                         .matcher(Files.readString(PAGE))
                         .results()
                         .toList();
-        assertThat(blocks).as("blocks of %s", kind).hasSize(1);
+        assertThat(blocks).as("%s code blocks", language).hasSize(1);
         return blocks.getFirst().group(1);
     }
 
     private void run(String commands, int port) throws IOException, InterruptedException {
-        Path printed = folder.resolve("printed.txt");
+        Path output = folder.resolve("printed.txt");
         var shell =
                 new ProcessBuilder("bash", "-e", "-c", commands.replace("18081", "" + port))
                         .redirectErrorStream(true)
-                        .redirectOutput(printed.toFile());
+                        .redirectOutput(output.toFile());
         shell.environment().put("PATCHBAY_ADMIN_PASSWORD", ADMIN_PASSWORD);
         Process process = shell.start();
         try {
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue()).as(Files.readString(printed)).isZero();
+            assertThat(process.exitValue()).as(Files.readString(output)).isZero();
         } finally {
             process.destroyForcibly();
         }
     }
 
-    private static Client joined(int port, String authid, String password) throws IOException {
-        Client client = Client.on(RawSocketLink.connect(port, Format.JSON), Format.JSON);
+    private static Client join(int port, String authid, String password) throws IOException {
+        Client client =
+                Client.wrap(RawSocketClientConnection.connect(port, Format.JSON), Format.JSON);
         client.send(
                 Wamp.HELLO,
                 "com.example.shop",

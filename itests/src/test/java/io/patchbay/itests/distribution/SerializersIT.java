@@ -43,12 +43,12 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Every serializer that is shipped, over WebSocket and raw socket. */
+/** Tests every shipped serializer over WebSocket and RawSocket. */
 class SerializersIT {
     private static final String REALM = "com.acme";
     private static final String PASSWORD = "correct horse";
 
-    /** The private key of the public one in the realm: the bytes from 0 to 31. */
+    /** The private key for {@link #PUBLIC_KEY}: the bytes from 0 to 31. */
     private static final String KEY =
             "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
 
@@ -104,100 +104,103 @@ class SerializersIT {
     }
 
     @Test
-    void theirClientsCallAndTellEachOther() throws IOException {
-        var speakers = new ArrayList<Speaker>();
+    void routesCallsAndEventsBetweenAllSerializers() throws IOException {
+        var clients = new ArrayList<CodecClient>();
         try {
             for (Serializer serializer : serializers()) {
-                speakers.add(Speaker.overWebSocket(router, serializer));
+                clients.add(CodecClient.overWebSocket(router, serializer));
                 if (serializer.rawSocketId() != 0) {
-                    speakers.add(Speaker.overRawSocket(router, serializer));
+                    clients.add(CodecClient.overRawSocket(router, serializer));
                 }
             }
-            for (Speaker speaker : speakers) {
-                speaker.hello("realm1", Dict.EMPTY);
-                speaker.expect(Message.Welcome.class);
+            for (CodecClient client : clients) {
+                client.hello("realm1", Dict.EMPTY);
+                client.expect(Message.Welcome.class);
             }
-            for (Speaker one : speakers) {
-                one.register("com.example.procedure");
-                one.subscribe("com.example.topic");
-                for (Speaker other : speakers) {
-                    if (one != other) {
-                        talk(one, other);
+            for (CodecClient receiver : clients) {
+                receiver.register("com.example.procedure");
+                receiver.subscribe("com.example.topic");
+                for (CodecClient sender : clients) {
+                    if (receiver != sender) {
+                        assertCallAndPublish(receiver, sender);
                     }
                 }
-                one.send(new Message.Goodbye(Dict.EMPTY, Uri.of("wamp.close.close_realm")));
-                assertThat(one.expect(Message.Goodbye.class).reason())
+                receiver.send(new Message.Goodbye(Dict.EMPTY, Uri.of("wamp.close.close_realm")));
+                assertThat(receiver.expect(Message.Goodbye.class).reason())
                         .isEqualTo(Uri.of("wamp.close.goodbye_and_out"));
-                one.hello("realm1", Dict.EMPTY);
-                one.expect(Message.Welcome.class);
+                receiver.hello("realm1", Dict.EMPTY);
+                receiver.expect(Message.Welcome.class);
             }
         } finally {
-            for (Speaker speaker : speakers) {
-                speaker.close();
+            for (CodecClient client : clients) {
+                client.close();
             }
         }
     }
 
-    private static void talk(Speaker one, Speaker other) throws IOException {
+    private static void assertCallAndPublish(CodecClient receiver, CodecClient sender)
+            throws IOException {
         Payload payload =
                 Payload.of(
                         List.of("tøxt", -7L, 1.5, true, Map.of("a", List.of())),
                         Map.of("key", "value"));
 
-        other.call("com.example.procedure", payload);
-        var invocation = one.expect(Message.Invocation.class);
+        sender.call("com.example.procedure", payload);
+        var invocation = receiver.expect(Message.Invocation.class);
         assertThat(invocation.payload()).isEqualTo(payload);
-        one.send(new Message.Yield(invocation.request(), Dict.EMPTY, payload));
-        assertThat(other.expect(Message.Result.class).payload()).isEqualTo(payload);
+        receiver.send(new Message.Yield(invocation.request(), Dict.EMPTY, payload));
+        assertThat(sender.expect(Message.Result.class).payload()).isEqualTo(payload);
 
-        other.call("com.example.procedure", Payload.EMPTY);
-        long request = one.expect(Message.Invocation.class).request();
+        sender.call("com.example.procedure", Payload.EMPTY);
+        long request = receiver.expect(Message.Invocation.class).request();
         Uri reason = Uri.of("com.example.error");
-        one.send(new Message.Error(Message.INVOCATION, request, Dict.EMPTY, reason, payload));
-        var error = other.expect(Message.Error.class);
+        receiver.send(new Message.Error(Message.INVOCATION, request, Dict.EMPTY, reason, payload));
+        var error = sender.expect(Message.Error.class);
         assertThat(error.error()).isEqualTo(reason);
         assertThat(error.payload()).isEqualTo(payload);
 
-        other.publish("com.example.topic", payload);
-        assertThat(one.expect(Message.Event.class).payload()).isEqualTo(payload);
+        sender.publish("com.example.topic", payload);
+        assertThat(receiver.expect(Message.Event.class).payload()).isEqualTo(payload);
     }
 
     @ParameterizedTest
     @MethodSource("serializers")
-    void usersLogInByThem(Serializer serializer) throws Exception {
-        try (Speaker speaker = Speaker.overWebSocket(router, serializer)) {
-            speaker.hello(REALM, joe("cryptosign").with("authextra", Map.of("pubkey", PUBLIC_KEY)));
+    void authenticatesWithEachSerializer(Serializer serializer) throws Exception {
+        try (CodecClient client = CodecClient.overWebSocket(router, serializer)) {
+            client.hello(
+                    REALM,
+                    helloDetails("cryptosign").with("authextra", Map.of("pubkey", PUBLIC_KEY)));
             String challenge =
-                    speaker.expect(Message.Challenge.class).extra().string("challenge", "");
-            welcomed(speaker, signed(challenge) + challenge);
+                    client.expect(Message.Challenge.class).extra().string("challenge", "");
+            authenticate(client, sign(challenge) + challenge);
         }
         String ticket;
-        try (Speaker speaker = Speaker.overWebSocket(router, serializer)) {
-            speaker.hello(REALM, joe("wampcra"));
-            welcomed(speaker, answer(speaker.expect(Message.Challenge.class).extra()));
-            speaker.call("bondy.ticket.issue", Payload.of(List.of(), Map.of("device_id", "it")));
+        try (CodecClient client = CodecClient.overWebSocket(router, serializer)) {
+            client.hello(REALM, helloDetails("wampcra"));
+            authenticate(client, craSignature(client.expect(Message.Challenge.class).extra()));
+            client.call("bondy.ticket.issue", Payload.of(List.of(), Map.of("device_id", "it")));
             Map<?, ?> issued =
-                    (Map<?, ?>) speaker.expect(Message.Result.class).payload().args().getFirst();
+                    (Map<?, ?>) client.expect(Message.Result.class).payload().args().getFirst();
             ticket = (String) issued.get("ticket");
         }
-        try (Speaker speaker = Speaker.overWebSocket(router, serializer)) {
-            speaker.hello(REALM, joe("ticket"));
-            speaker.expect(Message.Challenge.class);
-            welcomed(speaker, ticket);
+        try (CodecClient client = CodecClient.overWebSocket(router, serializer)) {
+            client.hello(REALM, helloDetails("ticket"));
+            client.expect(Message.Challenge.class);
+            authenticate(client, ticket);
         }
     }
 
-    private static Dict joe(String method) {
+    private static Dict helloDetails(String method) {
         return Dict.of("authid", "joe").with("authmethods", List.of(method));
     }
 
-    private static void welcomed(Speaker speaker, String signature) throws IOException {
-        speaker.send(new Message.Authenticate(signature, Dict.EMPTY));
-        assertThat(speaker.expect(Message.Welcome.class).details().string("authid"))
+    private static void authenticate(CodecClient client, String signature) throws IOException {
+        client.send(new Message.Authenticate(signature, Dict.EMPTY));
+        assertThat(client.expect(Message.Welcome.class).details().string("authid"))
                 .isEqualTo("joe");
     }
 
-    private static String signed(String challenge) throws GeneralSecurityException {
+    private static String sign(String challenge) throws GeneralSecurityException {
         PrivateKey key =
                 KeyFactory.getInstance("Ed25519")
                         .generatePrivate(
@@ -210,11 +213,11 @@ class SerializersIT {
     }
 
     /**
-     * What knows the password answers.
+     * Computes the WAMP-CRA signature.
      *
-     * @param extra whose numbers are texts in a format that has no others
+     * @param extra the challenge details, in which some serializers encode numbers as strings
      */
-    private static String answer(Dict extra) throws GeneralSecurityException {
+    private static String craSignature(Dict extra) throws GeneralSecurityException {
         byte[] salt = extra.string("salt", "").getBytes(StandardCharsets.UTF_8);
         int iterations = Integer.parseInt(extra.get("iterations").toString());
         int bits = Byte.SIZE * Integer.parseInt(extra.get("keylen").toString());

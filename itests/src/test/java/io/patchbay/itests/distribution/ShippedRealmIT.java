@@ -13,22 +13,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What anonymous clients of this machine may do in the realm that is shipped. */
+/** Tests the permissions of local anonymous clients in the default realm. */
 class ShippedRealmIT {
     @TempDir private Path folder;
 
     @Test
-    void anonymousClientsMayDoEverythingButManageAndDisturbOthers() throws IOException {
+    void anonymousClientsCanRouteButNotManageOrKill() throws IOException {
         try (RouterProcess router = RouterProcess.in(folder).start();
-                Caller one = caller(router);
+                Caller client = caller(router);
                 Caller other = caller(router)) {
             other.register("com.example.procedure");
             other.subscribe("com.example.topic");
-            long id = (long) Caller.list(one.result("wamp.session.list")).get(0);
-            assertThat(one.result("wamp.session.count")).isEqualTo(2L);
-            assertThat(Caller.dict(one.result("wamp.session.get", id)))
+            long id = (long) Caller.list(client.result("wamp.session.list")).get(0);
+            assertThat(client.result("wamp.session.count")).isEqualTo(2L);
+            assertThat(Caller.dict(client.result("wamp.session.get", id)))
                     .containsEntry("authrole", "anonymous");
-            assertThat(one.result("bondy.ping")).isEqualTo("pong");
+            assertThat(client.result("bondy.ping")).isEqualTo("pong");
 
             for (String procedure :
                     List.of(
@@ -44,7 +44,9 @@ class ShippedRealmIT {
                             "bondy.registration.list",
                             "bondy.backup.create",
                             "bondy.rbac.authorize")) {
-                assertThat(one.call(procedure, id).error()).as(procedure).isEqualTo(NOT_AUTHORIZED);
+                assertThat(client.call(procedure, id).error())
+                        .as(procedure)
+                        .isEqualTo(NOT_AUTHORIZED);
             }
             assertThat(other.result("bondy.ping")).isEqualTo("pong");
         }

@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,46 +17,46 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The store as shipped: what an operator sees of it. */
+/** Tests the recovery, configuration and command-line tools of the store. */
 class StoreIT {
     private static final String SETTINGS = "io.patchbay.store.cfg";
 
     @TempDir private Path folder;
 
     @Test
-    void aDamagedStoreIsNamedAndNotUsedUntilItIsSalvaged() throws Exception {
+    void reportsCorruptStoreAndStaysUnreadyUntilSalvaged() throws Exception {
         try (var router = RouterProcess.in(folder).start()) {
             router.terminate();
             assertThat(router.exitCode()).isZero();
             Path store = router.base().resolve("data/store");
-            Path file = fileOf(store);
-            byte[] whole = Files.readAllBytes(file);
-            Files.write(file, new byte[whole.length]);
+            Path file = dataFile(store);
+            byte[] intact = Files.readAllBytes(file);
+            Files.write(file, new byte[intact.length]);
 
-            router.startInVain();
+            router.startExpectingNotReady();
 
-            router.awaitLog("ERROR", "the store in " + store + " is damaged");
+            router.awaitLog("ERROR", "the store in " + store + " is corrupt");
             router.awaitLog(file.getFileName() + " cannot be read");
             router.awaitLog("bin/patchbay store salvage " + store);
             assertThat(router.get("/ready").statusCode()).isEqualTo(503);
             assertThat(router.get("/ready").body()).contains("the store in " + store);
-            assertThat(tool(router, "check", store)).contains("cannot be read");
-            assertThat(tool(router, "salvage", store)).contains("restore a backup");
+            assertThat(runStoreTool(router, "check", store)).contains("cannot be read");
+            assertThat(runStoreTool(router, "salvage", store)).contains("restore a backup");
             router.terminate();
             assertThat(router.exitCode()).isZero();
-            assertThat(file).hasBinaryContent(new byte[whole.length]);
+            assertThat(file).hasBinaryContent(new byte[intact.length]);
 
-            Files.write(file, whole);
-            assertThat(tool(router, "salvage", store)).contains("0 of them damaged");
+            Files.write(file, intact);
+            assertThat(runStoreTool(router, "salvage", store)).contains("0 of them damaged");
             router.start();
             try (var client = Client.overRawSocket(router.port("rawsocket-default"), Format.JSON)) {
-                client.callItself();
+                client.assertSelfCall();
             }
         }
     }
 
     @Test
-    void aStoreThatIsKilledIsReadyAgain() throws Exception {
+    void recoversAfterKill() throws Exception {
         try (var router = RouterProcess.in(folder).start()) {
             router.kill();
 
@@ -69,10 +69,10 @@ class StoreIT {
     }
 
     @Test
-    void aBadSettingIsToldAndCanBeCorrectedWhileItRuns() throws Exception {
+    void logsInvalidSettingAndAppliesCorrection() throws Exception {
         try (var router = RouterProcess.in(folder)) {
             Files.writeString(router.etc(SETTINGS), "value.limit.bytes = big\n");
-            router.startInVain();
+            router.startExpectingNotReady();
             router.awaitLog("ERROR", SETTINGS, "value.limit.bytes = big", "expected a whole");
             assertThat(router.get("/ready").body()).contains(SETTINGS, "value.limit.bytes = big");
 
@@ -82,22 +82,23 @@ class StoreIT {
             assertThat(router.base().resolve("data/store")).doesNotExist();
 
             Files.writeString(router.etc(SETTINGS), "waiting.limit.bytes = 0\n");
-            router.awaitLog("ERROR", "waiting.limit.bytes = 0", "previous configuration stays");
+            router.awaitLog(
+                    "ERROR", "waiting.limit.bytes = 0", "keeping the previous configuration");
             Files.writeString(router.etc(SETTINGS), "folder = data/others\n");
-            router.awaitLog("WARN", "io.patchbay.store: another folder", "next start");
-            awaitReady(router); // whatever needs the store may still be starting
+            router.awaitLog("WARN", "io.patchbay.store: another folder", "after a restart");
+            awaitReady(router); // components that depend on the store may still be starting
         }
     }
 
     @Test
-    void twoRoutersDoNotShareAStore() throws Exception {
+    void rejectsStoreInUseByAnotherRouter() throws Exception {
         Path other = Files.createDirectory(folder.resolve("other"));
         try (var first = RouterProcess.in(folder).start();
                 var second = RouterProcess.in(other)) {
             Path shared = first.base().resolve("data/store");
             Files.writeString(second.etc(SETTINGS), "folder = " + shared + "\n");
 
-            second.startInVain();
+            second.startExpectingNotReady();
 
             second.awaitLog("ERROR", "the store in " + shared, "in use");
             assertThat(second.get("/ready").body()).contains("in use");
@@ -106,22 +107,23 @@ class StoreIT {
     }
 
     private static void awaitReady(RouterProcess router) {
-        patiently().until(() -> router.get("/ready").statusCode() == 204);
+        eventually().until(() -> router.get("/ready").statusCode() == 204);
     }
 
-    private static Path fileOf(Path store) throws IOException {
+    private static Path dataFile(Path store) throws IOException {
         try (Stream<Path> files = Files.list(store)) {
             return files.filter(path -> path.toString().endsWith(".mv")).findFirst().orElseThrow();
         }
     }
 
-    /** What {@code patchbay store} says. */
-    private static String tool(RouterProcess router, String command, Path store) throws Exception {
+    /** Runs {@code patchbay store} and returns its output. */
+    private static String runStoreTool(RouterProcess router, String command, Path store)
+            throws Exception {
         ProcessBuilder script = router.script("store");
         script.command().addAll(List.of(command, store.toString()));
         Process process = script.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();
-        return said;
+        return output;
     }
 }

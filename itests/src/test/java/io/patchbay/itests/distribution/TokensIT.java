@@ -1,14 +1,14 @@
 package io.patchbay.itests.distribution;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Client;
-import io.patchbay.itests.client.Exercised;
 import io.patchbay.itests.client.Exercises;
 import io.patchbay.itests.client.Format;
-import io.patchbay.itests.client.RawSocketLink;
+import io.patchbay.itests.client.OperationCoverage;
+import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 import io.patchbay.json.Json;
 
@@ -30,7 +30,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/** Tickets and tokens of OAuth 2, as clients of the shipped router use them. */
+/** Tests the procedures for tickets and OAuth 2 tokens. */
 class TokensIT {
     private static final String REALMS =
             """
@@ -88,10 +88,13 @@ class TokensIT {
                 router.etc("io.patchbay.login-api.cfg"), "realm = com.api\nbase.path = /api\n");
         router.start();
         port = router.port("rawsocket-default");
-        patiently().until(TokensIT::issuesTickets);
+        eventually().until(TokensIT::issuesTickets);
     }
 
-    /** Plug-ins are not waited for when the router says that it is ready. */
+    /**
+     * Checks that tickets can be issued, because the router reports readiness without waiting for
+     * plug-ins.
+     */
     private static boolean issuesTickets() throws IOException {
         try (Client jane = login("com.acme", "password", "jane", "correct horse")) {
             if ((long) jane.receive().get(0) != Wamp.WELCOME) {
@@ -111,7 +114,8 @@ class TokensIT {
 
     private static Client login(String realm, String method, String authid, String secret)
             throws IOException {
-        Client client = Client.on(RawSocketLink.connect(port, Format.JSON), Format.JSON);
+        Client client =
+                Client.wrap(RawSocketClientConnection.connect(port, Format.JSON), Format.JSON);
         client.send(
                 Wamp.HELLO,
                 realm,
@@ -126,7 +130,7 @@ class TokensIT {
         return client;
     }
 
-    private static Client welcomed(String realm, String method, String authid, String secret)
+    private static Client join(String realm, String method, String authid, String secret)
             throws IOException {
         Client client = login(realm, method, authid, secret);
         Map<?, ?> details = (Map<?, ?>) client.expect(Wamp.WELCOME).get(2);
@@ -135,7 +139,7 @@ class TokensIT {
         return client;
     }
 
-    private static void assertRefused(String realm, String method, String authid, String secret)
+    private static void assertRejected(String realm, String method, String authid, String secret)
             throws IOException {
         try (Client client = login(realm, method, authid, secret)) {
             assertThat(client.expect(Wamp.ABORT).get(2)).isEqualTo(Wamp.AUTHENTICATION_FAILED);
@@ -150,30 +154,32 @@ class TokensIT {
     }
 
     private static Map<?, ?> result(
-            Client client, String procedure, List<?> args, Map<String, ?> kw) throws IOException {
-        List<Object> answer = call(client, procedure, args, kw);
-        assertThat(answer.get(0)).as("%s", answer).isEqualTo((long) Wamp.RESULT);
-        Exercised.done(procedure);
-        return answer.size() < 4 || ((List<?>) answer.get(3)).isEmpty()
+            Client client, String procedure, List<?> args, Map<String, ?> kwargs)
+            throws IOException {
+        List<Object> response = call(client, procedure, args, kwargs);
+        assertThat(response.get(0)).as("%s", response).isEqualTo((long) Wamp.RESULT);
+        OperationCoverage.markCovered(procedure);
+        return response.size() < 4 || ((List<?>) response.get(3)).isEmpty()
                 ? Map.of()
-                : (Map<?, ?>) ((List<?>) answer.get(3)).get(0);
+                : (Map<?, ?>) ((List<?>) response.get(3)).get(0);
     }
 
-    /** The members of that name of all that a procedure lists. */
-    private static List<Object> listed(Client client, String procedure, String member)
+    /** Calls a list procedure and returns the given field of each element. */
+    private static List<Object> listField(Client client, String procedure, String field)
             throws IOException {
-        List<Object> answer = call(client, procedure, List.of(), Map.of());
-        assertThat(answer.get(0)).as("%s", answer).isEqualTo((long) Wamp.RESULT);
-        Exercised.done(procedure);
-        return ((List<?>) ((List<?>) answer.get(3)).get(0))
-                .stream().<Object>map(entry -> ((Map<?, ?>) entry).get(member)).toList();
+        List<Object> response = call(client, procedure, List.of(), Map.of());
+        assertThat(response.get(0)).as("%s", response).isEqualTo((long) Wamp.RESULT);
+        OperationCoverage.markCovered(procedure);
+        return ((List<?>) ((List<?>) response.get(3)).get(0))
+                .stream().<Object>map(entry -> ((Map<?, ?>) entry).get(field)).toList();
     }
 
-    private static String error(Client client, String procedure, List<?> args, Map<String, ?> kw)
+    private static String error(
+            Client client, String procedure, List<?> args, Map<String, ?> kwargs)
             throws IOException {
-        List<Object> answer = call(client, procedure, args, kw);
-        assertThat(answer.get(0)).as("%s", answer).isEqualTo((long) Wamp.ERROR);
-        return (String) answer.get(4);
+        List<Object> response = call(client, procedure, args, kwargs);
+        assertThat(response.get(0)).as("%s", response).isEqualTo((long) Wamp.ERROR);
+        return (String) response.get(4);
     }
 
     private static String ticket(Client client, Map<String, ?> options) throws IOException {
@@ -182,8 +188,8 @@ class TokensIT {
 
     @Test
     @Exercises({"bondy.ticket.issue", "bondy.ticket.verify", "bondy.ticket.revoke"})
-    void aTicketIsGoodInAllRealmsThatShareTheUser() throws IOException {
-        try (Client jane = welcomed("com.acme", "password", "jane", "correct horse")) {
+    void ticketIsValidAcrossSsoRealmsUntilRevoked() throws IOException {
+        try (Client jane = join("com.acme", "password", "jane", "correct horse")) {
             Map<?, ?> issued =
                     result(
                             jane,
@@ -196,16 +202,16 @@ class TokensIT {
             assertThat((long) issued.get("expires_at") - (long) issued.get("issued_at"))
                     .isEqualTo(600);
             assertThat(((Map<?, ?>) issued.get("scope")).get("device_id")).isEqualTo("phone");
-            welcomed("com.acme", "ticket", "jane", ticket).close();
-            welcomed("com.shop", "ticket", "jane", ticket).close();
-            assertRefused("com.acme", "ticket", "joe", ticket);
+            join("com.acme", "ticket", "jane", ticket).close();
+            join("com.shop", "ticket", "jane", ticket).close();
+            assertRejected("com.acme", "ticket", "joe", ticket);
             assertThat(result(jane, "bondy.ticket.verify", List.of(ticket), Map.of()).get("authid"))
                     .isEqualTo("jane");
 
             result(jane, "bondy.ticket.revoke", List.of(ticket), Map.of());
 
-            assertRefused("com.acme", "ticket", "jane", ticket);
-            assertRefused("com.shop", "ticket", "jane", ticket);
+            assertRejected("com.acme", "ticket", "jane", ticket);
+            assertRejected("com.shop", "ticket", "jane", ticket);
             assertThat(error(jane, "bondy.ticket.verify", List.of(ticket), Map.of()))
                     .isEqualTo("bondy.error.bad_signature");
         }
@@ -213,29 +219,34 @@ class TokensIT {
 
     @Test
     @Exercises("bondy.ticket.revoke_all")
-    void ticketsNeedThePermissionAndAMethodThatMayHaveThem() throws IOException {
-        try (Client joe = welcomed("com.acme", "password", "joe", "correct horse");
-                Client boss = login("com.acme", "trust", "boss", "")) {
-            boss.expect(Wamp.WELCOME);
+    void issuingTicketRequiresPermissionAndEligibleAuthMethod() throws IOException {
+        try (Client joe = join("com.acme", "password", "joe", "correct horse");
+                Client operator = login("com.acme", "trust", "boss", "")) {
+            operator.expect(Wamp.WELCOME);
             String ticket = ticket(joe, Map.of());
             assertThat(error(joe, "bondy.ticket.issue", List.of(), Map.of("client_id", "somebody")))
                     .isEqualTo("wamp.error.not_authorized");
-            assertThat(error(boss, "bondy.ticket.issue", List.of(), Map.of()))
+            assertThat(error(operator, "bondy.ticket.issue", List.of(), Map.of()))
                     .isEqualTo("wamp.error.not_authorized");
-            try (Client again = welcomed("com.acme", "ticket", "joe", ticket)) {
-                assertThat(error(again, "bondy.ticket.issue", List.of(), Map.of()))
+            try (Client ticketSession = join("com.acme", "ticket", "joe", ticket)) {
+                assertThat(error(ticketSession, "bondy.ticket.issue", List.of(), Map.of()))
                         .isEqualTo("wamp.error.not_authorized");
-                assertThat(error(again, "bondy.ticket.revoke_all", List.of("jane"), Map.of()))
+                assertThat(
+                                error(
+                                        ticketSession,
+                                        "bondy.ticket.revoke_all",
+                                        List.of("jane"),
+                                        Map.of()))
                         .isEqualTo("wamp.error.not_authorized");
             }
-            result(boss, "bondy.ticket.revoke_all", List.of("joe"), Map.of());
-            assertRefused("com.acme", "ticket", "joe", ticket);
+            result(operator, "bondy.ticket.revoke_all", List.of("joe"), Map.of());
+            assertRejected("com.acme", "ticket", "joe", ticket);
         }
     }
 
     @Test
-    void whatIsNotInOrderIsRefusedByName() throws IOException {
-        try (Client joe = welcomed("com.acme", "password", "joe", "correct horse")) {
+    void rejectsInvalidTicketArguments() throws IOException {
+        try (Client joe = join("com.acme", "password", "joe", "correct horse")) {
             for (Map<String, ?> options :
                     List.of(
                             Map.of("expiry_time_secs", 0),
@@ -266,64 +277,66 @@ class TokensIT {
         "bondy.oauth2.resource_owner.delete",
         "bondy.oauth2.resource_owners.list"
     })
-    void clientsAndOwnersAreManaged() throws IOException {
-        try (Client boss = login("com.acme", "trust", "boss", "")) {
-            boss.expect(Wamp.WELCOME);
+    void managesClientsAndResourceOwners() throws IOException {
+        try (Client operator = login("com.acme", "trust", "boss", "")) {
+            operator.expect(Wamp.WELCOME);
             Map<?, ?> app =
                     result(
-                            boss,
+                            operator,
                             "bondy.oauth2.client.add",
                             List.of(Map.of("meta", Map.of())),
                             Map.of());
             String id = (String) app.get("client_id");
-            welcomed("com.acme", "password", id, (String) app.get("client_secret")).close();
+            join("com.acme", "password", id, (String) app.get("client_secret")).close();
             assertThat(
-                            result(boss, "bondy.oauth2.client.get", List.of(id), Map.of())
+                            result(operator, "bondy.oauth2.client.get", List.of(id), Map.of())
                                     .get("client_id"))
                     .isEqualTo(id);
             assertThat(
-                            result(boss, "bondy.oauth2.client.get", List.of(id), Map.of())
+                            result(operator, "bondy.oauth2.client.get", List.of(id), Map.of())
                                     .get("client_secret"))
                     .isNull();
 
             String newSecret = "a secret of an operator";
             result(
-                    boss,
+                    operator,
                     "bondy.oauth2.client.update",
                     List.of(id, Map.of("client_secret", newSecret)),
                     Map.of());
-            welcomed("com.acme", "password", id, newSecret).close();
-            assertThat(listed(boss, "bondy.oauth2.client.list", "client_id")).containsExactly(id);
+            join("com.acme", "password", id, newSecret).close();
+            assertThat(listField(operator, "bondy.oauth2.client.list", "client_id"))
+                    .containsExactly(id);
 
             Map<String, Object> kim = Map.of("username", "kim", "password", "correct horse");
-            result(boss, "bondy.oauth2.resource_owner.add", List.of(kim), Map.of());
-            welcomed("com.acme", "password", "kim", "correct horse").close();
-            assertThat(error(boss, "bondy.oauth2.client.get", List.of("kim"), Map.of()))
+            result(operator, "bondy.oauth2.resource_owner.add", List.of(kim), Map.of());
+            join("com.acme", "password", "kim", "correct horse").close();
+            assertThat(error(operator, "bondy.oauth2.client.get", List.of("kim"), Map.of()))
                     .isEqualTo("bondy.error.not_found");
             result(
-                    boss,
+                    operator,
                     "bondy.oauth2.resource_owner.update",
                     List.of("kim", Map.of("meta", Map.of("floor", 2))),
                     Map.of());
             assertThat(
                             result(
-                                            boss,
+                                            operator,
                                             "bondy.oauth2.resource_owner.get",
                                             List.of("kim"),
                                             Map.of())
                                     .get("meta"))
                     .isEqualTo(Map.of("floor", 2L));
             for (String list : List.of("resource_owner.list", "resource_owners.list")) {
-                assertThat(listed(boss, "bondy.oauth2." + list, "username")).containsExactly("kim");
+                assertThat(listField(operator, "bondy.oauth2." + list, "username"))
+                        .containsExactly("kim");
             }
-            result(boss, "bondy.oauth2.resource_owner.delete", List.of("kim"), Map.of());
-            assertThat(error(boss, "bondy.oauth2.resource_owner.get", List.of("kim"), Map.of()))
+            result(operator, "bondy.oauth2.resource_owner.delete", List.of("kim"), Map.of());
+            assertThat(error(operator, "bondy.oauth2.resource_owner.get", List.of("kim"), Map.of()))
                     .isEqualTo("bondy.error.not_found");
-            result(boss, "bondy.oauth2.client.delete", List.of(id), Map.of());
-            assertThat(error(boss, "bondy.oauth2.client.get", List.of(id), Map.of()))
+            result(operator, "bondy.oauth2.client.delete", List.of(id), Map.of());
+            assertThat(error(operator, "bondy.oauth2.client.get", List.of(id), Map.of()))
                     .isEqualTo("bondy.error.not_found");
         }
-        assertRefused("com.acme", "oauth2", "joe", "nonsense");
+        assertRejected("com.acme", "oauth2", "joe", "nonsense");
     }
 
     /** Requests tokens for the user {@code owner} from the token endpoint. */
@@ -341,7 +354,7 @@ class TokensIT {
                         .build();
         try (HttpClient http = HttpClient.newHttpClient()) {
             var response =
-                    patiently()
+                    eventually()
                             .until(
                                     () -> http.send(request, BodyHandlers.ofByteArray()),
                                     answer -> answer.statusCode() != 404);
@@ -360,37 +373,37 @@ class TokensIT {
     void issuedTokensAreInspectedRefreshedAndRevoked() throws Exception {
         List<?> first = List.of("app", requestTokens("phone").get("refresh_token"));
         String tablet = (String) requestTokens("tablet").get("access_token");
-        try (Client app = welcomed("com.api", "password", "app", "correct horse")) {
+        try (Client app = join("com.api", "password", "app", "correct horse")) {
             Map<?, ?> details = result(app, "bondy.oauth2.token.get", first, Map.of());
             assertThat(details.get("username")).isEqualTo("owner");
             assertThat(details.get("device")).isEqualTo("phone");
 
             Map<?, ?> refreshed = result(app, "bondy.oauth2.token.refresh", first, Map.of());
             String phone = (String) refreshed.get("access_token");
-            welcomed("com.api", "oauth2", "owner", phone).close();
+            join("com.api", "oauth2", "owner", phone).close();
             assertThat(error(app, "bondy.oauth2.token.get", first, Map.of()))
                     .isEqualTo("bondy.error.not_found");
 
             List<?> second = List.of("app", refreshed.get("refresh_token"));
             result(app, "bondy.oauth2.token.revoke", second, Map.of());
-            assertRefused("com.api", "oauth2", "owner", phone);
+            assertRejected("com.api", "oauth2", "owner", phone);
             assertThat(error(app, "bondy.oauth2.token.refresh", second, Map.of()))
                     .isEqualTo("bondy.error.not_found");
-            welcomed("com.api", "oauth2", "owner", tablet).close();
+            join("com.api", "oauth2", "owner", tablet).close();
 
             result(app, "bondy.oauth2.token.revoke_all", List.of("app", "owner"), Map.of());
-            assertRefused("com.api", "oauth2", "owner", tablet);
+            assertRejected("com.api", "oauth2", "owner", tablet);
         }
     }
 
     @Test
-    void tokensThatAreNoneAreNotFound() throws IOException {
-        try (Client boss = login("com.acme", "trust", "boss", "")) {
-            boss.expect(Wamp.WELCOME);
+    void unknownTokenIsNotFoundAndRevokeIsNoOp() throws IOException {
+        try (Client operator = login("com.acme", "trust", "boss", "")) {
+            operator.expect(Wamp.WELCOME);
             for (String procedure : List.of("get", "refresh")) {
                 assertThat(
                                 error(
-                                        boss,
+                                        operator,
                                         "bondy.oauth2.token." + procedure,
                                         List.of("app", "nonsense"),
                                         Map.of()))
@@ -399,7 +412,7 @@ class TokensIT {
             for (String procedure : List.of("revoke", "revoke_all")) {
                 assertThat(
                                 result(
-                                        boss,
+                                        operator,
                                         "bondy.oauth2.token." + procedure,
                                         List.of("app", "nonsense"),
                                         Map.of()))
@@ -409,28 +422,28 @@ class TokensIT {
     }
 
     @Test
-    void whatIsWrongWithAClientIsNamed() throws IOException {
-        try (Client boss = login("com.acme", "trust", "boss", "")) {
-            boss.expect(Wamp.WELCOME);
+    void reportsInvalidClientAndResourceOwnerRequests() throws IOException {
+        try (Client operator = login("com.acme", "trust", "boss", "")) {
+            operator.expect(Wamp.WELCOME);
             for (String family : List.of("client", "resource_owner")) {
                 String prefix = "bondy.oauth2." + family + ".";
-                assertThat(error(boss, prefix + "add", List.of(), Map.of()))
+                assertThat(error(operator, prefix + "add", List.of(), Map.of()))
                         .isEqualTo("bondy.error.missing_required_value");
-                assertThat(error(boss, prefix + "add", List.of(1), Map.of()))
+                assertThat(error(operator, prefix + "add", List.of(1), Map.of()))
                         .isEqualTo("bondy.error.invalid_datatype");
-                assertThat(error(boss, prefix + "add", List.of(Map.of("groups", 1)), Map.of()))
+                assertThat(error(operator, prefix + "add", List.of(Map.of("groups", 1)), Map.of()))
                         .isIn("bondy.error.invalid_data", "bondy.error.missing_required_value");
-                assertThat(error(boss, prefix + "update", List.of("no", Map.of()), Map.of()))
+                assertThat(error(operator, prefix + "update", List.of("no", Map.of()), Map.of()))
                         .isEqualTo("bondy.error.not_found");
-                assertThat(error(boss, prefix + "delete", List.of("no"), Map.of()))
+                assertThat(error(operator, prefix + "delete", List.of("no"), Map.of()))
                         .isEqualTo("bondy.error.not_found");
             }
         }
     }
 
     @Test
-    void nobodyFindsATicketInWhatTheRouterSaysOrWrites() throws Exception {
-        try (Client joe = welcomed("com.acme", "password", "joe", "correct horse")) {
+    void neverLogsTickets() throws Exception {
+        try (Client joe = join("com.acme", "password", "joe", "correct horse")) {
             String signature = ticket(joe, Map.of("device_id", "log")).split("\\.")[2];
 
             assertThat(router.log()).doesNotContain(signature);

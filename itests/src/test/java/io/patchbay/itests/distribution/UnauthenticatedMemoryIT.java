@@ -63,17 +63,17 @@ class UnauthenticatedMemoryIT {
     static void start() throws Exception {
         router =
                 RouterProcess.in(folder, "-Xmx96m")
-                        .with("PATCHBAY_ADMIN_PASSWORD", Admin.PASSWORD)
+                        .withEnv("PATCHBAY_ADMIN_PASSWORD", AdminClient.PASSWORD)
                         .start();
         http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-        Admin admin = Admin.of(router);
-        RouterProcess.patiently().until(() -> admin.ask("GET", "/api_specs").statusCode() == 200);
+        AdminClient admin = AdminClient.of(router);
+        RouterProcess.eventually().until(() -> admin.send("GET", "/api_specs").statusCode() == 200);
         String response = "x".repeat(60_000);
         for (String api :
                 List.of(
                         API.formatted("realm1", "none", response),
                         API.formatted("com.leapsight.bondy", "basic", response))) {
-            admin.done("POST", "/services/load_api_spec", Json.read(api.getBytes(ISO_8859_1)));
+            admin.sendOk("POST", "/services/load_api_spec", Json.read(api.getBytes(ISO_8859_1)));
         }
     }
 
@@ -88,7 +88,7 @@ class UnauthenticatedMemoryIT {
         for (Socket socket : sockets) {
             socket.close();
         }
-        RouterProcess.patiently()
+        RouterProcess.eventually()
                 .until(() -> router.metric("patchbay_unauthenticated_bytes") < 300_000);
     }
 
@@ -126,10 +126,10 @@ class UnauthenticatedMemoryIT {
             for (int i = 0; i < count; i++) {
                 send(port, input);
             }
-            RouterProcess.patiently().until(() -> router.metric(SHED) > before);
-            established.callItself();
+            RouterProcess.eventually().until(() -> router.metric(SHED) > before);
+            established.assertSelfCall();
             join().close();
-            assertThat(post("/basic/x", Admin.ADMIN, JSON, "{}").statusCode()).isEqualTo(200);
+            assertThat(post("/basic/x", AdminClient.ADMIN, JSON, "{}").statusCode()).isEqualTo(200);
         }
     }
 
@@ -154,7 +154,10 @@ class UnauthenticatedMemoryIT {
     void authenticatesBeforeParsing() throws Exception {
         assertThat(post("/basic/x", "", JSON, MANY_MAPS).statusCode()).isEqualTo(401);
         assertThat(post("/basic/x", "nobody:wrong", JSON, "{").statusCode()).isEqualTo(401);
-        assertThat(Admin.of(router).ask("POST", "/realms", "nobody:wrong", List.of()).statusCode())
+        assertThat(
+                        AdminClient.of(router)
+                                .send("POST", "/realms", "nobody:wrong", List.of())
+                                .statusCode())
                 .isEqualTo(401);
     }
 
@@ -168,7 +171,8 @@ class UnauthenticatedMemoryIT {
     @Test
     void limitsTheDecodedBody() throws Exception {
         assertThat(post("/none/x", "", JSON, MANY_MAPS).statusCode()).isEqualTo(413);
-        assertThat(post("/basic/x", Admin.ADMIN, JSON, MANY_MAPS).statusCode()).isEqualTo(413);
+        assertThat(post("/basic/x", AdminClient.ADMIN, JSON, MANY_MAPS).statusCode())
+                .isEqualTo(413);
         assertThat(
                         post("/none/x", "", "application/x-www-form-urlencoded", form(300_000))
                                 .statusCode())
@@ -177,7 +181,7 @@ class UnauthenticatedMemoryIT {
 
     @Test
     void doesNotChargeAuthenticatedBodies() throws Exception {
-        assertThat(post("/basic/x", Admin.ADMIN, JSON, " ".repeat(9_000_000) + "0").body())
+        assertThat(post("/basic/x", AdminClient.ADMIN, JSON, " ".repeat(9_000_000) + "0").body())
                 .isEqualTo("9000001");
     }
 
@@ -196,7 +200,7 @@ class UnauthenticatedMemoryIT {
 
     private static String openLongPoll() throws Exception {
         var opened = post("/wamp/longpoll/open", "", JSON, "{\"protocols\":[\"wamp.2.json\"]}");
-        return "/wamp/longpoll/" + Admin.object(200, opened).get("transport");
+        return "/wamp/longpoll/" + AdminClient.expectObject(200, opened).get("transport");
     }
 
     private static HttpResponse<String> post(String path, String user, String type, String body)

@@ -1,2 +1,5 @@
-/** What is shipped, run as an operator runs it: by its script, its files and signals. */
+/**
+ * End-to-end tests that control the built distribution as an operator would: through its script,
+ * files and signals.
+ */
 package io.patchbay.itests.distribution;

@@ -23,8 +23,8 @@ class DocumentationTest {
     @ValueSource(
             strings = {
                 "io.patchbay.core.Router$Config",
-                "io.patchbay.security.Security$Config",
-                "io.patchbay.auth.jwt.Issuer$Config",
+                "io.patchbay.security.SecurityComponent$Config",
+                "io.patchbay.auth.jwt.JwtIssuer$Config",
                 "io.patchbay.login.LoginMount$Config",
                 "io.patchbay.transport.netty.EventLoops$Config",
                 "io.patchbay.transport.rawsocket.RawSocketTransport$Config",
@@ -37,7 +37,7 @@ class DocumentationTest {
                 "io.patchbay.bridge.BridgeComponent$Config",
                 "io.patchbay.gateway.Gateway$Config"
             })
-    void everySettingIsDescribed(String definition) throws Exception {
+    void everySettingIsDocumented(String definition) throws Exception {
         String page = Files.readString(DOCS.resolve("configuration.md"));
 
         for (Method setting : Class.forName(definition).getDeclaredMethods()) {
@@ -47,18 +47,18 @@ class DocumentationTest {
     }
 
     @Test
-    void everyMetricIsDescribed() throws IOException {
+    void everyMetricIsDocumented() throws IOException {
         String page = Files.readString(DOCS.resolve("metrics.md"));
 
-        assertThat(found(ROOT.resolve("bundles"), "src/main", "\"(patchbay_[a-z_]*[a-z])\""))
+        assertThat(findMatches(ROOT.resolve("bundles"), "src/main", "\"(patchbay_[a-z_]*[a-z])\""))
                 .isNotEmpty()
                 .allSatisfy(name -> assertThat(page).contains("`" + name + "`"));
     }
 
     @Test
-    void everyLinkLeadsSomewhere() throws IOException {
+    void everyRelativeLinkResolves() throws IOException {
         for (Path page : pages()) {
-            for (String link : found(page, "", "]\\((?!https?:|#)([^)#]+)")) {
+            for (String link : findMatches(page, "", "]\\((?!https?:|#)([^)#]+)")) {
                 Path folder = page.toAbsolutePath().normalize().getParent();
                 assertThat(folder.resolve(link)).as("link in %s", page).exists();
             }
@@ -72,11 +72,12 @@ class DocumentationTest {
         }
     }
 
-    private static List<String> found(Path under, String within, String regex) throws IOException {
+    private static List<String> findMatches(Path root, String pathFilter, String regex)
+            throws IOException {
         var pattern = Pattern.compile(regex);
-        try (Stream<Path> files = Files.walk(under)) {
+        try (Stream<Path> files = Files.walk(root)) {
             return files.filter(Files::isRegularFile)
-                    .filter(file -> file.toString().contains(within))
+                    .filter(file -> file.toString().contains(pathFilter))
                     .filter(file -> file.toString().matches(".*\\.(java|md)"))
                     .flatMap(file -> pattern.matcher(read(file)).results())
                     .map(result -> result.group(1))

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeConnector;
-import io.patchbay.api.bridge.Link;
-import io.patchbay.api.bridge.Options;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.ConfigReader;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +22,10 @@ import java.util.regex.Pattern;
 
 import javax.tools.ToolProvider;
 
-/** Compiles the connector of the page, with a library for pigeons, and opens a link by it. */
+/**
+ * Compiles the example in {@code docs/writing-a-connector.md} against a stub library and opens a
+ * connection with it.
+ */
 class WritingAConnectorTest {
     private static final Path PAGE = Path.of("../distribution/docs/writing-a-connector.md");
     private static final String LIBRARY =
@@ -40,7 +43,7 @@ class WritingAConnectorTest {
     @TempDir private Path folder;
 
     @Test
-    void theExampleIsAConnector() throws Exception {
+    void exampleCompilesAndOpensConnection() throws Exception {
         Matcher example =
                 Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
                         .matcher(Files.readString(PAGE));
@@ -58,10 +61,10 @@ class WritingAConnectorTest {
                             loader.loadClass("io.patchbay.bridge.pigeon.PigeonConnector")
                                     .getDeclaredConstructor()
                                     .newInstance();
-            Options settings = Options.of(Map.of("loft", "home", "brids", 3L));
-            try (Link link = connector.open("post", settings)) {
-                assertThat(link.trouble()).isEmpty();
-                assertThat(settings.unread()).containsExactly("brids");
+            ConfigReader settings = ConfigReader.of(Map.of("loft", "home", "brids", 3L));
+            try (BrokerConnection connection = connector.open("post", settings)) {
+                assertThat(connection.currentError()).isEmpty();
+                assertThat(settings.unusedKeys()).containsExactly("brids");
             }
         }
     }
@@ -76,8 +79,8 @@ class WritingAConnectorTest {
             folder.resolve("Loft.java").toString(),
             folder.resolve("PigeonConnector.java").toString()
         };
-        var told = new java.io.ByteArrayOutputStream();
-        int result = ToolProvider.getSystemJavaCompiler().run(null, told, told, arguments);
-        assertThat(result).as(told.toString(UTF_8)).isZero();
+        var output = new java.io.ByteArrayOutputStream();
+        int result = ToolProvider.getSystemJavaCompiler().run(null, output, output, arguments);
+        assertThat(result).as(output.toString(UTF_8)).isZero();
     }
 }

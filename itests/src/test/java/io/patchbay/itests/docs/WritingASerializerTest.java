@@ -25,15 +25,18 @@ import java.util.stream.Stream;
 
 import javax.tools.ToolProvider;
 
-/** Does what the page says: copies a serializer under a new name, with the page's own sources. */
+/**
+ * Follows {@code docs/writing-a-serializer.md}: copies a serializer under a new name and compiles
+ * it with the page's examples.
+ */
 class WritingASerializerTest {
     private static final Path ROOT = Path.of("..");
     private static final Path PAGE = ROOT.resolve("distribution/docs/writing-a-serializer.md");
-    private static final Path COPIED =
+    private static final Path TEMPLATE_SOURCES =
             ROOT.resolve(
                     "bundles/io.patchbay.serializer.msgpack/src/main/java/io/patchbay/serializer/msgpack");
     private static final String PACKAGE = "io.patchbay.serializer.smile";
-    private static final String HEAD =
+    private static final String SOURCE_HEADER =
             """
             package io.patchbay.serializer.smile;
             import io.patchbay.api.serializer.Serializer;
@@ -44,9 +47,10 @@ class WritingASerializerTest {
     @TempDir private Path folder;
 
     @Test
-    void theExampleIsASerializer() throws Exception {
-        for (String name : List.of("MsgPack", "MsgPackCheck", "MsgPackReader", "MsgPackWriter")) {
-            String source = Files.readString(COPIED.resolve(name + ".java"));
+    void exampleCompilesAndRoundTripsMessage() throws Exception {
+        for (String name :
+                List.of("MsgPack", "MsgPackValidator", "MsgPackReader", "MsgPackWriter")) {
+            String source = Files.readString(TEMPLATE_SOURCES.resolve(name + ".java"));
             write(
                     name.replace("MsgPack", "Smile"),
                     source.replace("MsgPack", "Smile").replace(".msgpack", ".smile"));
@@ -55,16 +59,17 @@ class WritingASerializerTest {
                 "Component",
                 "package " + PACKAGE + "; @interface Component { boolean immediate(); }");
         List<String> examples = examples();
-        write("SmileSerializer", HEAD + examples.get(0));
-        write("SmileSerializerTest", HEAD + examples.get(1));
+        write("SmileSerializer", SOURCE_HEADER + examples.get(0));
+        write("SmileSerializerTest", SOURCE_HEADER + examples.get(1));
         compile();
 
         try (var loader = new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
-            var serializer = (Serializer) make(loader, "SmileSerializer");
+            var serializer = (Serializer) instantiate(loader, "SmileSerializer");
 
             assertThat(serializer.subprotocol()).isEqualTo("wamp.2.smile");
-            assertThat(sentThrough(serializer)).containsExactly("text", 1L, List.of(true));
-            assertThat(make(loader, "SmileSerializerTest")).isInstanceOf(SerializerContract.class);
+            assertThat(roundTrip(serializer)).containsExactly("text", 1L, List.of(true));
+            assertThat(instantiate(loader, "SmileSerializerTest"))
+                    .isInstanceOf(SerializerContract.class);
         }
     }
 
@@ -92,24 +97,24 @@ class WritingASerializerTest {
             String[] arguments =
                     Stream.concat(options, sources.map(Path::toString)).toArray(String[]::new);
             assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
-                    .as("errors of the compiler, told above")
+                    .as("compiler exit code; see the errors above")
                     .isZero();
         }
     }
 
-    private static Object make(ClassLoader loader, String type) throws Exception {
+    private static Object instantiate(ClassLoader loader, String type) throws Exception {
         Constructor<?> constructor =
                 loader.loadClass(PACKAGE + "." + type).getDeclaredConstructor();
         constructor.setAccessible(true);
         return constructor.newInstance();
     }
 
-    private static List<Object> sentThrough(Serializer serializer) {
+    private static List<Object> roundTrip(Serializer serializer) {
         MessageCodec codec = new Codecs().of(serializer);
         var payload = Payload.of("text", 1L, List.of(true));
         codec.encode(new Message.Yield(7, Dict.EMPTY, payload));
         byte[] bytes = codec.toBytes();
-        var read = (Message.Yield) codec.decode(bytes, 0, bytes.length);
-        return read.payload().args();
+        var decoded = (Message.Yield) codec.decode(bytes, 0, bytes.length);
+        return decoded.payload().args();
     }
 }

@@ -1,4 +1,4 @@
-/** Whether the documentation tells all there is. For the build only. */
+/** Build-time checks that the documentation is complete and that its examples work. */
 @NullMarked
 package io.patchbay.itests.docs;
 

@@ -1,12 +1,12 @@
 package io.patchbay.itests.fuzz;
 
-import static io.patchbay.itests.distribution.RouterProcess.patiently;
+import static io.patchbay.itests.distribution.RouterProcess.eventually;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.itests.client.Format;
-import io.patchbay.itests.client.RawSocketLink;
-import io.patchbay.itests.client.WebSocketLink;
+import io.patchbay.itests.client.RawSocketClientConnection;
+import io.patchbay.itests.client.WebSocketClientConnection;
 import io.patchbay.itests.distribution.RouterProcess;
 
 import org.junit.jupiter.api.Test;
@@ -26,25 +26,25 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Intruders on each transport with each format, for a while: {@code -Dpatchbay.fuzz.seconds}, 10 by
- * default; {@code -Dpatchbay.fuzz.seed} repeats what they did.
+ * Fuzzes RawSocket and WebSocket with each format. {@code -Dpatchbay.fuzz.seconds} sets the
+ * duration (default 10), and {@code -Dpatchbay.fuzz.seed} repeats a run.
  */
 class FuzzIT {
-    /** What the router itself registers in {@code realm1} and in the master realm. */
-    private static final int OF_MANAGEMENT = 6;
+    /** The number of the router's own registrations in {@code realm1} and the master realm. */
+    private static final int BUILT_IN_REGISTRATIONS = 6;
 
-    private static final Duration TIME =
+    private static final Duration DURATION =
             Duration.ofSeconds(Integer.getInteger("patchbay.fuzz.seconds", 10));
     private static final long SEED = Long.getLong("patchbay.fuzz.seed", System.nanoTime());
-    private static final int COLLECTIONS = 3;
+    private static final int GC_RUNS = 3;
 
-    /** Values nest deeper than ordinary threads can write. */
+    /** Encoding deeply nested values would overflow the default thread stack. */
     private static final long STACK_BYTES = 64L << 20;
 
     @TempDir private Path folder;
 
     @Test
-    void intrudersHarmNobodyButThemselves() throws Exception {
+    void malformedInputDoesNotAffectOtherSessions() throws Exception {
         System.out.println("-Dpatchbay.fuzz.seed=" + SEED);
         try (var router =
                 RouterProcess.in(
@@ -52,21 +52,21 @@ class FuzzIT {
                         "-Dio.netty.leakDetection.level=paranoid",
                         "-Dio.netty.leakDetection.targetRecords=10",
                         "-Xmx256m")) {
-            hurryTimeouts(router);
+            shortenTimeouts(router);
             router.start();
-            List<Witness> witnesses = witnesses(router);
+            List<CanarySession> canaries = joinCanaries(router);
             try {
-                attack(router, witnesses);
-                everythingIsAsBefore(router, witnesses);
-                nothingLeaked(router, witnesses);
+                fuzz(router, canaries);
+                assertStateReleased(router, canaries);
+                assertNoLeaksOrErrors(router, canaries);
             } finally {
-                witnesses.forEach(Witness::close);
+                canaries.forEach(CanarySession::close);
             }
         }
     }
 
-    /** What an intruder has left unfinished is to be given up within the time of this test. */
-    private static void hurryTimeouts(RouterProcess router) throws IOException {
+    /** Shortens the timeouts so that incomplete handshakes and frames expire during the test. */
+    private static void shortenTimeouts(RouterProcess router) throws IOException {
         Files.writeString(
                 router.etc("io.patchbay.core.cfg"),
                 "hello.timeout.ms = 1000\ngoodbye.timeout.ms = 500\n");
@@ -83,62 +83,68 @@ class FuzzIT {
         Files.writeString(file, Files.readString(file) + text);
     }
 
-    private static List<Witness> witnesses(RouterProcess router) throws IOException {
-        var witnesses = new ArrayList<Witness>();
+    private static List<CanarySession> joinCanaries(RouterProcess router) throws IOException {
+        var canaries = new ArrayList<CanarySession>();
         for (Format format : Format.values()) {
-            witnesses.add(
-                    Witness.join(
-                            RawSocketLink::connect, port(router, "rawsocket-default"), format));
-            witnesses.add(
-                    Witness.join(WebSocketLink::connect, port(router, "http-public"), format));
+            canaries.add(
+                    CanarySession.join(
+                            RawSocketClientConnection::connect,
+                            port(router, "rawsocket-default"),
+                            format));
+            canaries.add(
+                    CanarySession.join(
+                            WebSocketClientConnection::connect,
+                            port(router, "http-public"),
+                            format));
         }
-        return witnesses;
+        return canaries;
     }
 
     private static int port(RouterProcess router, String listener) {
         return router.port(listener);
     }
 
-    private static void attack(RouterProcess router, List<Witness> witnesses) throws Exception {
+    private static void fuzz(RouterProcess router, List<CanarySession> canaries) throws Exception {
         var random = new Random(SEED);
-        long end = System.nanoTime() + TIME.toNanos();
-        var deep = Thread.ofPlatform().daemon().stackSize(STACK_BYTES).factory();
-        try (ExecutorService threads = Executors.newCachedThreadPool(deep)) {
-            var intruders = new ArrayList<Future<Integer>>();
+        long deadline = System.nanoTime() + DURATION.toNanos();
+        var largeStackThreads = Thread.ofPlatform().daemon().stackSize(STACK_BYTES).factory();
+        try (ExecutorService threads = Executors.newCachedThreadPool(largeStackThreads)) {
+            var fuzzers = new ArrayList<Future<Integer>>();
             for (Format format : Format.values()) {
-                intruders.add(
+                fuzzers.add(
                         threads.submit(
-                                visits(
-                                        new RawSocketWire(),
+                                fuzzTask(
+                                        new RawSocketFuzzTransport(),
                                         port(router, "rawsocket-default"),
                                         format,
                                         random.nextLong(),
-                                        end)));
-                intruders.add(
+                                        deadline)));
+                fuzzers.add(
                         threads.submit(
-                                visits(
-                                        new WebSocketWire(),
+                                fuzzTask(
+                                        new WebSocketFuzzTransport(),
                                         port(router, "http-public"),
                                         format,
                                         random.nextLong(),
-                                        end)));
+                                        deadline)));
             }
             var calls = new ArrayList<Future<?>>();
-            for (Witness witness : witnesses) {
-                calls.add(threads.submit(() -> callUntil(witness, end)));
+            for (CanarySession canary : canaries) {
+                calls.add(threads.submit(() -> callUntil(canary, deadline)));
             }
             int messages = 0;
-            for (Future<Integer> intruder : intruders) {
-                messages += get(intruder, router);
+            for (Future<Integer> fuzzer : fuzzers) {
+                messages += get(fuzzer, router);
             }
             for (Future<?> call : calls) {
                 get(call, router);
             }
             System.out.printf(
-                    "%d messages of intruders, %d answers to witnesses, who saw %d events%n",
+                    "%d fuzzed messages sent; canary sessions received %d results and"
+                            + " %d events%n",
                     messages,
-                    witnesses.stream().mapToLong(Witness::answers).sum(),
-                    witnesses.stream().mapToLong(Witness::events).sum());
+                    canaries.stream().mapToLong(CanarySession::results).sum(),
+                    canaries.stream().mapToLong(CanarySession::events).sum());
         }
     }
 
@@ -146,54 +152,57 @@ class FuzzIT {
         try {
             return future.get();
         } catch (ExecutionException e) {
-            throw new AssertionError("The router said:\n" + router.log(), e.getCause());
+            throw new AssertionError("Router log:\n" + router.log(), e.getCause());
         }
     }
 
-    private static Callable<Integer> visits(
-            Wire wire, int port, Format format, long seed, long end) {
+    private static Callable<Integer> fuzzTask(
+            FuzzTransport transport, int port, Format format, long seed, long deadline) {
         return () -> {
             var seeds = new Random(seed);
             int messages = 0;
-            while (System.nanoTime() - end < 0) {
-                messages += new Intruder(wire, port, format, seeds.nextLong()).visit();
+            while (System.nanoTime() - deadline < 0) {
+                messages += new FuzzClient(transport, port, format, seeds.nextLong()).run();
             }
             return messages;
         };
     }
 
-    private static Void callUntil(Witness witness, long end) throws IOException {
-        while (System.nanoTime() - end < 0) {
-            witness.call();
+    private static Void callUntil(CanarySession canary, long deadline) throws IOException {
+        while (System.nanoTime() - deadline < 0) {
+            canary.call();
         }
         return null;
     }
 
-    private static void everythingIsAsBefore(RouterProcess router, List<Witness> witnesses) {
-        patiently()
+    private static void assertStateReleased(RouterProcess router, List<CanarySession> canaries) {
+        eventually()
                 .untilAsserted(
                         () -> {
                             assertThat(router.metric("patchbay_sessions"))
-                                    .isEqualTo(witnesses.size());
+                                    .isEqualTo(canaries.size());
                             assertThat(router.metric("patchbay_transport_connections"))
-                                    .isEqualTo(witnesses.size());
+                                    .isEqualTo(canaries.size());
                             assertThat(router.metric("patchbay_connections_served"))
-                                    .isEqualTo(witnesses.size());
+                                    .isEqualTo(canaries.size());
                             assertThat(router.metric("patchbay_realm_registrations"))
-                                    .isEqualTo(witnesses.size() + OF_MANAGEMENT);
+                                    .isEqualTo(canaries.size() + BUILT_IN_REGISTRATIONS);
                             assertThat(router.metric("patchbay_realm_subscriptions"))
-                                    .isEqualTo(Conversation.TOPICS);
+                                    .isEqualTo(MessageGenerator.TOPICS);
                             assertThat(router.metric("patchbay_calls_pending")).isZero();
                         });
     }
 
-    /** Netty tells of a lost buffer after it was collected, when another one is asked for. */
-    private static void nothingLeaked(RouterProcess router, List<Witness> witnesses)
+    /**
+     * Alternates GC and traffic, because Netty reports a leaked buffer only on an allocation after
+     * it was collected.
+     */
+    private static void assertNoLeaksOrErrors(RouterProcess router, List<CanarySession> canaries)
             throws Exception {
-        for (int i = 0; i < COLLECTIONS; i++) {
+        for (int i = 0; i < GC_RUNS; i++) {
             collectGarbage(router);
-            for (Witness witness : witnesses) {
-                witness.call();
+            for (CanarySession canary : canaries) {
+                canary.call();
             }
         }
         assertThat(router.metric("patchbay_bugs_total")).isZero();

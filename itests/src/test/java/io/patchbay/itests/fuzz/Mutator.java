@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Changes messages and bytes in ways that are likely to hurt. */
+/** Generates edge-case values and applies random mutations to messages and bytes. */
 final class Mutator {
     private static final int DEPTH_MAX = 5_000;
     private static final int LONG_TEXT_MAX = 70_000;
@@ -34,42 +34,42 @@ final class Mutator {
         return choices[random.nextInt(choices.length)];
     }
 
-    /** The message with one or two changes somewhere in it. */
-    List<Object> message(List<?> message) {
-        var changed = new ArrayList<Object>(message);
+    /** Returns a copy of the message with one or two mutations. */
+    List<Object> mutateMessage(List<?> message) {
+        var mutated = new ArrayList<Object>(message);
         for (int i = random.nextInt(2); i >= 0; i--) {
-            change(changed);
+            mutate(mutated);
         }
-        return changed;
+        return mutated;
     }
 
-    private void change(List<Object> list) {
-        int at = list.isEmpty() ? 0 : random.nextInt(list.size());
+    private void mutate(List<Object> list) {
+        int index = list.isEmpty() ? 0 : random.nextInt(list.size());
         switch (list.isEmpty() ? 0 : random.nextInt(6)) {
-            case 0 -> list.add(at, value());
-            case 1 -> list.remove(at);
-            case 2 -> list.set(at, list.get(random.nextInt(list.size())));
-            case 3 -> list.set(at, inside(list.get(at)));
-            default -> list.set(at, value());
+            case 0 -> list.add(index, value());
+            case 1 -> list.remove(index);
+            case 2 -> list.set(index, list.get(random.nextInt(list.size())));
+            case 3 -> list.set(index, mutateNested(list.get(index)));
+            default -> list.set(index, value());
         }
     }
 
-    private Object inside(Object value) {
+    private Object mutateNested(Object value) {
         if (value instanceof List<?> list) {
-            var changed = new ArrayList<Object>(list);
-            change(changed);
-            return changed;
+            var mutated = new ArrayList<Object>(list);
+            mutate(mutated);
+            return mutated;
         }
         if (value instanceof Map<?, ?> map) {
-            var changed = new LinkedHashMap<Object, Object>(map);
+            var mutated = new LinkedHashMap<Object, Object>(map);
             var keys = new ArrayList<Object>(map.keySet());
-            changed.put(keys.isEmpty() || oneIn(3) ? text() : any(keys.toArray()), value());
-            return changed;
+            mutated.put(keys.isEmpty() || oneIn(3) ? text() : any(keys.toArray()), value());
+            return mutated;
         }
         return value();
     }
 
-    /** Some value. */
+    /** Returns a random value of any type. */
     Object value() {
         return switch (random.nextInt(12)) {
             case 0 -> null;
@@ -86,7 +86,7 @@ final class Mutator {
         };
     }
 
-    /** Some text. */
+    /** Returns a random string. */
     String text() {
         return switch (random.nextInt(10)) {
             case 0 -> "";
@@ -98,7 +98,7 @@ final class Mutator {
         };
     }
 
-    /** Lists or maps in each other, at times deeper than anybody should follow. */
+    /** Returns nested lists and maps, occasionally thousands of levels deep. */
     private Object nested() {
         int depth = oneIn(40) ? random.nextInt(DEPTH_MAX) : random.nextInt(40);
         Object value = random.nextInt();
@@ -114,16 +114,16 @@ final class Mutator {
         return bytes;
     }
 
-    /** The bytes with a few changes. */
+    /** Returns a copy of the bytes with one to three mutations. */
     byte[] bytes(byte[] data) {
-        byte[] changed = data;
+        byte[] mutated = data;
         for (int i = random.nextInt(3); i >= 0; i--) {
-            changed = change(changed);
+            mutated = mutate(mutated);
         }
-        return changed;
+        return mutated;
     }
 
-    private byte[] change(byte[] data) {
+    private byte[] mutate(byte[] data) {
         int from = random.nextInt(data.length + 1);
         int to = Math.min(data.length, from + random.nextInt(16));
         byte[] slice = Arrays.copyOfRange(data, from, to);
@@ -149,12 +149,12 @@ final class Mutator {
         return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
     }
 
-    private byte[] flip(byte[] data, int at) {
-        byte[] changed = data.clone();
-        if (at < data.length) {
-            changed[at] ^= (byte) (1 << random.nextInt(8));
+    private byte[] flip(byte[] data, int index) {
+        byte[] mutated = data.clone();
+        if (index < data.length) {
+            mutated[index] ^= (byte) (1 << random.nextInt(8));
         }
-        return changed;
+        return mutated;
     }
 
     private static byte[] splice(byte[] data, int from, int to, byte[] replacement) {

@@ -1,2 +1,2 @@
-/** Peers that send what comes to their mind, and proof that they harm nobody but themselves. */
+/** Fuzz tests that verify that malformed input affects only the connection that sent it. */
 package io.patchbay.itests.fuzz;

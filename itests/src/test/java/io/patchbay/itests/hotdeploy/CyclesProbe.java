@@ -15,19 +15,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs inside the framework while there is a load from outside: deploys, updates and undeploys
- * plug-ins that the load does not use, each with a session that does.
+ * A probe that runs inside the framework while the test applies load from outside. It repeatedly
+ * redeploys and updates plug-ins that the load does not use, each while a separate session uses it.
  */
 public final class CyclesProbe {
-    static final int CYCLES_AT_ONCE = 10;
+    static final int CYCLES_PER_BATCH = 10;
 
-    /** Where the ports are told to the outside, in {@code patchbay.base}. */
+    /** The file in {@code patchbay.base} that passes the ports to the test process. */
     static final String PORTS_FILE = "ports";
 
     private static int cycle;
 
     /** Writes the ports of raw socket and WebSocket to a file. */
-    public void tellPorts(BundleContext context) throws IOException {
+    public void writePorts(BundleContext context) throws IOException {
         var plugins = new Plugins(context);
         Files.writeString(
                 Path.of(context.getProperty("patchbay.base")).resolve(PORTS_FILE),
@@ -38,52 +38,53 @@ public final class CyclesProbe {
 
     public void cycleAroundRawSocket(BundleContext context) throws Exception {
         var plugins = new Plugins(context);
-        for (int i = 0; i < CYCLES_AT_ONCE; i++, cycle++) {
+        for (int i = 0; i < CYCLES_PER_BATCH; i++, cycle++) {
             switch (cycle % 3) {
-                case 0 -> serializer(plugins, Plugins.RAW_SOCKET_LISTENER);
-                case 1 -> transport(plugins, Plugins.WEB_SOCKET, Plugins.WEB_SOCKET_LISTENER);
-                default -> authMethod(plugins, Plugins.RAW_SOCKET_LISTENER);
+                case 0 -> cycleSerializer(plugins, Plugins.RAW_SOCKET_LISTENER);
+                case 1 -> cycleTransport(plugins, Plugins.WEB_SOCKET, Plugins.WEB_SOCKET_LISTENER);
+                default -> cycleAuthMethod(plugins, Plugins.RAW_SOCKET_LISTENER);
             }
         }
     }
 
     public void cycleAroundWebSocket(BundleContext context) throws Exception {
         var plugins = new Plugins(context);
-        for (int i = 0; i < CYCLES_AT_ONCE; i++, cycle++) {
+        for (int i = 0; i < CYCLES_PER_BATCH; i++, cycle++) {
             switch (cycle % 3) {
-                case 0 -> serializer(plugins, Plugins.WEB_SOCKET_LISTENER);
-                case 1 -> transport(plugins, Plugins.RAW_SOCKET, Plugins.RAW_SOCKET_LISTENER);
-                default -> authMethod(plugins, Plugins.WEB_SOCKET_LISTENER);
+                case 0 -> cycleSerializer(plugins, Plugins.WEB_SOCKET_LISTENER);
+                case 1 -> cycleTransport(plugins, Plugins.RAW_SOCKET, Plugins.RAW_SOCKET_LISTENER);
+                default -> cycleAuthMethod(plugins, Plugins.WEB_SOCKET_LISTENER);
             }
         }
     }
 
-    private static void serializer(Plugins plugins, String listener) throws Exception {
+    private static void cycleSerializer(Plugins plugins, String listener) throws Exception {
         try (var user = join(plugins, listener, Format.CBOR)) {
-            user.callItself();
-            var exchange = exchange(plugins, Plugins.CBOR);
+            user.assertSelfCall();
+            var redeployment = redeployAsync(plugins, Plugins.CBOR);
             user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
-            exchange.get(10, TimeUnit.SECONDS);
+            redeployment.get(10, TimeUnit.SECONDS);
         }
     }
 
-    private static void transport(Plugins plugins, String name, String listener) throws Exception {
+    private static void cycleTransport(Plugins plugins, String name, String listener)
+            throws Exception {
         try (var user = join(plugins, listener, Format.JSON)) {
-            user.callItself();
-            var exchange = exchange(plugins, name);
+            user.assertSelfCall();
+            var redeployment = redeployAsync(plugins, name);
             user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
-            exchange.get(10, TimeUnit.SECONDS);
+            redeployment.get(10, TimeUnit.SECONDS);
         }
     }
 
-    private static void authMethod(Plugins plugins, String listener) throws Exception {
+    private static void cycleAuthMethod(Plugins plugins, String listener) throws Exception {
         try (var user = join(plugins, listener, Format.JSON)) {
-            exchange(plugins, Plugins.ANONYMOUS).get(10, TimeUnit.SECONDS);
-            user.callItself();
+            redeployAsync(plugins, Plugins.ANONYMOUS).get(10, TimeUnit.SECONDS);
+            user.assertSelfCall();
         }
     }
 
-    private static CompletableFuture<Void> exchange(Plugins plugins, String name) {
+    private static CompletableFuture<Void> redeployAsync(Plugins plugins, String name) {
         return CompletableFuture.runAsync(
                 () -> {
                     if (cycle % 2 == 0) {
@@ -102,9 +103,9 @@ public final class CyclesProbe {
                 : Client.overWebSocket(port, format);
     }
 
-    /** To be called when all cycles are through. */
-    public void noClassLoaderIsHeld(BundleContext context) {
-        assertThat(Plugins.removed()).isGreaterThanOrEqualTo(HotDeployIT.CYCLES);
-        Plugins.awaitNoneHeld();
+    /** Asserts that the class loaders of replaced plug-ins are collected. Call after all cycles. */
+    public void assertNoClassLoaderLeak(BundleContext context) {
+        assertThat(Plugins.removedCount()).isGreaterThanOrEqualTo(HotDeployIT.CYCLES);
+        Plugins.awaitLoadersCollected();
     }
 }

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
-import io.patchbay.itests.client.Load;
-import io.patchbay.itests.client.RawSocketLink;
-import io.patchbay.itests.client.WebSocketLink;
+import io.patchbay.itests.client.LoadGenerator;
+import io.patchbay.itests.client.RawSocketClientConnection;
+import io.patchbay.itests.client.WebSocketClientConnection;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,17 +28,17 @@ import java.util.stream.Stream;
 class HotDeployIT {
     private static final int SESSIONS = 200;
     static final int CYCLES = 50;
-    private static final Duration GAP = Duration.ofMillis(2);
+    private static final Duration SEND_INTERVAL = Duration.ofMillis(2);
     private static final int MESSAGES_BETWEEN_CYCLES = 300;
 
     @TempDir private static Path base;
 
-    private static Framework framework;
+    private static ExamFramework framework;
 
     @BeforeAll
     static void start() throws Exception {
         Path distribution = Path.of(System.getProperty("patchbay.distribution"));
-        framework = new Framework(distribution, base, HotDeployProbe.class, CyclesProbe.class);
+        framework = new ExamFramework(distribution, base, HotDeployProbe.class, CyclesProbe.class);
     }
 
     @AfterAll
@@ -49,7 +49,7 @@ class HotDeployIT {
     }
 
     @TestFactory
-    Stream<DynamicTest> insideTheFramework() {
+    Stream<DynamicTest> probeTests() {
         var probes =
                 framework.tests().stream()
                         .filter(
@@ -68,19 +68,19 @@ class HotDeployIT {
     }
 
     @Test
-    void cyclesOfOtherPluginsDoNotDisturbRawSocketSessions() throws Exception {
-        framework.call("tellPorts");
+    void redeployingOtherPluginsDoesNotAffectRawSocketSessions() throws Exception {
+        framework.call("writePorts");
         int port = port(0);
 
-        cyclesDoNotDisturb(RawSocketLink::connect, port, "cycleAroundRawSocket");
+        assertLoadUnaffected(RawSocketClientConnection::connect, port, "cycleAroundRawSocket");
     }
 
     @Test
-    void cyclesOfOtherPluginsDoNotDisturbWebSocketSessions() throws Exception {
-        framework.call("tellPorts");
+    void redeployingOtherPluginsDoesNotAffectWebSocketSessions() throws Exception {
+        framework.call("writePorts");
         int port = port(1);
 
-        cyclesDoNotDisturb(WebSocketLink::connect, port, "cycleAroundWebSocket");
+        assertLoadUnaffected(WebSocketClientConnection::connect, port, "cycleAroundWebSocket");
     }
 
     private static int port(int index) throws Exception {
@@ -88,19 +88,21 @@ class HotDeployIT {
                 Files.readString(base.resolve(CyclesProbe.PORTS_FILE)).split(" ")[index]);
     }
 
-    private static void cyclesDoNotDisturb(Client.Transport transport, int port, String cycles)
-            throws Exception {
-        try (var load = Load.start(transport, port, SESSIONS, GAP, Format.JSON, Format.MSGPACK)) {
-            for (int i = 0; i < CYCLES / CyclesProbe.CYCLES_AT_ONCE; i++) {
+    private static void assertLoadUnaffected(
+            Client.Transport transport, int port, String probeMethod) throws Exception {
+        try (var load =
+                LoadGenerator.start(
+                        transport, port, SESSIONS, SEND_INTERVAL, Format.JSON, Format.MSGPACK)) {
+            for (int i = 0; i < CYCLES / CyclesProbe.CYCLES_PER_BATCH; i++) {
                 load.awaitMessages(MESSAGES_BETWEEN_CYCLES);
-                framework.call(cycles);
+                framework.call(probeMethod);
             }
             load.stopSending();
-            await().until(() -> load.open() == 0 || !load.faults().isEmpty());
+            await().until(() -> load.inFlight() == 0 || !load.errors().isEmpty());
 
-            assertThat(load.faults()).isEmpty();
-            assertThat(load.open()).isZero();
-            framework.call("noClassLoaderIsHeld");
+            assertThat(load.errors()).isEmpty();
+            assertThat(load.inFlight()).isZero();
+            framework.call("assertNoClassLoaderLeak");
         }
     }
 }

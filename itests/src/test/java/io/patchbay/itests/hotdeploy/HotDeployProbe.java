@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.itests.client.Client;
 import io.patchbay.itests.client.Format;
-import io.patchbay.itests.client.RawSocketLink;
-import io.patchbay.itests.client.Refused;
+import io.patchbay.itests.client.HandshakeFailedException;
+import io.patchbay.itests.client.RawSocketClientConnection;
 import io.patchbay.itests.client.Wamp;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -24,156 +24,161 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Runs inside the framework: each public method is a test, found and called from outside. */
+/**
+ * A probe that runs inside the framework. {@link HotDeployIT} runs each public method as a test.
+ */
 public final class HotDeployProbe {
-    private static final String SECOND = "rawsocket-second";
+    private static final String SECOND_LISTENER = "rawsocket-second";
 
-    public void removingASerializerEndsItsSessionsAndRefusesNewOnes(BundleContext context)
+    public void removingSerializerClosesAndRejectsRawSocketSessions(BundleContext context)
             throws Exception {
         var plugins = new Plugins(context);
         int port = plugins.port(Plugins.RAW_SOCKET_LISTENER);
-        try (var bystander = Client.overRawSocket(port, Format.JSON);
+        try (var unaffected = Client.overRawSocket(port, Format.JSON);
                 var user = Client.overRawSocket(port, Format.CBOR)) {
-            user.callItself();
+            user.assertSelfCall();
             var removal = CompletableFuture.runAsync(() -> plugins.remove(Plugins.CBOR));
             user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
             removal.get(10, TimeUnit.SECONDS);
 
-            assertThat(refusal(() -> Client.overRawSocket(port, Format.CBOR))).isEqualTo(1);
-            bystander.callItself();
+            assertThat(handshakeErrorCode(() -> Client.overRawSocket(port, Format.CBOR)))
+                    .isEqualTo(1);
+            unaffected.assertSelfCall();
 
             plugins.add(Plugins.CBOR);
-            try (var again = Client.overRawSocket(port, Format.CBOR)) {
-                again.callItself();
+            try (var reconnected = Client.overRawSocket(port, Format.CBOR)) {
+                reconnected.assertSelfCall();
             }
-            bystander.callItself();
+            unaffected.assertSelfCall();
         } finally {
             plugins.restore(Plugins.CBOR);
         }
     }
 
-    public void removingASerializerEndsItsWebSocketsAndItsSubprotocol(BundleContext context)
+    public void removingSerializerClosesAndRejectsWebSocketSessions(BundleContext context)
             throws Exception {
         var plugins = new Plugins(context);
         int port = plugins.port(Plugins.WEB_SOCKET_LISTENER);
-        try (var bystander = Client.overWebSocket(port, Format.MSGPACK);
+        try (var unaffected = Client.overWebSocket(port, Format.MSGPACK);
                 var user = Client.overWebSocket(port, Format.CBOR)) {
-            user.callItself();
+            user.assertSelfCall();
             var removal = CompletableFuture.runAsync(() -> plugins.remove(Plugins.CBOR));
             user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
             removal.get(10, TimeUnit.SECONDS);
 
             assertThatThrownBy(() -> Client.overWebSocket(port, Format.CBOR))
-                    .isInstanceOf(Refused.class);
-            bystander.callItself();
+                    .isInstanceOf(HandshakeFailedException.class);
+            unaffected.assertSelfCall();
 
             plugins.add(Plugins.CBOR);
-            try (var again = Client.overWebSocket(port, Format.CBOR)) {
-                again.callItself();
+            try (var reconnected = Client.overWebSocket(port, Format.CBOR)) {
+                reconnected.assertSelfCall();
             }
         } finally {
             plugins.restore(Plugins.CBOR);
         }
     }
 
-    public void removingTheWebSocketEndsItsSessionsOnly(BundleContext context) throws Exception {
+    public void removingWebSocketClosesOnlyItsSessions(BundleContext context) throws Exception {
         var plugins = new Plugins(context);
         int webSocket = plugins.port(Plugins.WEB_SOCKET_LISTENER);
         int rawSocket = plugins.port(Plugins.RAW_SOCKET_LISTENER);
-        removingATransport(
+        assertTransportRemoval(
                 plugins,
                 Plugins.WEB_SOCKET,
                 () -> Client.overWebSocket(webSocket, Format.JSON),
                 Client.overRawSocket(rawSocket, Format.JSON));
 
-        try (var again =
+        try (var reconnected =
                 Client.overWebSocket(plugins.port(Plugins.WEB_SOCKET_LISTENER), Format.JSON)) {
-            again.callItself();
+            reconnected.assertSelfCall();
         }
     }
 
-    public void removingTheRawSocketClosesItsListenerAndItsSessionsOnly(BundleContext context)
+    public void removingRawSocketClosesOnlyItsListenerAndSessions(BundleContext context)
             throws Exception {
         var plugins = new Plugins(context);
         int webSocket = plugins.port(Plugins.WEB_SOCKET_LISTENER);
         int rawSocket = plugins.port(Plugins.RAW_SOCKET_LISTENER);
-        removingATransport(
+        assertTransportRemoval(
                 plugins,
                 Plugins.RAW_SOCKET,
                 () -> Client.overRawSocket(rawSocket, Format.MSGPACK),
                 Client.overWebSocket(webSocket, Format.MSGPACK));
 
-        try (var again =
+        try (var reconnected =
                 Client.overRawSocket(plugins.port(Plugins.RAW_SOCKET_LISTENER), Format.MSGPACK)) {
-            again.callItself();
+            reconnected.assertSelfCall();
         }
     }
 
-    private static void removingATransport(
-            Plugins plugins, String name, Callable<Client> join, Client bystander)
+    private static void assertTransportRemoval(
+            Plugins plugins, String name, Callable<Client> join, Client unaffected)
             throws Exception {
         try (Client user = join.call();
-                bystander) {
-            user.callItself();
+                unaffected) {
+            user.assertSelfCall();
             var removal = CompletableFuture.runAsync(() -> plugins.remove(name));
             user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
             removal.get(10, TimeUnit.SECONDS);
 
-            // The port of HTTP stays open as long as anything is served there.
-            assertThatThrownBy(join::call).isInstanceOfAny(ConnectException.class, Refused.class);
-            bystander.callItself();
+            // The HTTP port stays open while it serves any other route.
+            assertThatThrownBy(join::call)
+                    .isInstanceOfAny(ConnectException.class, HandshakeFailedException.class);
+            unaffected.assertSelfCall();
             plugins.add(name);
-            bystander.callItself();
+            unaffected.assertSelfCall();
         } finally {
             plugins.restore(name);
         }
     }
 
-    public void removingAnAuthMethodKeepsSessionsAndRefusesNewOnes(BundleContext context)
+    public void removingAuthMethodKeepsSessionsAndRejectsNewOnes(BundleContext context)
             throws Exception {
         var plugins = new Plugins(context);
         int port = plugins.port(Plugins.RAW_SOCKET_LISTENER);
         try (var user = Client.overRawSocket(port, Format.JSON)) {
             plugins.remove(Plugins.ANONYMOUS);
 
-            try (var refused = Client.on(RawSocketLink.connect(port, Format.JSON), Format.JSON)) {
-                refused.hello();
-                assertThat(refused.expect(Wamp.ABORT).get(2))
+            try (var rejected =
+                    Client.wrap(
+                            RawSocketClientConnection.connect(port, Format.JSON), Format.JSON)) {
+                rejected.hello();
+                assertThat(rejected.expect(Wamp.ABORT).get(2))
                         .isEqualTo(Wamp.NO_MATCHING_AUTH_METHOD);
             }
-            user.callItself();
+            user.assertSelfCall();
 
             plugins.add(Plugins.ANONYMOUS);
             Client.overRawSocket(port, Format.JSON).close();
-            user.callItself();
+            user.assertSelfCall();
         } finally {
             plugins.restore(Plugins.ANONYMOUS);
         }
     }
 
-    public void aListenerMovesWithItsConfigurationAndNoOtherDoes(BundleContext context)
-            throws Exception {
+    public void rebindsOnlyReconfiguredListener(BundleContext context) throws Exception {
         var plugins = new Plugins(context);
         int port = plugins.port(Plugins.RAW_SOCKET_LISTENER);
         Configuration configuration =
                 plugins.service(ConfigurationAdmin.class)
                         .getFactoryConfiguration(Plugins.RAW_SOCKET, "second", "?");
-        try (var bystander = Client.overRawSocket(port, Format.JSON)) {
+        try (var unaffected = Client.overRawSocket(port, Format.JSON)) {
             configuration.update(properties("127.0.0.1"));
-            int first = awaitOther(plugins, 0);
+            int first = awaitNewPort(plugins, 0);
             try (var user = Client.overRawSocket(first, Format.JSON)) {
                 configuration.update(properties("0.0.0.0"));
                 user.expectGoodbye(Wamp.SYSTEM_SHUTDOWN);
             }
-            int second = awaitOther(plugins, first);
+            int second = awaitNewPort(plugins, first);
             Client.overRawSocket(second, Format.JSON).close();
             assertThatThrownBy(() -> Client.overRawSocket(first, Format.JSON))
                     .isInstanceOf(ConnectException.class);
 
             configuration.delete();
-            await().until(() -> plugins.anyPort(SECOND) == 0);
+            await().until(() -> plugins.currentPort(SECOND_LISTENER) == 0);
             assertThat(plugins.port(Plugins.RAW_SOCKET_LISTENER)).isEqualTo(port);
-            bystander.callItself();
+            unaffected.assertSelfCall();
         }
     }
 
@@ -181,12 +186,14 @@ public final class HotDeployProbe {
         return new Hashtable<>(Map.of("host", host, "port", "0"));
     }
 
-    /** Waits until the second listener listens elsewhere than before. */
-    private static int awaitOther(Plugins plugins, int former) {
-        return await().until(() -> plugins.anyPort(SECOND), port -> port != 0 && port != former);
+    /** Waits until the second listener is bound to a different port, and returns that port. */
+    private static int awaitNewPort(Plugins plugins, int previousPort) {
+        return await().until(
+                        () -> plugins.currentPort(SECOND_LISTENER),
+                        port -> port != 0 && port != previousPort);
     }
 
-    private static int refusal(ThrowingCallable attempt) {
-        return catchThrowableOfType(Refused.class, attempt).code();
+    private static int handshakeErrorCode(ThrowingCallable attempt) {
+        return catchThrowableOfType(HandshakeFailedException.class, attempt).code();
     }
 }

@@ -9,15 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.TreeSet;
 
-/** Runs inside the framework, where the management procedures are. */
+/** A probe that runs inside the framework and lists the registered management procedures. */
 public final class ManagementProbe {
-    /** Where they are told to the outside, one a line, in {@code patchbay.base}. */
+    /** The file in {@code patchbay.base} that passes the URIs to the test process, one per line. */
     static final String FILE = "procedures";
 
-    public void tellProcedures(BundleContext context) throws Exception {
+    public void writeProcedures(BundleContext context) throws Exception {
         var names = new TreeSet<String>();
-        for (var offer : context.getServiceReferences(ManagementProcedures.class, null)) {
-            for (ManagementProcedure procedure : context.getService(offer).procedures()) {
+        for (var reference : context.getServiceReferences(ManagementProcedures.class, null)) {
+            for (ManagementProcedure procedure : context.getService(reference).procedures()) {
                 names.add("bondy." + procedure.name());
             }
         }

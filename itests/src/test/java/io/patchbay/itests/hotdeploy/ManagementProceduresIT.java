@@ -2,7 +2,7 @@ package io.patchbay.itests.hotdeploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.itests.client.Exercised;
+import io.patchbay.itests.client.OperationCoverage;
 import io.patchbay.itests.distribution.ManagementTests;
 
 import org.junit.jupiter.api.Test;
@@ -17,15 +17,15 @@ class ManagementProceduresIT {
     @TempDir private Path base;
 
     @Test
-    void theEffectOfEveryProcedureThatTheRouterHasIsTestedOverTheWire() throws Exception {
+    void everyManagementProcedureIsCovered() throws Exception {
         Path distribution = Path.of(System.getProperty("patchbay.distribution"));
-        try (var framework = new Framework(distribution, base, ManagementProbe.class)) {
-            framework.call("tellProcedures");
+        try (var framework = new ExamFramework(distribution, base, ManagementProbe.class)) {
+            framework.call("writeProcedures");
         }
-        var offered = new TreeSet<>(Files.readAllLines(base.resolve(ManagementProbe.FILE)));
+        var procedures = new TreeSet<>(Files.readAllLines(base.resolve(ManagementProbe.FILE)));
 
-        assertThat(offered).isNotEmpty();
+        assertThat(procedures).isNotEmpty();
 
-        assertThat(Exercised.by(ManagementTests.ALL)).containsAll(offered);
+        assertThat(OperationCoverage.declaredBy(ManagementTests.ALL)).containsAll(procedures);
     }
 }

@@ -24,7 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** Takes plug-ins out of the running router and puts them back. Inside the framework. */
+/** Installs, updates and uninstalls plug-ins from inside the running framework. */
 final class Plugins {
     static final String CBOR = "io.patchbay.serializer.cbor";
     static final String ANONYMOUS = "io.patchbay.auth.anonymous";
@@ -33,11 +33,13 @@ final class Plugins {
     static final String RAW_SOCKET_LISTENER = "rawsocket-default";
     static final String WEB_SOCKET_LISTENER = "http-public";
 
-    /** Where the jars lie; a property of the framework. */
-    static final String FOLDER = "patchbay.itests.plugins";
+    /** The framework property that names the directory of the plug-in jars. */
+    static final String FOLDER_PROPERTY = "patchbay.itests.plugins";
 
-    /** The class loaders of what was taken out; for all tests of a framework. */
-    private static final List<WeakReference<ClassLoader>> FORMER = new ArrayList<>();
+    /**
+     * The class loaders of uninstalled and updated bundles, shared by all tests in the framework.
+     */
+    private static final List<WeakReference<ClassLoader>> REMOVED_LOADERS = new ArrayList<>();
 
     private static int updates;
 
@@ -49,7 +51,7 @@ final class Plugins {
 
     void remove(String name) {
         Bundle bundle = find(name).orElseThrow();
-        FORMER.add(loader(bundle));
+        REMOVED_LOADERS.add(loader(bundle));
         try {
             bundle.uninstall();
         } catch (BundleException e) {
@@ -65,10 +67,10 @@ final class Plugins {
         }
     }
 
-    /** Replaces the plug-in by one of a higher version. */
+    /** Updates a plug-in to a higher version. */
     void update(String name) {
         Bundle bundle = find(name).orElseThrow();
-        FORMER.add(loader(bundle));
+        REMOVED_LOADERS.add(loader(bundle));
         try {
             byte[] changed = PluginJar.withVersion(jar(name), "0.2." + ++updates);
             bundle.update(new ByteArrayInputStream(changed));
@@ -77,27 +79,27 @@ final class Plugins {
         }
     }
 
-    /** Puts back what is not there. */
+    /** Reinstalls a plug-in if it is missing. */
     void restore(String name) {
         if (find(name).isEmpty()) {
             add(name);
         }
     }
 
-    /** Waits until nothing holds a class loader of what was taken out. */
-    static void awaitNoneHeld() {
+    /** Waits until the class loaders of all removed plug-ins have been garbage collected. */
+    static void awaitLoadersCollected() {
         await().atMost(Duration.ofSeconds(20))
                 .pollInterval(Duration.ofMillis(200))
                 .untilAsserted(
                         () -> {
                             System.gc();
-                            assertThat(FORMER).allMatch(loader -> loader.get() == null);
+                            assertThat(REMOVED_LOADERS).allMatch(loader -> loader.get() == null);
                         });
     }
 
-    /** How many class loaders were taken out. */
-    static int removed() {
-        return FORMER.size();
+    /** Returns the number of class loaders discarded so far. */
+    static int removedCount() {
+        return REMOVED_LOADERS.size();
     }
 
     private static WeakReference<ClassLoader> loader(Bundle bundle) {
@@ -105,7 +107,7 @@ final class Plugins {
     }
 
     private Path jar(String name) {
-        return Path.of(context.getProperty(FOLDER)).resolve(name + ".jar");
+        return Path.of(context.getProperty(FOLDER_PROPERTY)).resolve(name + ".jar");
     }
 
     private Optional<Bundle> find(String name) {
@@ -114,13 +116,13 @@ final class Plugins {
                 .findFirst();
     }
 
-    /** The port on which the listener of that name listens. */
+    /** Waits until the named listener is bound and returns its port. */
     int port(String listener) {
-        return await().until(() -> anyPort(listener), port -> port != 0);
+        return await().until(() -> currentPort(listener), port -> port != 0);
     }
 
-    /** The port on which the listener of that name listens, or 0 if it does not. */
-    int anyPort(String listener) {
+    /** Returns the port of the named listener, or 0 if it is not bound. */
+    int currentPort(String listener) {
         try {
             return context.getServiceReferences(Transport.class, null).stream()
                     .map(this::service)

@@ -1,2 +1,2 @@
-/** What may be exchanged in a running router, shown inside a framework with Pax Exam. */
+/** Hot deployment tests that run inside an OSGi framework with Pax Exam. */
 package io.patchbay.itests.hotdeploy;

@@ -1,5 +1,5 @@
 /**
- * A cluster in bad weather: routers on hosts of their own that are killed, frozen, cut off from
- * each other and slowed down, while clients talk and check what they hear.
+ * Chaos tests that kill, freeze, partition and throttle cluster nodes on virtual hosts while
+ * clients verify the delivery guarantees.
  */
 package io.patchbay.itests.storm;

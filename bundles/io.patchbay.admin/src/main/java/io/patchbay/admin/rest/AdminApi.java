@@ -4,10 +4,10 @@ import io.patchbay.admin.JsonResponse;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
-import io.patchbay.api.http.Percent;
+import io.patchbay.api.http.PercentEncoding;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.session.WampException;
 import io.patchbay.http.Credentials;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -28,15 +28,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * The management procedures over HTTP. Each request joins the master realm as its sender, calls,
- * and leaves: what it may do is what that user may do over WAMP.
+ * REST front end for the management procedures. Each request joins the master realm with the
+ * client's credentials, calls one procedure and leaves, so the user has the same permissions as
+ * over WAMP.
  */
 @Component(property = HttpRoute.LISTENER + "=admin")
 public final class AdminApi implements HttpRoute {
     private static final Logger LOG = LoggerFactory.getLogger(AdminApi.class);
-    private static final Uri MASTER = Uri.of("com.leapsight.bondy");
-    private static final String VERSION = "/v1.0";
-    static final Dict WITHIN_A_MINUTE = Dict.of("timeout", 60_000L);
+    private static final Uri MASTER_REALM = Uri.of("com.leapsight.bondy");
+    private static final String VERSION_PREFIX = "/v1.0";
+    static final Dict DEFAULT_CALL_OPTIONS = Dict.of("timeout", 60_000L);
 
     private final LocalSessions sessions;
 
@@ -53,74 +54,88 @@ public final class AdminApi implements HttpRoute {
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         try {
-            return answer(request).exceptionally(AdminApi::failed);
-        } catch (Problem e) {
-            return CompletableFuture.completedStage(e.response());
+            return dispatch(request).exceptionally(AdminApi::errorResponse);
+        } catch (AdminApiException e) {
+            return CompletableFuture.completedStage(e.toResponse());
         }
     }
 
-    private CompletionStage<HttpResponse> answer(HttpRequest request) {
-        CrossSite.refuse(request);
+    private CompletionStage<HttpResponse> dispatch(HttpRequest request) {
+        CsrfCheck.verify(request);
         String path = pathOf(request);
-        if (path.equals(OpenApi.PATH) && request.method().equals("GET")) {
-            return CompletableFuture.completedStage(JsonResponse.of(200, OpenApi.document()));
+        if (path.equals(AdminOpenApi.PATH) && request.method().equals("GET")) {
+            return CompletableFuture.completedStage(JsonResponse.of(200, AdminOpenApi.document()));
         }
-        if (path.equals(FreeCall.PATH) && request.method().equals("POST")) {
+        if (path.equals(GenericCallRequest.PATH) && request.method().equals("POST")) {
             Credentials credentials = credentials(request);
-            return run(
+            return runInSession(
                     request,
                     credentials,
-                    session -> FreeCall.of(Arguments.body(request)).in(session));
+                    session ->
+                            GenericCallRequest.of(ArgumentBinder.parseBody(request))
+                                    .execute(session));
         }
-        List<Operation> there =
-                Operations.ALL.stream().filter(one -> one.path().match(path).isPresent()).toList();
-        Optional<Operation> meant =
-                there.stream().filter(one -> one.method().equals(request.method())).findFirst();
-        return meant.isPresent()
-                ? serve(meant.get(), path, request)
-                : CompletableFuture.completedStage(otherwise(request, path, there));
+        List<AdminOperation> pathMatches =
+                AdminOperations.ALL.stream()
+                        .filter(candidate -> candidate.path().match(path).isPresent())
+                        .toList();
+        Optional<AdminOperation> selected =
+                pathMatches.stream()
+                        .filter(candidate -> candidate.method().equals(request.method()))
+                        .findFirst();
+        return selected.isPresent()
+                ? serve(selected.get(), path, request)
+                : CompletableFuture.completedStage(handleUnmatched(request, path, pathMatches));
     }
 
-    /** Encoded, as a name may have slashes. */
+    /**
+     * Returns the path without the version prefix. It stays percent-encoded because parameters may
+     * contain slashes.
+     */
     private static String pathOf(HttpRequest request) {
         String path = request.target().path();
-        return path.startsWith(VERSION + "/") ? path.substring(VERSION.length()) : path;
+        return path.startsWith(VERSION_PREFIX + "/")
+                ? path.substring(VERSION_PREFIX.length())
+                : path;
     }
 
-    private static HttpResponse otherwise(HttpRequest request, String path, List<Operation> there) {
+    private static HttpResponse handleUnmatched(
+            HttpRequest request, String path, List<AdminOperation> pathMatches) {
         Stream<String> methods =
-                path.equals(FreeCall.PATH)
+                path.equals(GenericCallRequest.PATH)
                         ? Stream.of("POST")
-                        : path.equals(OpenApi.PATH)
+                        : path.equals(AdminOpenApi.PATH)
                                 ? Stream.of("GET")
-                                : there.stream().map(Operation::method);
+                                : pathMatches.stream().map(AdminOperation::method);
         var allowed = new TreeSet<>(methods.toList());
         if (allowed.isEmpty()) {
-            return new Problem(404, "bondy.error.not_found", "there is nothing at this path")
-                    .response();
+            return new AdminApiException(
+                            404, "bondy.error.not_found", "no resource found at this path")
+                    .toResponse();
         }
         allowed.add("OPTIONS");
         HttpResponse response =
                 request.method().equals("OPTIONS")
                         ? HttpResponse.of(204)
-                        : new Problem(405, "bondy.error.invalid_data", "this method is not served")
-                                .response();
-        return response.with("allow", String.join(", ", allowed));
+                        : new AdminApiException(
+                                        405, "bondy.error.invalid_data", "method not allowed")
+                                .toResponse();
+        return response.withHeader("allow", String.join(", ", allowed));
     }
 
     private CompletionStage<HttpResponse> serve(
-            Operation operation, String path, HttpRequest request) {
+            AdminOperation operation, String path, HttpRequest request) {
         Credentials credentials = credentials(request);
         Map<String, String> bindings = operation.path().match(path).orElseThrow();
         Uri procedure = Uri.of(operation.procedure());
-        return run(
+        return runInSession(
                 request,
                 credentials,
                 session ->
                         session.call(
                                         procedure,
-                                        WITHIN_A_MINUTE,
-                                        new Arguments(operation, bindings, request).payload())
+                                        DEFAULT_CALL_OPTIONS,
+                                        new ArgumentBinder(operation, bindings, request).payload())
                                 .thenApply(result -> response(operation, request, result)));
     }
 
@@ -128,72 +143,77 @@ public final class AdminApi implements HttpRoute {
         return Credentials.of(request)
                 .orElseThrow(
                         () ->
-                                new Problem(
+                                new AdminApiException(
                                         401,
                                         "wamp.error.authentication_failed",
-                                        "expected a user and password (Basic), a ticket (Bearer) or"
-                                                + " a client certificate"));
+                                        "authentication required: expected a username"
+                                                + " and password (Basic), a ticket (Bearer) or a"
+                                                + " client certificate"));
     }
 
-    /** What is done in a session. */
+    /** A task that runs in the session of a request. */
     @FunctionalInterface
-    interface Work {
-        CompletionStage<HttpResponse> in(LocalSession session);
+    interface SessionTask {
+        CompletionStage<HttpResponse> execute(LocalSession session);
     }
 
-    private CompletionStage<HttpResponse> run(
-            HttpRequest request, Credentials credentials, Work work) {
+    private CompletionStage<HttpResponse> runInSession(
+            HttpRequest request, Credentials credentials, SessionTask task) {
         return sessions.join(
-                        MASTER,
+                        MASTER_REALM,
                         credentials.hello(),
-                        credentials.answer(),
+                        credentials.secret(),
                         request.connection(),
                         request.exchange().loop())
                 .thenCompose(
                         session -> {
                             request.exchange().trust();
                             return CompletableFuture.completedStage(session)
-                                    .thenCompose(work::in)
-                                    .whenComplete((answer, failure) -> session.close());
+                                    .thenCompose(task::execute)
+                                    .whenComplete((response, failure) -> session.close());
                         });
     }
 
-    static HttpResponse response(Operation operation, HttpRequest request, Payload result) {
+    static HttpResponse response(AdminOperation operation, HttpRequest request, Payload result) {
         Object value = result.args().isEmpty() ? null : result.args().get(0);
         if (value == null) {
             return HttpResponse.of(204);
         }
         HttpResponse response = JsonResponse.of(operation.status(), value);
         return operation.status() == 201
-                ? name(value)
+                ? resourceId(value)
                         .map(
                                 name ->
-                                        response.with(
+                                        response.withHeader(
                                                 "location", request.target().path() + "/" + name))
                         .orElse(response)
                 : response;
     }
 
-    /** By what it can be found. */
-    private static Optional<String> name(Object created) {
+    /**
+     * Returns the percent-encoded identifier of a created resource, for the {@code Location}
+     * header.
+     */
+    private static Optional<String> resourceId(Object created) {
         return created instanceof Map<?, ?> map
                 ? Stream.of("id", "username", "name", "uri")
                         .map(map::get)
                         .filter(String.class::isInstance)
-                        .map(name -> Percent.encode((String) name))
+                        .map(name -> PercentEncoding.encode((String) name))
                         .findFirst()
                 : Optional.empty();
     }
 
-    private static HttpResponse failed(Throwable failure) {
-        Throwable cause = WampFailure.cause(failure);
+    private static HttpResponse errorResponse(Throwable failure) {
+        Throwable cause = WampException.unwrap(failure);
         return switch (cause) {
-            case WampFailure known -> Problem.of(known).response();
-            case Problem problem -> problem.response();
+            case WampException wampError -> AdminApiException.of(wampError).toResponse();
+            case AdminApiException apiError -> apiError.toResponse();
             case null, default -> {
-                LOG.error("A request failed", cause);
-                yield new Problem(500, "bondy.error.internal_error", "the request failed")
-                        .response();
+                LOG.error("Admin API request failed unexpectedly; responding with 500", cause);
+                yield new AdminApiException(
+                                500, "bondy.error.internal_error", "internal server error")
+                        .toResponse();
             }
         };
     }

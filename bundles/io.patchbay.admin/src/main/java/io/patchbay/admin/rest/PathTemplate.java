@@ -1,6 +1,6 @@
 package io.patchbay.admin.rest;
 
-import io.patchbay.api.http.Percent;
+import io.patchbay.api.http.PercentEncoding;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -8,18 +8,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A path with names in braces for the segments that vary, say {@code /realms/{realm}}. */
+/** A path with parameters in braces, such as {@code /realms/{realm}}. */
 record PathTemplate(String text) {
 
-    /** What varies, in its order. */
-    List<String> names() {
+    /** Returns the parameter names in path order. */
+    List<String> parameterNames() {
         return segments(text).stream()
-                .filter(PathTemplate::isName)
-                .map(PathTemplate::name)
+                .filter(PathTemplate::isParameter)
+                .map(PathTemplate::parameterName)
                 .toList();
     }
 
-    /** What the names stand for in a path that is still encoded; empty if it is another one. */
+    /**
+     * Matches a percent-encoded path and returns the decoded parameters, or empty if it does not
+     * match.
+     */
     Optional<Map<String, String>> match(String path) {
         List<String> expected = segments(text);
         List<String> actual = segments(path);
@@ -28,9 +31,9 @@ record PathTemplate(String text) {
         }
         var values = new LinkedHashMap<String, String>();
         for (int i = 0; i < expected.size(); i++) {
-            String segment = Percent.decode(actual.get(i));
-            if (isName(expected.get(i)) && !segment.isEmpty()) {
-                values.put(name(expected.get(i)), segment);
+            String segment = PercentEncoding.decode(actual.get(i));
+            if (isParameter(expected.get(i)) && !segment.isEmpty()) {
+                values.put(parameterName(expected.get(i)), segment);
             } else if (!expected.get(i).equals(segment)) {
                 return Optional.empty();
             }
@@ -42,11 +45,11 @@ record PathTemplate(String text) {
         return Arrays.asList(path.split("/", -1));
     }
 
-    private static boolean isName(String segment) {
+    private static boolean isParameter(String segment) {
         return segment.startsWith("{");
     }
 
-    private static String name(String segment) {
+    private static String parameterName(String segment) {
         return segment.substring(1, segment.length() - 1);
     }
 }

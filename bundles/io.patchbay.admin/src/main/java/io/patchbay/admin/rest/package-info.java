@@ -1,7 +1,7 @@
 /**
- * The management procedures over HTTP.
+ * REST front end for the management procedures.
  *
- * <p>Private to its bundle.
+ * <p>Not exported.
  */
 @NullMarked
 package io.patchbay.admin.rest;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 
 class AdminApiTest {
-    /** Nobody here says who he is, so nobody gets as far as a session. */
+    /** No test request has credentials, so no session service is needed. */
     private final AdminApi api = new AdminApi(null);
 
     private static HttpRequest request(
@@ -46,11 +46,13 @@ class AdminApiTest {
         "sec-fetch-site, cross-site",
         "sec-fetch-site, same-site",
     })
-    void pagesOfOtherSitesChangeNothing(String header, String value) {
+    void rejectsCrossOriginWrites(String header, String value) {
         var headers = Map.of(header, List.of(value));
 
         assertThat(status("POST", headers)).isEqualTo(403);
-        assertThat(status("GET", headers)).as("it waits for a password").isEqualTo(401);
+        assertThat(status("GET", headers))
+                .as("passes the CSRF check but requires authentication")
+                .isEqualTo(401);
     }
 
     @ParameterizedTest
@@ -61,23 +63,23 @@ class AdminApiTest {
         "sec-fetch-site, none",
         "user-agent, curl",
     })
-    void whoeverIsNoPageOfAnotherSiteMayAsk(String header, String value) {
+    void sameOriginAndNonBrowserRequestsPassCsrfCheck(String header, String value) {
         assertThat(status("POST", Map.of(header, List.of(value)))).isEqualTo(401);
     }
 
     @Test
-    void whatWasMadeIsFoundWhereTheAnswerSays() {
-        Operation add =
-                Operations.ALL.stream()
-                        .filter(one -> one.procedure().equals("bondy.user.add"))
+    void returnsEncodedLocationOfCreatedResource() {
+        AdminOperation add =
+                AdminOperations.ALL.stream()
+                        .filter(operation -> operation.procedure().equals("bondy.user.add"))
                         .findFirst()
                         .orElseThrow();
         HttpRequest request = request("POST", "/realms/a%2Fb/users", Map.of());
 
-        HttpResponse made =
+        HttpResponse response =
                 AdminApi.response(add, request, Payload.of(Map.of("username", "c/d e")));
 
-        assertThat(made.headers())
+        assertThat(response.headers())
                 .containsEntry("location", List.of("/realms/a%2Fb/users/c%2Fd%20e"));
     }
 }

@@ -2,7 +2,7 @@ package io.patchbay.admin.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.http.Percent;
+import io.patchbay.api.http.PercentEncoding;
 
 import org.junit.jupiter.api.Test;
 
@@ -12,21 +12,21 @@ class PathTemplateTest {
     private final PathTemplate template = new PathTemplate("/realms/{realm}/users/{user}");
 
     @Test
-    void whatVariesIsKnownByName() {
-        assertThat(template.names()).containsExactly("realm", "user");
+    void extractsNamedParameters() {
+        assertThat(template.parameterNames()).containsExactly("realm", "user");
         assertThat(template.match("/realms/com.acme/users/joe"))
                 .contains(Map.of("realm", "com.acme", "user", "joe"));
     }
 
     @Test
-    void whatIsEncodedBelongsToAName() {
+    void decodesPercentEncodedParameters() {
         assertThat(template.match("/realms/com.acme/users/c%2Fd%20e+f"))
                 .contains(Map.of("realm", "com.acme", "user", "c/d e+f"));
-        assertThat(Percent.encode("c/d e+f")).isEqualTo("c%2Fd%20e%2Bf");
+        assertThat(PercentEncoding.encode("c/d e+f")).isEqualTo("c%2Fd%20e%2Bf");
     }
 
     @Test
-    void anotherPathDoesNotMatch() {
+    void doesNotMatchOtherPaths() {
         for (String path :
                 new String[] {
                     "/realms/com.acme/users",

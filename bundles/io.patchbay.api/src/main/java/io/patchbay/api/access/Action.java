@@ -1,6 +1,6 @@
 package io.patchbay.api.access;
 
-/** What a session wants to do with a URI; the permission names are those of realm files. */
+/** An action that a session performs on a URI, subject to authorization. */
 public enum Action {
     REGISTER("wamp.register"),
     UNREGISTER("wamp.unregister"),
@@ -9,17 +9,17 @@ public enum Action {
     SUBSCRIBE("wamp.subscribe"),
     UNSUBSCRIBE("wamp.unsubscribe"),
     PUBLISH("wamp.publish"),
-    /** A caller tells who it is, or a callee wants to be told by everybody. */
+    /** A caller discloses its identity, or a callee requests the identity of all its callers. */
     DISCLOSE_CALLER("wamp.disclose_caller"),
-    /** A publisher tells who it is. */
+    /** A publisher discloses its identity. */
     DISCLOSE_PUBLISHER("wamp.disclose_publisher"),
-    /** A callee wants to be told all about its callers' sessions. */
+    /** A callee requests the full session details of its callers. */
     DISCLOSE_SESSION_INFO("wamp.disclose_session_info"),
-    /** A callee takes a procedure from whoever has it. */
+    /** A callee replaces the existing registration of a procedure. */
     FORCE_REREGISTER("wamp.force_reregister"),
-    /** Somebody has tickets of a kind issued to it. */
+    /** A user requests tickets of a given kind. */
     ISSUE("bondy.issue"),
-    /** Somebody revokes tickets of a kind that were issued to others. */
+    /** A user revokes tickets of a given kind that were issued to other users. */
     REVOKE("bondy.revoke");
 
     private final String permission;
@@ -28,6 +28,7 @@ public enum Action {
         this.permission = permission;
     }
 
+    /** Returns the permission name used in realm files, for example {@code wamp.call}. */
     public String permission() {
         return permission;
     }

@@ -7,16 +7,18 @@ import io.patchbay.wamp.Uri;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Has a say in what sessions may do, beside the grants of their realm: an action is allowed if the
- * grants allow it and no authorizer objects. Registered as a service.
+ * An authorization check in addition to the grants of a realm, registered as an OSGi service. An
+ * action is allowed only if the grants and all authorizers allow it.
  */
 @ConsumerType
 public interface Authorizer {
     /**
-     * Called for every message, on the loop of the session; must not block.
+     * Decides whether a session may perform an action. Called for every message on the session's
+     * event loop; must not block.
      *
-     * @param uri what is called or published to, or is subscribed or registered under the policy
-     * @param match if it is not exact, the action is on all that the pattern matches
+     * @param uri the procedure, topic or pattern
+     * @param match the match policy; unless it is exact, the action applies to every URI that the
+     *     pattern matches
      */
     Decision authorize(Session session, Action action, Uri uri, MatchPolicy match);
 }

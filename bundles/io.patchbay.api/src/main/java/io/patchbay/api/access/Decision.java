@@ -1,11 +1,13 @@
 package io.patchbay.api.access;
 
-/** An answer of an {@link Authorizer}. */
+/** The decision of an {@link Authorizer}. */
 public enum Decision {
-    /** Nothing speaks against it. */
+    /** This authorizer allows the action. */
     ALLOW,
-    /** The session may not: {@code wamp.error.not_authorized}. */
+    /** The action is denied with {@code wamp.error.not_authorized}. */
     DENY,
-    /** It could not be found out: {@code wamp.error.authorization_failed}. */
+    /**
+     * The check itself failed; the action is denied with {@code wamp.error.authorization_failed}.
+     */
     FAILED
 }

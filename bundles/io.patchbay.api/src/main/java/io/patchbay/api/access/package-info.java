@@ -1,7 +1,4 @@
-/**
- * The extension point for authorization. For bundles that decide who may do what; see {@link
- * io.patchbay.api.access.Authorizer}.
- */
+/** The extension point for authorization; see {@link io.patchbay.api.access.Authorizer}. */
 @NullMarked
 @Export
 @Version("1.0.0")

@@ -11,74 +11,88 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Issues tokens of OAuth 2 (RFC 6749) for users of realms. Whoever asks has made sure before that
- * the user, and the client, is who it says. A service. Any thread; nothing blocks.
+ * An OSGi service that issues OAuth 2 tokens (RFC 6749) for the users of a realm. The caller must
+ * authenticate the user and the client first.
+ *
+ * <p>Thread-safe and non-blocking.
  */
 @ProviderType
 public interface AccessTokens {
     /**
-     * Tokens for a user at a client, in the place of those that it has there; empty if it is none.
+     * Issues tokens for a user and client, replacing any that were issued for the same user, client
+     * and device.
+     *
+     * @return the tokens, or empty if there is no such user
      */
-    CompletionStage<Optional<Granted>> grant(Uri realm, Grant grant);
+    CompletionStage<Optional<TokenResponse>> grant(Uri realm, Grant grant);
 
     /**
-     * New tokens for a refresh token of that client, which is good only once. Empty if it is not
-     * good; one that was used before ends what it was given for.
+     * Exchanges a client's single-use refresh token for new tokens. Reusing a refresh token revokes
+     * its grant.
+     *
+     * @return the new tokens, or empty if the refresh token is invalid
      */
-    CompletionStage<Optional<Granted>> refresh(Uri realm, String client, String refreshToken);
+    CompletionStage<Optional<TokenResponse>> refresh(Uri realm, String client, String refreshToken);
 
-    /** A token of that client ends, be it for access or refresh, and so do those with it. */
+    /**
+     * Revokes a client's access or refresh token, together with the other tokens of the same grant.
+     */
     CompletionStage<Void> revoke(Uri realm, String client, String token);
 
     /**
-     * A code for which a client gets what was granted, once and within a minute (section 4.1).
-     * Empty if the user is none.
+     * Issues a single-use authorization code that is valid for one minute (RFC 6749 section 4.1).
+     *
+     * @return the code, or empty if there is no such user
      */
-    CompletionStage<Optional<String>> code(Uri realm, Grant grant, CodeTerms terms);
+    CompletionStage<Optional<String>> issueCode(Uri realm, Grant grant, CodeBinding binding);
 
     /**
-     * The tokens for a code of that client. Empty if it is not good; one that was used before ends
-     * what it was given for.
+     * Exchanges a client's authorization code for tokens. Reusing a code revokes its grant.
      *
-     * @param redirectUri to which it was sent
-     * @param verifier whose hash the terms have
+     * @param redirectUri the URI to which the code was sent
+     * @param verifier the PKCE code verifier, whose hash must match the challenge bound to the code
+     * @return the tokens, or empty if the code is invalid
      */
-    CompletionStage<Optional<Granted>> redeem(
+    CompletionStage<Optional<TokenResponse>> redeemCode(
             Uri realm, String client, String code, String redirectUri, String verifier);
 
-    /** What a token says, as RFC 7662 names it; empty if it is not good now. */
-    Optional<Map<String, Object>> describe(Uri realm, String token);
+    /**
+     * Returns the claims of a token, with the field names of RFC 7662, or empty if the token is not
+     * active.
+     */
+    Optional<Map<String, Object>> introspect(Uri realm, String token);
 
-    /** What tokens of the realm are signed by: JSON Web Keys (RFC 7517), without their secrets. */
-    List<Map<String, Object>> keys(Uri realm);
+    /** Returns the realm's public signing keys as JSON Web Keys (RFC 7517). */
+    List<Map<String, Object>> jwks(Uri realm);
 
-    /** What a user is here; empty if there is none who is enabled. */
-    Optional<Party> party(Uri realm, String username);
+    /**
+     * Returns the OAuth 2 attributes of a user, or empty if the user does not exist or is disabled.
+     */
+    Optional<AccountInfo> accountInfo(Uri realm, String username);
 
     /**
      * Returns the OAuth 2 attributes of an authenticated user; empty if the account was disabled,
      * deleted or replaced.
      */
-    Optional<Party> party(Uri realm, Identity user);
+    Optional<AccountInfo> accountInfo(Uri realm, Identity user);
 
     /**
-     * What a user is to OAuth 2.
+     * The OAuth 2 attributes of a user.
      *
-     * @param isClient whether it is a program that asks for tokens: of the group {@code
-     *     api_clients}
-     * @param isOwner whether clients get tokens for it: of the group {@code resource_owners}
-     * @param redirectUris where a client has its users sent back to: {@code redirect_uris} of its
+     * @param isClient whether the user is an OAuth client (group {@code api_clients})
+     * @param isOwner whether the user is a resource owner (group {@code resource_owners})
+     * @param redirectUris the client's registered redirect URIs, from {@code redirect_uris} in its
      *     {@code meta}
      */
-    record Party(boolean isClient, boolean isOwner, List<String> redirectUris) {}
+    record AccountInfo(boolean isClient, boolean isOwner, List<String> redirectUris) {}
 
     /**
-     * What a client must know to get something for a code.
+     * The values to which an authorization code is bound, checked when it is redeemed.
      *
-     * @param redirectUri to which the code is sent
-     * @param challenge {@code code_challenge} of the method {@code S256} (RFC 7636)
+     * @param redirectUri the URI to which the code is sent
+     * @param challenge the PKCE {@code code_challenge} for the method {@code S256} (RFC 7636)
      */
-    record CodeTerms(String redirectUri, String challenge) {}
+    record CodeBinding(String redirectUri, String challenge) {}
 
     /**
      * What tokens are for. A user has them once for each client and device.
@@ -92,19 +106,19 @@ public interface AccessTokens {
     record Grant(Identity user, String client, String device, boolean isRefreshable) {}
 
     /**
-     * What a client gets.
+     * The tokens issued to a client.
      *
-     * @param accessToken is a secret
-     * @param lifetimeS of the access token, in seconds
-     * @param refreshToken is a secret; empty if there is none
-     * @param scope the roles of the user, parted by commas
+     * @param accessToken the access token; must be kept secret
+     * @param lifetimeS the lifetime of the access token in seconds
+     * @param refreshToken the refresh token, if any; must be kept secret
+     * @param scope the user's roles, separated by commas
      */
-    record Granted(
+    record TokenResponse(
             String accessToken, long lifetimeS, Optional<String> refreshToken, String scope) {
-        /** Without the tokens. */
+        /** Returns a description that omits the tokens. */
         @Override
         public String toString() {
-            return "Granted[" + lifetimeS + " s]";
+            return "TokenResponse[" + lifetimeS + " s]";
         }
     }
 }

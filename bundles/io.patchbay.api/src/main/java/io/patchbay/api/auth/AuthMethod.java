@@ -8,28 +8,33 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.Set;
 
 /**
- * A way to find out who a client is. Registered as a service with the property {@link #NAME}, best
- * set by {@link WampAuthMethod}. A realm that lists the name offers it.
+ * A WAMP authentication method. Register it as an OSGi service with the {@link #NAME} property,
+ * preferably through {@link WampAuthMethod}. A realm offers the method if its configuration lists
+ * that name.
  */
 @ConsumerType
 public interface AuthMethod {
-    /** The service property with the name as in {@code HELLO.Details.authmethods}. */
+    /**
+     * The service property that holds the method name used in {@code HELLO.Details.authmethods}.
+     */
     String NAME = "wamp.auth.method";
 
-    /** What a user must have to be authenticated this way. */
-    default Set<Credential> needs() {
+    /** Returns the credentials that a user must have to authenticate with this method. */
+    default Set<CredentialType> requiredCredentials() {
         return Set.of();
     }
 
-    /** Whether a client can be authenticated this way at all, as far as its connection tells. */
-    default boolean isPossible(Uri realm, ConnectionInfo connection) {
+    /** Returns whether this method can be used for the given realm and connection. */
+    default boolean supports(Uri realm, ConnectionInfo connection) {
         return true;
     }
 
     /**
-     * Begins to authenticate one client. Called on its loop; must not block.
+     * Creates the authentication exchange for one client. Called on the client's event loop; must
+     * not block.
      *
-     * @throws io.patchbay.wamp.InvalidOption if HELLO is not in order; the client is told
+     * @throws io.patchbay.wamp.InvalidOptionException if the HELLO details are invalid; the message
+     *     is sent to the client
      */
-    Conversation begin(AuthRequest request);
+    AuthExchange begin(AuthRequest request);
 }

@@ -5,30 +5,36 @@ import io.patchbay.wamp.Dict;
 
 import java.util.Optional;
 
-/** What an {@link AuthMethod} says next. */
+/** The result of one step of an {@link AuthMethod}. */
 public sealed interface AuthOutcome {
     /**
-     * Of a proof that a client has sent.
+     * Returns the outcome of verifying a client's proof.
      *
-     * @param principal whom it wants to be; made up, perhaps
-     * @param by what that user must have, as a proof of what is made up proves nothing
-     * @param identity who it is then
+     * @param isValid whether the proof was correct
+     * @param principal the claimed user, which may be a dummy
+     * @param credentialType the credential that the user must have; a proof against a dummy
+     *     credential is always rejected
+     * @param identity the identity to accept on success
      */
-    static AuthOutcome of(boolean isRight, Principal principal, Credential by, Identity identity) {
-        return isRight && principal.has(by) ? new Accepted(identity) : new Unproven();
+    static AuthOutcome of(
+            boolean isValid,
+            Principal principal,
+            CredentialType credentialType,
+            Identity identity) {
+        return isValid && principal.has(credentialType) ? new Accepted(identity) : new Rejected();
     }
 
-    /** Of what a client has shown: it is who it was found to be, if anybody. */
-    static AuthOutcome of(Optional<Identity> found) {
-        return found.<AuthOutcome>map(Accepted::new).orElseGet(Unproven::new);
+    /** Accepts the identity if it is present, and rejects the client otherwise. */
+    static AuthOutcome of(Optional<Identity> identity) {
+        return identity.<AuthOutcome>map(Accepted::new).orElseGet(Rejected::new);
     }
 
-    /** The client is who it claims to be. */
+    /** Authentication succeeded. */
     record Accepted(Identity identity) implements AuthOutcome {}
 
-    /** The client must answer first. */
+    /** The client must respond to a CHALLENGE with this {@code Extra} dictionary. */
     record Challenge(Dict extra) implements AuthOutcome {}
 
-    /** The client did not prove who it is. It is told no more than that. */
-    record Unproven() implements AuthOutcome {}
+    /** Authentication failed. The reason is not disclosed to the client. */
+    record Rejected() implements AuthOutcome {}
 }

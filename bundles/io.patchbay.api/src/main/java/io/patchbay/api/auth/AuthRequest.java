@@ -5,12 +5,13 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
 /**
- * What a client said in HELLO.
+ * An authentication request, built from a client's HELLO.
  *
- * @param realm the realm that it wants to join
- * @param session the id that its session will have, if it is let in
+ * @param realm the realm to join
+ * @param session the session ID that the client will have if it is admitted
  * @param details {@code HELLO.Details}
- * @param principal whom it wants to be
+ * @param connection the client's connection
+ * @param principal the user that the client claims to be
  */
 public record AuthRequest(
         Uri realm, long session, Dict details, ConnectionInfo connection, Principal principal) {}

@@ -3,12 +3,12 @@ package io.patchbay.api.auth;
 import java.util.Arrays;
 
 /**
- * The secret that a user shares for WAMP-CRA, derived from its password by PBKDF2 with SHA-256.
+ * A user's shared secret for WAMP-CRA, derived from the password by PBKDF2 with SHA-256.
  *
- * @param salt as it is told to the client
- * @param iterations how often PBKDF2 was run
- * @param keyLength of what it gave, in bytes
- * @param secret the key of the HMAC: what PBKDF2 gave, in Base64
+ * @param salt the salt as sent to the client
+ * @param iterations the PBKDF2 iteration count
+ * @param keyLength the length of the derived key in bytes
+ * @param secret the HMAC key, which is the Base64 encoding of the derived key
  */
 public record CraKey(String salt, int iterations, int keyLength, byte[] secret) {
     @Override
@@ -25,7 +25,7 @@ public record CraKey(String salt, int iterations, int keyLength, byte[] secret) 
         return salt.hashCode();
     }
 
-    /** Without the secret. */
+    /** Returns a description that omits the secret. */
     @Override
     public String toString() {
         return "CraKey[salt=" + salt + ", iterations=" + iterations + "]";

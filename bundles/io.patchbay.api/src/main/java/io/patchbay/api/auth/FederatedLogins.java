@@ -10,29 +10,32 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Lets in those for whom another provider of identities vouches, as with OpenID Connect. Whoever
- * asks has made sure that it does. A service. Any thread; nothing blocks.
+ * An OSGi service that issues tickets to users authenticated by an external identity provider, for
+ * example through OpenID Connect. The caller must verify the provider's assertion first.
+ *
+ * <p>Thread-safe and non-blocking.
  */
 @ProviderType
 public interface FederatedLogins {
     /**
-     * What a realm says of its providers: a member of its {@code info}, secrets included. Empty if
-     * it says nothing.
+     * Returns the provider configuration, including secrets, from the given field of the realm's
+     * {@code info}, or an empty map if there is none.
      */
-    Map<String, Object> providers(Uri realm, String member);
+    Map<String, Object> providers(Uri realm, String field);
 
     /**
-     * A ticket by which somebody comes into the realm (authmethods {@code ticket} and {@code
-     * cookie}) until it expires. It is a secret.
+     * Issues a ticket for joining the realm with the {@code ticket} or {@code cookie}
+     * authentication method. The ticket must be kept secret.
      *
-     * @param roles in which it acts, whether the realm knows it or not. Empty: it is that user of
-     *     the realm
-     * @param lifetimeS in seconds; 0 for as long as the realm's tickets are good
-     * @return empty if it is to be a user, and there is none who is enabled
+     * @param roles the roles of the session, in which case the realm need not know the user; or an
+     *     empty list to log in as the realm user {@code authid}
+     * @param lifetimeS the lifetime in seconds, or 0 for the realm's ticket lifetime
+     * @return the ticket, or empty if {@code roles} is empty and the user does not exist or is
+     *     disabled
      */
-    CompletionStage<Optional<String>> ticket(
+    CompletionStage<Optional<String>> issueTicket(
             Uri realm, String authid, List<String> roles, long lifetimeS);
 
-    /** That ticket is not good any more. */
+    /** Revokes a ticket. */
     CompletionStage<Void> revoke(Uri realm, String ticket);
 }

@@ -9,39 +9,48 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a realm knows of the user that a client wants to be. Where there is no such user, or it has
- * nothing of the kind, what this gives is made up: the same each time, and good for nothing. A
- * method works with it as with anything else, so that nobody learns who there is. Any thread.
+ * The credentials of the user that a client claims to be. Thread-safe.
+ *
+ * <p>If the user or a credential does not exist, the methods return deterministic dummy values that
+ * cannot authenticate. To prevent user enumeration, an authentication method must process them
+ * exactly like real values.
  */
 @ProviderType
 public interface Principal {
-    /** The name of the user, though the client may have given an alias. */
+    /** Returns the canonical username, even if the client sent an alias. */
     String username();
 
-    boolean has(Credential credential);
+    /** Returns whether the user has a real credential of the given type. */
+    boolean has(CredentialType credential);
 
     /**
-     * Whether that is the user's password. Takes its time, and not that of the calling thread.
-     * Fails with {@link io.patchbay.api.session.WampFailure} if there is too much to do.
+     * Verifies a password asynchronously, without hashing on the calling thread. The stage fails
+     * with {@link io.patchbay.api.session.WampException} if password hashing is overloaded.
      */
     CompletionStage<Boolean> verifyPassword(String password);
 
+    /** Returns the user's WAMP-CRA key, or a dummy if there is none. */
     CraKey cra();
 
+    /** Returns the user's WAMP-SCRAM keys, or dummies if there are none. */
     ScramKey scram();
 
-    /** Ed25519 public keys of 32 bytes each. */
+    /** Returns the user's Ed25519 public keys, 32 bytes each. */
     List<byte[]> authorizedKeys();
 
     /**
-     * Whom a token lets in: the principal, or if the client did not say who it is, whomever the
-     * token was given to. Empty if it is none, not good any more, or somebody else's.
+     * Verifies a token issued by the realm.
      *
-     * @param method by which it was shown
+     * @param method the authentication method through which the token was presented
+     * @return the identity of this principal or, if the client sent no {@code authid}, of the
+     *     token's subject; empty if the token is malformed, no longer valid or belongs to another
+     *     user
      */
-    CompletionStage<Optional<Identity>> redeem(TokenKind kind, String token, String method);
+    CompletionStage<Optional<Identity>> verifyToken(TokenKind kind, String token, String method);
 
-    /** Who a client is that has proven to be the principal by that method. */
+    /**
+     * Returns the identity of a client that authenticated as this principal with the given method.
+     */
     default Identity identity(String method) {
         return Identity.ofUser(username(), method);
     }

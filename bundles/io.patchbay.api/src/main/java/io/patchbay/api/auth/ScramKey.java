@@ -3,11 +3,12 @@ package io.patchbay.api.auth;
 import java.util.Arrays;
 
 /**
- * What a router keeps of a password for WAMP-SCRAM. Specification: "Data Stored on the Server".
+ * The server-side WAMP-SCRAM credentials derived from a password. Specification: "Data Stored on
+ * the Server".
  *
- * @param kdf how the password was hashed: {@code argon2id13} or {@code pbkdf2}
- * @param iterations of that function
- * @param memory that it takes, in KiB; 0 if it takes none to speak of
+ * @param kdf the key derivation function, {@code argon2id13} or {@code pbkdf2}
+ * @param iterations the iteration count of the function
+ * @param memory the memory cost of the function in KiB, or 0 if it has none
  */
 public record ScramKey(
         String kdf, byte[] salt, int iterations, int memory, byte[] storedKey, byte[] serverKey) {
@@ -27,7 +28,7 @@ public record ScramKey(
         return Arrays.hashCode(salt);
     }
 
-    /** Without the keys. */
+    /** Returns a description that omits the keys. */
     @Override
     public String toString() {
         return "ScramKey[kdf=" + kdf + ", iterations=" + iterations + ", memory=" + memory + "]";

@@ -1,9 +1,9 @@
 package io.patchbay.api.auth;
 
-/** What a realm gives to its users to come in by. */
+/** The kinds of authentication token that a realm issues. */
 public enum TokenKind {
-    /** A ticket, which may be good in several realms. */
+    /** A ticket, which may be valid in several realms. */
     TICKET,
-    /** An access token of OAuth 2. */
+    /** An OAuth 2 access token. */
     ACCESS_TOKEN
 }

@@ -1,7 +1,4 @@
-/**
- * The extension point for authentication methods. For auth bundles; see {@link
- * io.patchbay.api.auth.AuthMethod}.
- */
+/** The extension point for authentication methods; see {@link io.patchbay.api.auth.AuthMethod}. */
 @NullMarked
 @Export
 @Version("1.0.0")

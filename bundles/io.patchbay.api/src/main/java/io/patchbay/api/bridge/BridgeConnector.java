@@ -1,33 +1,42 @@
 package io.patchbay.api.bridge;
 
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Speaks to one kind of broker. Registered as a service with the property {@link #NAME}; comes and
- * goes at any time, and nothing that was accepted is lost by that.
+ * A connector for one type of external broker, registered as an OSGi service with the {@link #NAME}
+ * property. It can be registered and unregistered at any time without losing accepted events.
  *
- * <p>A connector turns {@link Parcel}s into what its broker takes, and back. It keeps no queue,
- * retries nothing and decides nothing: the bridge does that for all connectors.
+ * <p>A connector only converts between {@link BridgeRecord}s and the broker's protocol. Queuing,
+ * retries and delivery policy are implemented by the bridge bundle.
+ *
+ * <h2>Lifecycle</h2>
+ *
+ * <ol>
+ *   <li>{@link #open} creates a {@link BrokerConnection} for each configured link.
+ *   <li>The bridge creates a {@link Sink} for each outbound mapping and a {@link Source} for each
+ *       shard of an inbound mapping.
+ *   <li>The bridge closes all sinks and sources before it closes their connection.
+ * </ol>
  *
  * <pre>{@code
- * @Component(property = BridgeConnector.NAME + "=pigeon")
- * public final class PigeonConnector implements BridgeConnector {
+ * @Component(property = BridgeConnector.NAME + "=acme")
+ * public final class AcmeConnector implements BridgeConnector {
  *     @Override
- *     public Link open(String name, Options settings) {
- *         var loft = new Loft(settings.text("loft"), settings.integer("birds", 5, 1, 100));
- *         return new Link() {
+ *     public BrokerConnection open(String name, ConfigReader settings) {
+ *         var client = new AcmeClient(settings.getString("url"));
+ *         return new BrokerConnection() {
  *             @Override
- *             public Sender sender(String mapping, Options options) {
- *                 return parcel ->
- *                         loft.release(parcel.topic(), parcel.payload())
- *                                 .thenApply(home -> Delivery.ACCEPTED);
+ *             public Sink sink(String mapping, ConfigReader options) {
+ *                 return record ->
+ *                         client.send(record.topic(), record.payload())
+ *                                 .thenApply(ack -> SendResult.ACCEPTED);
  *             }
  *
  *             @Override
  *             public void close() {
- *                 loft.close();
+ *                 client.close();
  *             }
  *         };
  *     }
@@ -37,22 +46,22 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface BridgeConnector {
     /**
-     * The service property with the connector's name, one lower-case word like {@code kafka}. A
-     * specification for Bondy that says {@code bondy_kafka_bridge} means {@code kafka}.
+     * The service property that holds the connector name, a single lower-case word such as {@code
+     * kafka}. In a Bondy specification, {@code bondy_kafka_bridge} refers to {@code kafka}.
      */
     String NAME = "patchbay.bridge.connector";
 
     /**
-     * Opens a link, which then lives until {@link Link#close}. Called on a thread that may be kept
-     * for some seconds. Need not wait for the broker: a link that connects later, and again after
-     * an outage, tells by {@link Link#trouble} that it is not connected.
+     * Opens a connection, which stays in use until {@link BrokerConnection#close}. May block for a
+     * few seconds, but need not wait for the broker: a connection that connects or reconnects in
+     * the background reports its state through {@link BrokerConnection#currentError}.
      *
-     * @param name the link's name, unique in the cluster; fit for client ids and logs
-     * @param settings what the operator configured. Settings that were not read when this returns
+     * @param name the link name, unique in the cluster and suitable for client IDs and logs
+     * @param settings the link configuration; keys that have not been read when this method returns
      *     are reported to the operator as unknown
-     * @throws InvalidOption if a setting is wrong; the link stays closed until it is configured
-     *     anew
-     * @throws Exception if it cannot be opened now; tried again later, less and less often
+     * @throws InvalidOptionException if a setting is invalid; the link stays closed until it is
+     *     reconfigured
+     * @throws Exception on a transient failure; the bridge retries with backoff
      */
-    Link open(String name, Options settings) throws Exception;
+    BrokerConnection open(String name, ConfigReader settings) throws Exception;
 }

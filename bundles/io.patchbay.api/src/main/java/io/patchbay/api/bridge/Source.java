@@ -4,38 +4,41 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 import java.util.Optional;
 
-/** Receives from a broker for one mapping. Called by one thread at a time. */
+/**
+ * Consumes records from a broker for one inbound mapping. Called by one thread at a time unless
+ * noted otherwise.
+ */
 @ConsumerType
 public interface Source extends AutoCloseable {
     /**
-     * The intake has enough for now: nothing more is fetched until {@link #resume}. What was
-     * fetched already may still be handed over. Does not block, and the connection stays.
+     * Applies back-pressure: stops fetching until {@link #resume}, but keeps the connection open.
+     * Records already fetched may still be passed to the handler. Must not block.
      */
     void pause();
 
-    /** Goes on after {@link #pause}. Does not block. */
+    /** Resumes fetching after {@link #pause}. Must not block. */
     void resume();
 
     /**
-     * How many records the broker has that were not handed over yet, as far as it tells; else 0.
-     * Any thread; must not block.
+     * Returns the number of records at the broker that have not been passed to the handler yet, or
+     * 0 if unknown. Called from any thread; must not block.
      */
     default long lag() {
         return 0;
     }
 
     /**
-     * What keeps it from receiving, in words for an operator and without secrets; empty while
-     * nothing does. What is wrong with the whole link says {@link Link#trouble}. Any thread; must
-     * not block.
+     * Returns the error that currently prevents consumption, for display to operators, or empty if
+     * there is none. The text must not contain secrets. Connection errors are reported by {@link
+     * BrokerConnection#currentError} instead. Called from any thread; must not block.
      */
-    default Optional<String> trouble() {
+    default Optional<String> currentError() {
         return Optional.empty();
     }
 
     /**
-     * Stops. When this returns nothing is handed over any more, and whatever the intake had taken
-     * by then is acknowledged to the broker. Waits no longer than some seconds.
+     * Stops consuming. When this method returns, the handler is no longer called, and all records
+     * that it has accepted have been acknowledged to the broker. Must return within a few seconds.
      */
     @Override
     void close();

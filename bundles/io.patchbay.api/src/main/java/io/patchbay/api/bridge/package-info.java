@@ -1,8 +1,7 @@
 /**
- * The extension point for brokers and other systems that events are bridged to and from. For every
- * bundle that speaks to one kind of them, and for the one bundle that does all the rest: durable
- * queues, retries, order, expressions, dead letters. Start with {@link
- * io.patchbay.api.bridge.BridgeConnector}.
+ * The extension point for bridging events to and from external brokers and other systems. Connector
+ * bundles implement the protocols; the bridge bundle provides durable queues, retries, ordering,
+ * expressions and dead letters. Start with {@link io.patchbay.api.bridge.BridgeConnector}.
  */
 @NullMarked
 @Export

@@ -7,23 +7,25 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The cluster that this node is in. A service that is always there in a router that can be one of
- * several, and absent in one that cannot. Any thread; nothing blocks.
+ * The local node's view of cluster membership. This OSGi service is always present if the router
+ * supports clustering, and absent otherwise.
+ *
+ * <p>Thread-safe and non-blocking.
  */
 @ProviderType
 public interface Cluster {
-    /** This node. Constant. */
+    /** Returns the local node, which never changes. */
     Node self();
 
-    /** The nodes that can be reached now, this one included. */
-    Set<Node> present();
+    /** Returns the currently reachable nodes, including the local node. */
+    Set<Node> reachableNodes();
 
     /**
      * Whether this node was told of others and has not found any of them since it started. The
      * search also ends on a timeout, which does not prove that no other node exists: see {@link
      * #bootstrapBlocker}.
      */
-    boolean isSearching();
+    boolean isDiscovering();
 
     /**
      * Returns why this node must not initialise a new cluster now, as text for an operator, or
@@ -32,59 +34,63 @@ public interface Cluster {
      * @param emptyNodes names of the nodes that have confirmed that they are not initialised
      */
     default Optional<String> bootstrapBlocker(Set<String> emptyNodes) {
-        return isSearching() ? Optional.of("no other node has answered yet") : Optional.empty();
+        return isDiscovering() ? Optional.of("no other node has answered yet") : Optional.empty();
     }
 
     /** Sends the current {@link ClusterIdentity#claim} to all linked nodes if it has changed. */
     default void announceIdentity() {}
 
     /**
-     * The node that is to do what only one may do, of those that can be reached now: all agree
-     * without asking, and little moves when a node comes or goes.
+     * Returns the reachable node that owns a singleton task. Rendezvous hashing lets the nodes
+     * agree without coordination and moves few tasks when membership changes.
      *
-     * @param task names it
+     * @param task the task name
      */
     default Node owner(String task) {
-        return Owner.of(present(), task).orElse(self());
+        return RendezvousHash.of(reachableNodes(), task).orElse(self());
     }
 
-    /** Whether this node is the owner. None is while it may not know of the others yet. */
-    default boolean isMine(String task) {
-        return !isSearching() && self().equals(owner(task));
+    /** Returns whether the local node owns the task. Always {@code false} during discovery. */
+    default boolean isLocalOwner(String task) {
+        return !isDiscovering() && self().equals(owner(task));
     }
 
     /**
-     * Whether this node reaches fewer others than its operator wants, for longer than he allows: it
-     * may have missed that somebody must not come in any more, so it serves nobody but operators.
+     * Returns whether this node has reached fewer nodes than the configured minimum for longer than
+     * allowed. An isolated node may have missed access revocations, so it serves only operators.
      */
     boolean isIsolated();
 
     /**
-     * This node must not take part any more: the log says why, and the router ends in order.
+     * Logs the reason and shuts down the router gracefully, because this node must no longer take
+     * part in the cluster.
      *
-     * @param why for an operator, with what to do about it
+     * @param reason the cause and the remedy, for the operator
      */
-    void giveUp(String why);
+    void shutdownNode(String reason);
 
-    /** Tells the listener at once who is present, and then of each change. */
-    Watch watch(Listener listener);
+    /**
+     * Adds a listener, which is notified immediately of the reachable nodes and then of every
+     * change.
+     */
+    ListenerRegistration watch(Listener listener);
 
-    /** Called by one thread at a time; must not block. */
+    /** A membership listener. Called by one thread at a time; must not block. */
     @ConsumerType
     @FunctionalInterface
     interface Listener {
         /**
-         * Who can be reached now, this node included. Also called when {@link #isSearching} or
-         * {@link #isIsolated} changes.
+         * Called when the set of reachable nodes, {@link #isDiscovering} or {@link #isIsolated}
+         * changes.
          *
-         * @param present not to be changed
+         * @param reachableNodes the reachable nodes, including the local node; must not be modified
          */
-        void changed(Set<Node> present);
+        void changed(Set<Node> reachableNodes);
     }
 
-    /** Ends the calls to a listener when closed. */
+    /** A handle that removes the listener when closed. */
     @ProviderType
-    interface Watch extends AutoCloseable {
+    interface ListenerRegistration extends AutoCloseable {
         @Override
         void close();
     }

@@ -1,12 +1,13 @@
 package io.patchbay.api.cluster;
 
 /**
- * One run of a node.
+ * The identity of a running cluster node.
  *
- * @param name the node's own, which it keeps when it starts anew
- * @param run random for each start: what was known of another run of that node is void
+ * @param name the node name, which is stable across restarts
+ * @param bootId a random ID chosen at each start; state associated with another boot ID of the same
+ *     node is stale
  */
-public record Node(String name, long run) {
+public record Node(String name, long bootId) {
     @Override
     public String toString() {
         return name;

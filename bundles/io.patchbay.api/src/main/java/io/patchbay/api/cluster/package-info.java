@@ -1,7 +1,4 @@
-/**
- * The other nodes of a cluster: who is there, and channels to each of them. For bundles that keep
- * something in common with their like on other nodes.
- */
+/** Cluster membership and inter-node channels, for bundles that share state across nodes. */
 @NullMarked
 @Export
 @Version("1.1.0")

@@ -7,17 +7,18 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 
 /**
- * Notices that files were written, replaced, made or removed. It looks when it is asked and keeps
- * no thread; a file behind a link is noticed when the link leads elsewhere. One thread.
+ * Detects the creation, modification, replacement and deletion of files by polling. Retargeting a
+ * symbolic link also counts as a change. The caller does the polling; no thread is started. Not
+ * thread-safe.
  */
 public final class FileWatch {
     private static final String ABSENT = "absent";
 
     private final List<Path> files;
-    private List<String> seen = List.of();
+    private List<String> lastStates = List.of();
 
     /**
-     * @param files may be absent
+     * @param files the files to watch, which need not exist
      */
     public FileWatch(List<Path> files) {
         this.files = List.copyOf(files);
@@ -28,21 +29,22 @@ public final class FileWatch {
     }
 
     /**
-     * Says whether any of them is not as it was at the last call; the first call says so always.
-     * Reads attributes only, so it blocks as long as that takes.
+     * Returns whether any file has changed since the previous call. The first call returns {@code
+     * true}. Blocks only to read file attributes.
      */
     public boolean hasChanged() {
-        List<String> now = files.stream().map(FileWatch::state).toList();
-        boolean changed = !now.equals(seen);
-        seen = now;
+        List<String> states = files.stream().map(FileWatch::state).toList();
+        boolean changed = !states.equals(lastStates);
+        lastStates = states;
         return changed;
     }
 
     /**
-     * Makes the next call say that something has changed, for one that could not use the change.
+     * Forces the next {@link #hasChanged} call to report a change, for example to retry a failed
+     * reload.
      */
-    public void forget() {
-        seen = List.of();
+    public void reset() {
+        lastStates = List.of();
     }
 
     private static String state(Path file) {

@@ -5,17 +5,18 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.Optional;
 
 /**
- * Keeps secrets that configurations only name: {@code $[vault:shop/password]} is the secret {@code
- * shop/password} of the provider {@code vault}. A service; read by {@link Secrets}.
+ * An OSGi service that supplies secrets to {@link Secrets}. The reference {@code
+ * $[vault:shop/password]} denotes the key {@code shop/password} of the provider {@code vault}.
  */
 @ConsumerType
 public interface SecretProvider {
-    /** What stands before the colon: letters, digits and hyphens. */
+    /** Returns the provider name used in references, consisting of letters, digits and hyphens. */
     String name();
 
     /**
-     * A secret, or empty if it is not known now; whoever needs it asks again later. Called by any
-     * thread, event loops included: must not block, so what another server keeps is fetched ahead.
+     * Returns a secret, or empty if it is currently unavailable, in which case the caller retries
+     * later. Called from any thread, including event loops, and must not block, so remote secrets
+     * must be prefetched.
      */
     Optional<String> secret(String key);
 }

@@ -11,20 +11,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads secrets that stand elsewhere: {@code $[env:NAME]} in the environment, {@code $[file:path]}
- * in a file, {@code $[name:key]} with a {@link SecretProvider}. Any thread.
+ * Resolves secret references and redacts secrets. {@code $[env:NAME]} refers to an environment
+ * variable, {@code $[file:path]} to the contents of a file, and {@code $[name:key]} to a {@link
+ * SecretProvider}. Thread-safe.
  */
 public final class Secrets {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\[([A-Za-z0-9-]+):([^\\]]+)]");
 
-    private static final String HIDDEN = "***";
-    private static final Pattern SECRETIVE =
+    private static final String REDACTED = "***";
+    private static final Pattern SENSITIVE_KEY =
             Pattern.compile(
                     "(?i)passw|secret|token(?!_path)|credential|jaas|private|authorization|^vars$");
 
     private final Map<String, SecretProvider> providers = new ConcurrentHashMap<>();
 
-    /** Of several with one name the first counts. */
+    /** Adds a provider, unless one with the same name is already present. */
     public void add(SecretProvider provider) {
         providers.putIfAbsent(provider.name(), provider);
     }
@@ -33,78 +34,87 @@ public final class Secrets {
         providers.remove(provider.name(), provider);
     }
 
-    /** A text with the secrets in it that it names. Empty if one of them is not known. */
-    public Optional<String> read(String text) {
+    /**
+     * Replaces all secret references in a string. File references are read on the calling thread.
+     *
+     * @return the resolved string, or empty if any reference cannot be resolved
+     */
+    public Optional<String> resolve(String text) {
         Matcher reference = REFERENCE.matcher(text);
-        var read = new StringBuilder();
+        var resolved = new StringBuilder();
         while (reference.find()) {
-            Optional<String> secret = secret(reference.group(1), reference.group(2));
+            Optional<String> secret = lookUp(reference.group(1), reference.group(2));
             if (secret.isEmpty()) {
                 return secret;
             }
-            reference.appendReplacement(read, Matcher.quoteReplacement(secret.get()));
+            reference.appendReplacement(resolved, Matcher.quoteReplacement(secret.get()));
         }
-        return Optional.of(reference.appendTail(read).toString());
+        return Optional.of(reference.appendTail(resolved).toString());
     }
 
-    /** Whether a text is no more than the name of a secret. */
-    public static boolean isName(String text) {
+    /** Returns whether the string consists of exactly one secret reference. */
+    public static boolean isReference(String text) {
         return REFERENCE.matcher(text).matches();
     }
 
     /**
-     * Settings for people: what looks like a secret by its name, or that of an object around it, is
-     * not told, unless it only names one.
+     * Returns a copy of the settings for display. A value is replaced by {@code ***} if its key, or
+     * the key of an enclosing object, looks sensitive. Secret references stay visible.
      */
-    public static Map<String, Object> hidden(Map<?, ?> settings) {
-        return hidden(settings, false);
+    public static Map<String, Object> redact(Map<?, ?> settings) {
+        return redact(settings, false);
     }
 
-    private static Map<String, Object> hidden(Map<?, ?> settings, boolean isSecret) {
-        var shown = new LinkedHashMap<String, Object>();
+    private static Map<String, Object> redact(Map<?, ?> settings, boolean isSecret) {
+        var redacted = new LinkedHashMap<String, Object>();
         settings.forEach(
                 (name, value) -> {
                     String key = String.valueOf(name);
-                    shown.put(key, hidden(value, isSecret || SECRETIVE.matcher(key).find()));
+                    redacted.put(key, redact(value, isSecret || SENSITIVE_KEY.matcher(key).find()));
                 });
-        return shown;
+        return redacted;
     }
 
-    private static Object hidden(Object value, boolean isSecret) {
+    private static Object redact(Object value, boolean isSecret) {
         if (value instanceof Map<?, ?> map) {
-            return hidden(map, isSecret);
+            return redact(map, isSecret);
         }
-        boolean isName = value instanceof String text && isName(text);
-        return isSecret && !isName ? HIDDEN : value;
+        boolean isReference = value instanceof String text && isReference(text);
+        return isSecret && !isReference ? REDACTED : value;
     }
 
-    /** What somebody sends back who was told the {@link #hidden} settings, with the secrets. */
-    public static Map<String, Object> restored(Map<?, ?> sent, Map<?, ?> before) {
+    /**
+     * Reverses {@link #redact}: returns a copy of the submitted settings in which each {@code ***}
+     * is replaced by the previous value.
+     */
+    public static Map<String, Object> restoreRedacted(Map<?, ?> submitted, Map<?, ?> previous) {
         var restored = new LinkedHashMap<String, Object>();
-        sent.forEach(
+        submitted.forEach(
                 (name, value) -> {
-                    Object known = before.get(name);
-                    Object meant = HIDDEN.equals(value) && known != null ? known : value;
+                    Object previousValue = previous.get(name);
+                    Object effective =
+                            REDACTED.equals(value) && previousValue != null ? previousValue : value;
                     restored.put(
                             String.valueOf(name),
-                            value instanceof Map<?, ?> map && known instanceof Map<?, ?> knownMap
-                                    ? restored(map, knownMap)
-                                    : meant);
+                            value instanceof Map<?, ?> map
+                                            && previousValue instanceof Map<?, ?> previousMap
+                                    ? restoreRedacted(map, previousMap)
+                                    : effective);
                 });
         return restored;
     }
 
-    private Optional<String> secret(String where, String key) {
-        return switch (where) {
+    private Optional<String> lookUp(String providerName, String key) {
+        return switch (providerName) {
             case "env" -> Optional.ofNullable(System.getenv(key));
-            case "file" -> file(Path.of(key));
+            case "file" -> readFile(Path.of(key));
             default ->
-                    Optional.ofNullable(providers.get(where))
+                    Optional.ofNullable(providers.get(providerName))
                             .flatMap(provider -> provider.secret(key));
         };
     }
 
-    private static Optional<String> file(Path path) {
+    private static Optional<String> readFile(Path path) {
         try {
             return Optional.of(Files.readString(path).strip());
         } catch (IOException e) {

@@ -12,9 +12,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Reads the properties of a component and explains what is wrong with them. Keys and default values
- * come from the component's {@code @ObjectClassDefinition}; values may be of the right type or
- * text, as configuration files give them. Immutable.
+ * A typed, validating reader for the properties of a component. Immutable.
+ *
+ * <p>Keys and defaults come from the component's {@code @ObjectClassDefinition}. Values may have
+ * their declared type or be strings, as in configuration files. The getters throw {@link
+ * InvalidSettingException} for an invalid value and {@link IllegalArgumentException} for an
+ * undefined key.
  */
 public final class Settings {
     private static final String FILE = "felix.fileinstall.filename";
@@ -29,25 +32,25 @@ public final class Settings {
     }
 
     /**
-     * The settings in the properties of a component.
+     * Creates settings from component properties.
      *
-     * @param pid names the source when the properties do not
-     * @param definition the annotation type that lists the keys
+     * @param pid the source name for error messages, if the properties contain no file name or PID
+     * @param definition the annotation type that declares the keys and defaults
      */
     public static Settings of(
             String pid, Class<? extends Annotation> definition, Map<String, ?> properties) {
         var values = new TreeMap<String, Object>();
         for (Method key : definition.getDeclaredMethods()) {
-            String name = name(key.getName());
-            Object given = properties.get(name);
-            values.put(name, given != null ? given : key.getDefaultValue());
+            String name = propertyName(key.getName());
+            Object configured = properties.get(name);
+            values.put(name, configured != null ? configured : key.getDefaultValue());
         }
         return new Settings(source(pid, properties), values);
     }
 
     /**
-     * The name of an instance of a factory component: {@code public} for the file {@code
-     * <pid>-public.cfg}; {@code default} without a configuration.
+     * Returns the instance name of a factory component: {@code public} for the file {@code
+     * <pid>-public.cfg}, or {@code default} if there is no configuration.
      */
     public static String instance(String pid, Map<String, ?> properties) {
         String source = source(pid, properties);
@@ -61,64 +64,69 @@ public final class Settings {
                 : "default";
     }
 
-    /** The configuration file, or the PID if there is none. */
+    /** Returns the name of the configuration file, or the PID if there is none. */
     public String source() {
         return source;
     }
 
-    public String text(String key) {
+    /** Returns the value as a trimmed string. Array elements are joined with commas. */
+    public String getString(String key) {
         Object value = values.get(key);
         if (value == null) {
-            throw new IllegalArgumentException("not in the definition: " + key);
+            throw new IllegalArgumentException(
+                    "key is not declared in the configuration definition: " + key);
         }
         return value instanceof Object[] list
                 ? String.join(",", Arrays.asList(list).stream().map(String::valueOf).toList())
                 : value.toString().trim();
     }
 
-    /** One of these words. */
-    public String choice(String key, String... words) {
-        String value = text(key);
-        if (!List.of(words).contains(value)) {
-            throw invalid(key, "one of " + String.join(", ", words));
+    /** Returns a string that must be one of the given choices. */
+    public String getChoice(String key, String... choices) {
+        String value = getString(key);
+        if (!List.of(choices).contains(value)) {
+            throw invalid(key, "one of " + String.join(", ", choices));
         }
         return value;
     }
 
-    public int integer(String key, int min, int max) {
-        return (int) number(key, min, max);
+    /** Returns an integer that must be in the inclusive range. */
+    public int getInt(String key, int min, int max) {
+        return (int) getLong(key, min, max);
     }
 
-    public long number(String key, long min, long max) {
+    /** Returns an integer that must be in the inclusive range. */
+    public long getLong(String key, long min, long max) {
         try {
-            long value = Long.parseLong(text(key));
+            long value = Long.parseLong(getString(key));
             if (value >= min && value <= max) {
                 return value;
             }
         } catch (NumberFormatException e) {
-            // Told below, like a number that is out of range.
+            // Reported below, like an out-of-range number.
         }
-        throw invalid(key, "a whole number from " + min + " to " + max);
+        throw invalid(key, "an integer from " + min + " to " + max);
     }
 
-    public boolean flag(String key) {
-        return choice(key, "true", "false").equals("true");
+    /** Returns a boolean, which must be written as {@code true} or {@code false}. */
+    public boolean getBoolean(String key) {
+        return getChoice(key, "true", "false").equals("true");
     }
 
-    /** Words separated by commas. */
-    public List<String> list(String key) {
-        var words = new ArrayList<String>();
-        for (String word : text(key).split(",", -1)) {
-            if (!word.isBlank()) {
-                words.add(word.trim());
+    /** Returns the trimmed, non-blank items of a comma-separated value. */
+    public List<String> getStringList(String key) {
+        var items = new ArrayList<String>();
+        for (String item : getString(key).split(",", -1)) {
+            if (!item.isBlank()) {
+                items.add(item.trim());
             }
         }
-        return List.copyOf(words);
+        return List.copyOf(items);
     }
 
-    /** A path; empty if the value is. */
-    public Optional<Path> path(String key) {
-        String value = text(key);
+    /** Returns a path, or empty if the value is an empty string. */
+    public Optional<Path> getPath(String key) {
+        String value = getString(key);
         try {
             return value.isEmpty() ? Optional.empty() : Optional.of(Path.of(value));
         } catch (InvalidPathException e) {
@@ -126,20 +134,20 @@ public final class Settings {
         }
     }
 
-    /** To be thrown: the value of that key is not what is expected. */
-    public InvalidSetting invalid(String key, String expectation) {
-        return new InvalidSetting(source, key, values.getOrDefault(key, ""), expectation);
+    /** Creates an exception that reports the value of the key as invalid. */
+    public InvalidSettingException invalid(String key, String expectation) {
+        return new InvalidSettingException(source, key, values.getOrDefault(key, ""), expectation);
     }
 
     private static String source(String pid, Map<String, ?> properties) {
         if (properties.get(FILE) instanceof String file) {
             return file.substring(file.lastIndexOf('/') + 1);
         }
-        return properties.get(SERVICE_PID) instanceof String given ? given : pid;
+        return properties.get(SERVICE_PID) instanceof String configured ? configured : pid;
     }
 
-    /** The key of a method, as Declarative Services maps names. */
-    private static String name(String method) {
+    /** Maps an annotation method name to its property name, as Declarative Services does. */
+    private static String propertyName(String method) {
         return method.replace("$", "").replace("__", "\0").replace('_', '.').replace('\0', '_');
     }
 }

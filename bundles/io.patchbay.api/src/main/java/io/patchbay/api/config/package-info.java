@@ -1,4 +1,4 @@
-/** What components read of their configuration, and how they tell what is wrong with it. */
+/** Utilities for reading and validating configuration, resolving secrets and watching files. */
 @NullMarked
 @Export
 @Version("1.0.0")

@@ -16,10 +16,11 @@ import java.util.function.Supplier;
  * @param action its members, computed for this request
  * @param http what came
  * @param session acts for whoever sent it, in the realm of the API
- * @param isShaped whether the specification says how the answer looks; else the action may give it
- * @param trace options of a call by which it can be told where the call comes from
- * @param parts takes results that come before the last one, if the client wants them; false says
- *     that it does not any more
+ * @param hasResponseTemplate whether the specification says how the answer looks; else the action
+ *     may give it
+ * @param traceOptions options of a call by which it can be told where the call comes from
+ * @param progressHandler takes results that come before the last one, if the client wants them;
+ *     false says that it does not any more
  * @param backPressure queried after each part; a stage asks the action to delay further parts until
  *     it completes
  */
@@ -27,7 +28,7 @@ public record ActionRequest(
         Map<String, Object> action,
         HttpRequest http,
         LocalSession session,
-        boolean isShaped,
-        Dict trace,
-        Optional<Predicate<Map<String, Object>>> parts,
+        boolean hasResponseTemplate,
+        Dict traceOptions,
+        Optional<Predicate<Map<String, Object>>> progressHandler,
         Supplier<Optional<CompletionStage<?>>> backPressure) {}

@@ -6,44 +6,51 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** A kind of action in API specifications, say {@code wamp_call}. A service. Any thread. */
+/**
+ * A type of action in API specifications, such as {@code wamp_call}. Registered as an OSGi service;
+ * must be thread-safe.
+ */
 @ConsumerType
 public interface ActionType {
-    /** The {@code type} in the specification. */
+    /** Returns the value of {@code type} that selects this action in a specification. */
     String name();
 
-    /** Members that may be left out, and what they are then; may hold expressions. */
+    /** Returns the default values of optional fields by name. They may contain expressions. */
     Map<String, Object> defaults();
 
     /**
-     * What is wrong with an action when a specification is loaded: what is expected, by the names
-     * of its members. Empty if it is in order.
+     * Validates an action when its specification is loaded.
      *
-     * @param known the members whose values are known, defaults included
-     * @param later the names of those that each request computes
+     * @param constantFields the fields whose values are known at load time, including defaults
+     * @param dynamicFields the names of the fields that are evaluated per request
+     * @return a map from the name of each invalid field to a description of the expected value;
+     *     empty if the action is valid
      */
-    Map<String, String> faults(Map<String, ?> known, Set<String> later);
+    Map<String, String> validate(Map<String, ?> constantFields, Set<String> dynamicFields);
 
     /**
-     * Whether a body may still be on its way, to be read by {@code HttpExchange.body}. It is if it
-     * has a type that the gateway does not check, and no expression of the operation reads it.
+     * Returns whether the action can read a streamed request body from {@code HttpExchange.body}.
+     * If so, a body is streamed when the gateway does not validate its media type and no expression
+     * of the operation reads it.
      */
-    default boolean takesStreams() {
+    default boolean supportsStreaming() {
         return false;
     }
 
     /**
-     * What answers in the end and may fail for all who ask it: a procedure, say, or a server.
-     * Operations with the same one know of each other's failures. Empty if there is none.
+     * Identifies the upstream that handles the action, such as a procedure or a server. Operations
+     * with the same upstream share failure tracking.
      *
-     * @param action the members, computed for a request
+     * @param action the action's fields, evaluated for a request
+     * @return the upstream name, or an empty string if there is none
      */
     default String upstream(Map<String, ?> action) {
         return "";
     }
 
     /**
-     * Called on an event loop; must not block. A stage that fails is answered with 500 and logged.
+     * Performs the action. Called on an event loop; must not block. A failed stage is logged and
+     * results in status 500.
      */
-    CompletionStage<Outcome> perform(ActionRequest request);
+    CompletionStage<ActionResult> perform(ActionRequest request);
 }

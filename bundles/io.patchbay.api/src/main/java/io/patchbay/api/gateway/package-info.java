@@ -1,6 +1,6 @@
 /**
- * What the operations of an API can do: the extension point for actions of API specifications. For
- * bundles that bring one, and for the gateway; see {@link io.patchbay.api.gateway.ActionType}.
+ * The extension point for the actions of gateway API specifications; see {@link
+ * io.patchbay.api.gateway.ActionType}.
  */
 @NullMarked
 @Export

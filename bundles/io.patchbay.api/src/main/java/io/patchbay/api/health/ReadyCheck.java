@@ -6,10 +6,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Something that must be up before the router is ready. Registered as a service. Any thread.
+ * A condition that must hold before the router is ready. Registered as an OSGi service; must be
+ * thread-safe.
  *
- * <p>The launcher asks it as a supplier: it lives outside of the framework and sees no type of a
- * bundle.
+ * <p>It extends {@link Supplier} because the launcher runs outside the OSGi framework and cannot
+ * load bundle types.
  */
 @ConsumerType
 public interface ReadyCheck extends Supplier<Optional<String>> {
@@ -19,7 +20,7 @@ public interface ReadyCheck extends Supplier<Optional<String>> {
      */
     String ROUTING = "patchbay.ready=routing";
 
-    /** What it still waits for, in words for an operator; empty when it is up. */
+    /** Returns a description of the unmet condition for operators, or empty when ready. */
     Optional<String> waitingFor();
 
     @Override

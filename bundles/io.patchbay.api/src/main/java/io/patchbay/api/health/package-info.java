@@ -1,7 +1,4 @@
-/**
- * What the router still waits for before it is ready. For every bundle that must be up; see {@link
- * io.patchbay.api.health.ReadyCheck}.
- */
+/** The extension point for readiness checks; see {@link io.patchbay.api.health.ReadyCheck}. */
 @NullMarked
 @Export
 @Version("1.0.0")

@@ -10,41 +10,42 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
 /**
- * A body that is written piece by piece, as events come: for {@link HttpResponse#streamed}. What
- * the client has not read yet waits here, up to a limit. Any thread.
+ * A push-style body for {@link HttpResponse#streamed}. Chunks that the client has not read yet are
+ * buffered up to a limit. Thread-safe.
  */
 public final class BodyWriter implements Flow.Publisher<ByteBuffer> {
-    private final Queue<ByteBuffer> waiting = new ArrayDeque<>();
+    private final Queue<ByteBuffer> queue = new ArrayDeque<>();
     private final int limitBytes;
-    private Flow.@Nullable Subscriber<? super ByteBuffer> reader;
+    private Flow.@Nullable Subscriber<? super ByteBuffer> downstream;
     private @Nullable Throwable failure;
     private @Nullable CompletableFuture<Void> drained;
-    private long wanted;
-    private int waitingBytes;
-    private boolean isTaken;
+    private long demand;
+    private int queuedBytes;
+    private boolean isSubscribed;
     private boolean isEnded;
     private boolean isDone;
     private boolean isDraining;
 
     /**
-     * @param limitBytes what may wait for the client to read it
+     * @param limitBytes the maximum number of buffered bytes
      */
     public BodyWriter(int limitBytes) {
         this.limitBytes = limitBytes;
     }
 
     /**
-     * Sends a piece, which must not be changed afterwards. Returns false, and sends nothing, if
-     * that would be more than the client has room for, or if the body has ended or nobody reads it
-     * any more.
+     * Queues a chunk, which must not be modified afterwards.
+     *
+     * @return {@code false}, without queuing anything, if the chunk would exceed the buffer limit,
+     *     the body has ended or the subscription was canceled
      */
-    public boolean write(byte[] piece) {
+    public boolean write(byte[] chunk) {
         synchronized (this) {
-            if (isEnded || isDone || waitingBytes + piece.length > limitBytes) {
+            if (isEnded || isDone || queuedBytes + chunk.length > limitBytes) {
                 return false;
             }
-            waiting.add(ByteBuffer.wrap(piece));
-            waitingBytes += piece.length;
+            queue.add(ByteBuffer.wrap(chunk));
+            queuedBytes += chunk.length;
         }
         drain();
         return true;
@@ -52,12 +53,12 @@ public final class BodyWriter implements Flow.Publisher<ByteBuffer> {
 
     /** Returns the bytes that were written but not yet passed to the subscriber. */
     public synchronized int waitingBytes() {
-        return waitingBytes;
+        return queuedBytes;
     }
 
     /** Returns a stage that completes once no piece is queued, which includes cancellation. */
     public synchronized CompletionStage<Void> whenDrained() {
-        if (waiting.isEmpty()) {
+        if (queue.isEmpty()) {
             return CompletableFuture.allOf();
         }
         if (drained == null) {
@@ -70,7 +71,7 @@ public final class BodyWriter implements Flow.Publisher<ByteBuffer> {
         CompletableFuture<Void> due;
         synchronized (this) {
             due = drained;
-            if (due == null || !waiting.isEmpty()) {
+            if (due == null || !queue.isEmpty()) {
                 return;
             }
             drained = null;
@@ -78,92 +79,100 @@ public final class BodyWriter implements Flow.Publisher<ByteBuffer> {
         due.complete(null);
     }
 
-    /** Ends the body after what was written. */
+    /** Completes the body after the queued chunks. */
     public void end() {
         end(null);
     }
 
     /**
-     * Breaks the answer off after what was written, so that the client does not take it as whole.
+     * Aborts the response after the queued chunks, so that the client can detect that it is
+     * incomplete.
      */
-    public void fail(Throwable why) {
-        end(why);
+    public void fail(Throwable cause) {
+        end(cause);
     }
 
-    private void end(@Nullable Throwable why) {
+    private void end(@Nullable Throwable cause) {
         synchronized (this) {
             if (isEnded) {
                 return;
             }
             isEnded = true;
-            failure = why;
+            failure = cause;
         }
         drain();
     }
 
-    /** For one subscriber. */
+    /**
+     * Attaches the only subscriber.
+     *
+     * @throws IllegalStateException if there already is one
+     */
     @Override
     public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
         synchronized (this) {
-            if (isTaken) {
-                throw new IllegalStateException("it has a reader");
+            if (isSubscribed) {
+                throw new IllegalStateException("the body already has a subscriber");
             }
-            isTaken = true;
+            isSubscribed = true;
         }
-        subscriber.onSubscribe(new Reading());
+        subscriber.onSubscribe(new BodySubscription());
         synchronized (this) {
-            reader = subscriber;
+            downstream = subscriber;
         }
         drain();
     }
 
-    /** One thread at a time hands on; what comes meanwhile it takes along. */
+    /**
+     * Emits queued chunks. Only one thread drains at a time; it also emits the chunks that are
+     * added concurrently.
+     */
     private void drain() {
         synchronized (this) {
-            if (isDraining || reader == null) {
+            if (isDraining || downstream == null) {
                 return;
             }
             isDraining = true;
         }
-        while (handOn()) {
-            // one piece after the other
+        while (emitNext()) {
+            // Each iteration emits one signal.
         }
     }
 
-    private boolean handOn() {
+    private boolean emitNext() {
         ByteBuffer next = null;
-        Flow.Subscriber<? super ByteBuffer> to;
+        Flow.Subscriber<? super ByteBuffer> target;
         synchronized (this) {
-            to = reader;
-            boolean isOver = isEnded && waiting.isEmpty();
-            if (to == null || isDone || (!isOver && (waiting.isEmpty() || wanted == 0))) {
+            target = downstream;
+            boolean isComplete = isEnded && queue.isEmpty();
+            if (target == null || isDone || (!isComplete && (queue.isEmpty() || demand == 0))) {
                 isDraining = false;
                 return false;
             }
-            if (isOver) {
+            if (isComplete) {
                 isDone = true;
             } else {
-                next = waiting.remove();
-                waitingBytes -= next.remaining();
-                wanted--;
+                next = queue.remove();
+                queuedBytes -= next.remaining();
+                demand--;
             }
         }
         if (next != null) {
-            to.onNext(next);
+            target.onNext(next);
             notifyIfDrained();
         } else if (failure != null) {
-            to.onError(failure);
+            target.onError(failure);
         } else {
-            to.onComplete();
+            target.onComplete();
         }
         return true;
     }
 
-    private final class Reading implements Flow.Subscription {
+    private final class BodySubscription implements Flow.Subscription {
         @Override
-        public void request(long more) {
+        public void request(long count) {
             synchronized (BodyWriter.this) {
-                wanted = wanted + more < 0 ? Long.MAX_VALUE : wanted + more;
+                demand = demand + count < 0 ? Long.MAX_VALUE : demand + count;
             }
             drain();
         }
@@ -172,8 +181,8 @@ public final class BodyWriter implements Flow.Publisher<ByteBuffer> {
         public void cancel() {
             synchronized (BodyWriter.this) {
                 isDone = true;
-                waiting.clear();
-                waitingBytes = 0;
+                queue.clear();
+                queuedBytes = 0;
             }
             notifyIfDrained();
         }

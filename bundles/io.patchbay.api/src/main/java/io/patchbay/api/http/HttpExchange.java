@@ -1,6 +1,6 @@
 package io.patchbay.api.http;
 
-import io.patchbay.api.transport.Loop;
+import io.patchbay.api.transport.EventLoopExecutor;
 
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -10,10 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
-/** A request and its answer while they are under way. Any thread. */
+/** An HTTP request/response exchange in progress. Thread-safe. */
 @ProviderType
 public interface HttpExchange {
-    /** Of a request that did not come over a connection: its stream is empty, nobody can leave. */
+    /**
+     * The exchange of a request without a connection. Its body is empty, and it is never aborted.
+     */
     HttpExchange NONE =
             new HttpExchange() {
                 @Override
@@ -24,21 +26,23 @@ public interface HttpExchange {
                 }
 
                 @Override
-                public void onGone(Runnable task) {
-                    // nobody leaves
+                public void onAbort(Runnable task) {
+                    // Never aborted.
                 }
             };
 
     /**
-     * The body of a request that was {@link HttpIntake#streamed}, for one subscriber, which gets
-     * its pieces on an event loop and must not block. No more is read from the client than is asked
-     * for. Fails if the client leaves, is too slow, or sends more than the limit. Of any other
-     * request the stream is empty.
+     * Returns the body of a {@linkplain RequestHandling#streamed streamed} request, or an empty
+     * stream for any other request.
+     *
+     * <p>The stream supports one subscriber, which is called on an event loop and must not block.
+     * Data is read from the client only on demand. The stream fails if the client disconnects,
+     * times out or exceeds the body limit.
      */
     Flow.Publisher<ByteBuffer> body();
 
     /**
-     * Reads the whole body of a {@link HttpIntake#streamed} request, so that a handler can
+     * Reads the whole body of a {@link RequestHandling#streamed} request, so that a handler can
      * authenticate first. May be called once, instead of {@link #body}. The limits and the timeout
      * for whole bodies apply.
      *
@@ -67,26 +71,27 @@ public interface HttpExchange {
     }
 
     /**
-     * Whether the client asks by {@code HEAD}, and so gets no body, whatever the answer has. The
-     * method of the request is {@code GET}.
+     * Returns whether this is a {@code HEAD} request. Handlers see its method as {@code GET}, and
+     * the response body is discarded.
      */
     default boolean isHead() {
         return false;
     }
 
     /**
-     * The loop that the connection lives on: what is done there for the request costs no change of
-     * threads. Empty of a request that did not come over a connection.
+     * Returns the connection's event loop, or empty if the request has no connection. Processing
+     * the request on this loop avoids thread switches.
      */
-    default Optional<Loop> loop() {
+    default Optional<EventLoopExecutor> loop() {
         return Optional.empty();
     }
 
     /**
-     * Runs a task once, on an event loop, if the client leaves before it has the whole answer, or
-     * was given up; at once if that has happened already. The answer is of no use then.
+     * Registers a task that runs once, on an event loop, if the client disconnects or the request
+     * is abandoned before the response is complete. If that has already happened, the task runs
+     * immediately. Any response is then discarded.
      */
-    void onGone(Runnable task);
+    void onAbort(Runnable task);
 
     /** Returns how many bytes of the response body have been written to the socket so far. */
     default long writtenBytes() {

@@ -2,9 +2,12 @@ package io.patchbay.api.http;
 
 import java.util.concurrent.CompletionStage;
 
-/** Answers a request. */
+/** An asynchronous handler of HTTP requests. */
 @FunctionalInterface
 public interface HttpHandler {
-    /** Called on an event loop; must not block, may complete later from any thread. */
+    /**
+     * Handles a request. Called on an event loop; must not block. The stage may complete on any
+     * thread.
+     */
     CompletionStage<HttpResponse> handle(HttpRequest request);
 }

@@ -10,15 +10,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A request.
+ * An HTTP request.
  *
- * @param target what it is for, as it came
- * @param path decoded, without the query
- * @param query decoded parameters in their order
- * @param headers all values by lower-case name
- * @param body the whole body, within the limit; empty if it is read by the exchange
- * @param connection how it came; behind a trusted proxy it is the client of which that tells
- * @param exchange the rest of the body, and whether the client is still there
+ * @param target the target URI, not decoded
+ * @param path the decoded path, without the query
+ * @param query the decoded query parameters, in request order
+ * @param headers the header values by lower-case name
+ * @param body the aggregated body; empty if the body is streamed through the exchange
+ * @param connection the connection details; behind a trusted proxy, those of the client that the
+ *     proxy reports
+ * @param exchange provides the streamed body and abort notification
  */
 public record HttpRequest(
         String method,
@@ -32,7 +33,7 @@ public record HttpRequest(
 
     private static final int FORM_FIELDS_MAX = 100;
 
-    /** One that did not come over a connection. */
+    /** Creates a request that has no network connection. */
     public HttpRequest(
             String method,
             String path,
@@ -51,17 +52,17 @@ public record HttpRequest(
                 HttpExchange.NONE);
     }
 
-    /** The same with its body. */
-    public HttpRequest with(byte[] whole) {
-        return new HttpRequest(method, target, path, query, headers, whole, connection, exchange);
+    /** Returns a copy with the given body. */
+    public HttpRequest withBody(byte[] newBody) {
+        return new HttpRequest(method, target, path, query, headers, newBody, connection, exchange);
     }
 
-    /** The same by another method. */
-    public HttpRequest withMethod(String other) {
-        return new HttpRequest(other, target, path, query, headers, body, connection, exchange);
+    /** Returns a copy with the given method. */
+    public HttpRequest withMethod(String newMethod) {
+        return new HttpRequest(newMethod, target, path, query, headers, body, connection, exchange);
     }
 
-    /** All values of a header; empty if it is not there. */
+    /** Returns all values of a header, or an empty list if it is absent. */
     public List<String> header(String lowerCaseName) {
         return headers.getOrDefault(lowerCaseName, List.of());
     }
@@ -82,40 +83,40 @@ public record HttpRequest(
             throw new IllegalArgumentException("expected at most " + FORM_FIELDS_MAX + " fields");
         }
         for (String pair : pairs) {
-            int sign = pair.indexOf('=');
-            String name = sign < 0 ? pair : pair.substring(0, sign);
+            int separator = pair.indexOf('=');
+            String name = separator < 0 ? pair : pair.substring(0, separator);
             if (!name.isEmpty()) {
-                fields.computeIfAbsent(decoded(name), first -> new ArrayList<>(1))
-                        .add(sign < 0 ? "" : decoded(pair.substring(sign + 1)));
+                fields.computeIfAbsent(urlDecode(name), key -> new ArrayList<>(1))
+                        .add(separator < 0 ? "" : urlDecode(pair.substring(separator + 1)));
             }
         }
         return fields;
     }
 
-    private static String decoded(String text) {
+    private static String urlDecode(String text) {
         return URLDecoder.decode(text, StandardCharsets.UTF_8);
     }
 
     /**
-     * The cookies by name (RFC 6265 section 4.2.1). Of several with one name the first counts,
-     * which is the one that was set most closely.
+     * Returns the cookies by name (RFC 6265 section 4.2.1). If a name is repeated, the first
+     * cookie, which is the most specific, takes precedence.
      */
     public Map<String, String> cookies() {
         var cookies = new LinkedHashMap<String, String>();
         for (String header : header("cookie")) {
             for (String pair : header.split(";")) {
-                int sign = pair.indexOf('=');
-                if (sign > 0) {
+                int separator = pair.indexOf('=');
+                if (separator > 0) {
                     cookies.putIfAbsent(
-                            pair.substring(0, sign).strip(),
-                            unquoted(pair.substring(sign + 1).strip()));
+                            pair.substring(0, separator).strip(),
+                            unquote(pair.substring(separator + 1).strip()));
                 }
             }
         }
         return cookies;
     }
 
-    private static String unquoted(String value) {
+    private static String unquote(String value) {
         boolean isQuoted = value.length() > 1 && value.startsWith("\"") && value.endsWith("\"");
         return isQuoted ? value.substring(1, value.length() - 1) : value;
     }

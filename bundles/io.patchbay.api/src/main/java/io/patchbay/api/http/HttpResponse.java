@@ -10,26 +10,26 @@ import java.util.Optional;
 import java.util.concurrent.Flow;
 
 /**
- * A response, whole or with a body that comes piece by piece.
+ * An HTTP response with a complete or a streamed body.
  *
- * <p>A stream is subscribed to when the response is being sent; pieces are asked for as fast as the
- * client reads, and must not be changed afterwards. It is canceled when the client leaves, and also
- * where no body may be sent, as for {@code HEAD}. If it fails, the client sees a broken answer. A
- * header {@code content-length} counts if there is a stream, and must then be right.
+ * <p>The server subscribes to a stream when it sends the response, and requests chunks as fast as
+ * the client reads them. Emitted chunks must not be modified. The subscription is canceled if the
+ * client disconnects or no body is allowed, as for {@code HEAD}. If the stream fails, the response
+ * is aborted. A {@code content-length} header is honored for a stream and must then be correct.
  *
- * @param headers all values by name, in the order in which they are sent
- * @param body the whole body; empty if there is a stream
+ * @param headers the header values by name, in the order in which they are sent
+ * @param body the complete body; empty if there is a stream
  */
 public record HttpResponse(
         int status,
         Map<String, List<String>> headers,
         byte[] body,
         Optional<Flow.Publisher<ByteBuffer>> stream) {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY_BODY = {};
 
-    /** No body. */
+    /** Returns a response without a body. */
     public static HttpResponse of(int status) {
-        return of(status, NOTHING);
+        return of(status, EMPTY_BODY);
     }
 
     public static HttpResponse of(int status, byte[] body) {
@@ -45,21 +45,23 @@ public record HttpResponse(
         return of(status, contentType, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A body that comes piece by piece; see {@link BodyWriter} to write one. */
+    /** Returns a response with a streamed body; see {@link BodyWriter}. */
     public static HttpResponse streamed(int status, Flow.Publisher<ByteBuffer> stream) {
-        return new HttpResponse(status, Map.of(), NOTHING, Optional.of(stream));
+        return new HttpResponse(status, Map.of(), EMPTY_BODY, Optional.of(stream));
     }
 
-    /** The same with one more header, or one more value of a header. */
-    public HttpResponse with(String header, String value) {
-        var more = new LinkedHashMap<>(headers);
-        more.merge(header, List.of(value), HttpResponse::joined);
-        return new HttpResponse(status, more, body, stream);
+    /**
+     * Returns a copy with an additional header value. Existing values of the header are preserved.
+     */
+    public HttpResponse withHeader(String header, String value) {
+        var newHeaders = new LinkedHashMap<>(headers);
+        newHeaders.merge(header, List.of(value), HttpResponse::concat);
+        return new HttpResponse(status, newHeaders, body, stream);
     }
 
-    private static List<String> joined(List<String> some, List<String> more) {
-        var all = new ArrayList<>(some);
-        all.addAll(more);
+    private static List<String> concat(List<String> first, List<String> second) {
+        var all = new ArrayList<>(first);
+        all.addAll(second);
         return List.copyOf(all);
     }
 }

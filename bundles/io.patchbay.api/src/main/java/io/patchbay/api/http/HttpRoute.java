@@ -5,30 +5,36 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Answers the requests for one path, whatever host they name. Registered as a service with the
- * property {@link #LISTENER}; a listener is open while a route is mounted on it.
+ * Handles the requests for one path, regardless of host. Register it as an OSGi service with the
+ * {@link #LISTENER} property. A listener is open while at least one route is mounted on it.
  */
 @ConsumerType
 public interface HttpRoute extends HttpHandler {
-    /** The service property with the name of the listener, {@code public} or {@code admin}. */
+    /** The service property that holds the listener name, {@code public} or {@code admin}. */
     String LISTENER = "patchbay.http.listener";
 
-    /** The path that takes whatever no other route of the listener takes. */
-    String REST = "/*";
+    /** The path that matches all requests that no other route of the listener matches. */
+    String CATCH_ALL = "/*";
 
-    /** The exact path, say {@code /ping}; one that ends with {@code /*} takes all below it. */
+    /**
+     * Returns an exact path such as {@code /ping}, or a prefix that ends with {@code /*} and
+     * matches all paths below it.
+     */
     String path();
 
-    /** Called on an event loop; must not block, may complete later from any thread. */
+    /**
+     * Handles a request. Called on an event loop; must not block. The stage may complete on any
+     * thread.
+     */
     @Override
     CompletionStage<HttpResponse> handle(HttpRequest request);
 
     /**
-     * Decides how a request is taken in, when its head is there and its body is not: for limits of
-     * its own, for a body that is read as a stream, or to refuse without reading one. Called on an
+     * Selects how to handle a request after its headers have arrived and before its body is read.
+     * Override this method to set limits, stream the body or reject the request early. Called on an
      * event loop; must not block.
      */
-    default HttpIntake intake(HttpRequest head) {
-        return HttpIntake.whole(this);
+    default RequestHandling handling(HttpRequest head) {
+        return RequestHandling.aggregated(this);
     }
 }

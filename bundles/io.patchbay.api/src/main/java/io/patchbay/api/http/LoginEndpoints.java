@@ -7,22 +7,24 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.Map;
 
 /**
- * Where the clients of an API log in: what belongs to one kind of security of its paths, as the
- * token endpoint belongs to OAuth 2. A service; the gateway serves the endpoints of each kind that
- * a version of an API has, and asks nobody for a login there.
+ * An OSGi service that provides the login endpoints of a security type, such as the OAuth 2 token
+ * endpoint. The gateway mounts the endpoints of each type that an API version uses, and does not
+ * require authentication for them.
  */
 @ConsumerType
 public interface LoginEndpoints {
-    /** The {@code type} in the security of a path, say {@code oauth2}. */
+    /** Returns the {@code type} in a path's security settings, for example {@code oauth2}. */
     String type();
 
     /**
-     * Who answers, by the path below the base path of the version: say {@code /oauth/token}. A part
-     * that begins with a colon stands for any. Any thread; must not block.
+     * Returns the handlers by path relative to the base path of the API version, for example {@code
+     * /oauth/token}. A segment that starts with a colon matches any value. Called from any thread;
+     * must not block.
      *
-     * @param realm of the API
-     * @param security as the specification has it, defaults included
-     * @throws IllegalArgumentException telling what is wrong with it and what is expected
+     * @param realm the realm of the API
+     * @param security the security settings from the specification, including defaults
+     * @throws IllegalArgumentException if the settings are invalid; the message must state the
+     *     problem and what was expected
      */
     Map<String, HttpHandler> endpoints(Uri realm, Map<String, ?> security);
 }

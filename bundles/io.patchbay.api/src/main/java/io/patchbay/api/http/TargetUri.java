@@ -1,30 +1,33 @@
 package io.patchbay.api.http;
 
 /**
- * What a request is for (RFC 9110 section 7.1), as the client sees it: behind a trusted proxy these
- * are the scheme and the host that the client asked the proxy for.
+ * The target URI of a request (RFC 9110 section 7.1). Behind a trusted proxy, the scheme and host
+ * are those of the client's original request.
  *
  * @param scheme {@code http} or {@code https}
- * @param host in lower case, without the port; empty if an old client did not say it
- * @param port the one of the scheme if none was given
- * @param path as it came, still encoded; begins with a slash
- * @param query as it came, without the question mark; empty if there is none
+ * @param host the lower-case host without the port; empty if a legacy client sent none
+ * @param port the port, or the scheme's default port if none was given
+ * @param path the raw path, which starts with a slash
+ * @param query the raw query without the question mark; empty if there is none
  */
 public record TargetUri(String scheme, String host, int port, String path, String query) {
-    private static final int HTTP = 80;
-    private static final int HTTPS = 443;
+    private static final int HTTP_PORT = 80;
+    private static final int HTTPS_PORT = 443;
 
-    /** The port that is meant if a URI names none. */
+    /** Returns the default port of a scheme. */
     public static int defaultPort(String scheme) {
-        return scheme.equals("https") ? HTTPS : HTTP;
+        return scheme.equals("https") ? HTTPS_PORT : HTTP_PORT;
     }
 
-    /** Scheme, host and, if it is not the scheme's own, port: {@code https://example.com:8443}. */
+    /**
+     * Returns the scheme, the host and any non-default port, for example {@code
+     * https://example.com:8443}.
+     */
     public String origin() {
         return scheme + "://" + host + (port == defaultPort(scheme) ? "" : ":" + port);
     }
 
-    /** The whole. */
+    /** Returns the absolute URI. */
     @Override
     public String toString() {
         return origin() + path + (query.isEmpty() ? "" : "?" + query);

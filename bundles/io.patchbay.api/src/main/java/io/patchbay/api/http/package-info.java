@@ -1,5 +1,5 @@
 /**
- * HTTP routes on the router's shared listeners. For bundles that answer HTTP requests; see {@link
+ * The extension point for HTTP routes on the router's shared listeners; see {@link
  * io.patchbay.api.http.HttpRoute}.
  */
 @NullMarked

@@ -1,9 +1,9 @@
 package io.patchbay.api.management;
 
 import io.patchbay.api.session.Session;
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Ids;
-import io.patchbay.wamp.Integral;
+import io.patchbay.wamp.IntegerCoercion;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A call of a management procedure by somebody who may make it. Whatever argument is not as asked
- * for is refused with a {@link WampFailure} that names it; none is shown, as it may be a secret.
+ * An authorized call of a management procedure, with typed access to its arguments.
+ *
+ * <p>The accessors throw a {@link WampException} that names the argument if it is missing or
+ * invalid. Except for out-of-range integers, the message omits the value, which may be secret.
  */
 public final class ManagementCall {
-    private static final int AT_ONCE = 10_000;
+    private static final int MAX_PAGE_SIZE = 10_000;
     private static final String LIMIT = "limit";
 
     private final Session caller;
@@ -29,8 +31,8 @@ public final class ManagementCall {
     private final Map<String, Object> keywords;
 
     /**
-     * @param realm what realm it is about
-     * @param arguments those that were given, by the names that the procedure has for them
+     * @param realm the target realm
+     * @param arguments the supplied positional arguments, by the names that the procedure declares
      * @param keywords the keyword arguments
      */
     public ManagementCall(
@@ -44,53 +46,55 @@ public final class ManagementCall {
         this.keywords = keywords;
     }
 
-    /** The session that calls, as the router knows it. */
+    /** Returns the calling session. */
     public Session caller() {
         return caller;
     }
 
-    /** The realm that the call is about; for the whole router, the master realm. */
+    /** Returns the target realm, or the master realm for a router-wide procedure. */
     public Uri realm() {
         return realm;
     }
 
-    /** The positional arguments that were given, by name. */
+    /** Returns the supplied positional arguments by name. */
     public Map<String, Object> arguments() {
         return Collections.unmodifiableMap(arguments);
     }
 
+    /** Returns whether a positional argument was supplied and is not {@code null}. */
     public boolean has(String argument) {
         return arguments.get(argument) != null;
     }
 
-    public String string(String argument) {
+    /** Returns a required positional string argument. */
+    public String stringArg(String argument) {
         if (arguments.get(argument) instanceof String text) {
             return text;
         }
-        throw wrong(argument, "a string");
+        throw invalidArg(argument, "a string");
     }
 
-    /** Null if it was left out. */
-    public @Nullable String optionalString(String argument) {
-        return has(argument) ? string(argument) : null;
+    /** Returns a positional string argument, or {@code null} if it was omitted. */
+    public @Nullable String optionalStringArg(String argument) {
+        return has(argument) ? stringArg(argument) : null;
     }
 
-    /** The id of a session, a registration or a subscription. */
-    public long id(String argument) {
+    /** Returns a positional argument that is a session, registration or subscription ID. */
+    public long idArg(String argument) {
         return switch (arguments.get(argument)) {
             case Long id when id >= 1 && id <= Ids.MAX -> id;
             case Long id ->
-                    throw ManagementError.because(
+                    throw ManagementError.exception(
                             ManagementError.INVALID_VALUE,
                             "argument '%s' is %d, expected 1 to %d"
                                     .formatted(argument, id, Ids.MAX),
                             argument);
-            case null, default -> throw wrong(argument, "an id");
+            case null, default -> throw invalidArg(argument, "an id");
         };
     }
 
-    /** A list of strings, or a string alone. */
-    public List<String> strings(String argument) {
+    /** Returns a positional argument that is a list of strings or a single string. */
+    public List<String> stringListArg(String argument) {
         Object value = arguments.get(argument);
         if (value instanceof String text) {
             return List.of(text);
@@ -98,17 +102,20 @@ public final class ManagementCall {
         if (value instanceof List<?> list && list.stream().allMatch(String.class::isInstance)) {
             return list.stream().map(String.class::cast).toList();
         }
-        throw wrong(argument, "a list of strings");
+        throw invalidArg(argument, "a list of strings");
     }
 
-    /** A dictionary of what JSON can express; its values may be null. */
-    public Map<String, Object> dict(String argument) {
+    /**
+     * Returns a positional argument that is a dictionary of JSON values, which may include {@code
+     * null}.
+     */
+    public Map<String, Object> dictArg(String argument) {
         if (arguments.get(argument) instanceof Map<?, ?> map && isJson(map)) {
             var dict = new LinkedHashMap<String, Object>();
             map.forEach((key, value) -> dict.put(String.valueOf(key), value));
             return dict;
         }
-        throw wrong(argument, "a dictionary without binary values");
+        throw invalidArg(argument, "a dictionary without binary values");
     }
 
     private static boolean isJson(@Nullable Object value) {
@@ -120,90 +127,92 @@ public final class ManagementCall {
         };
     }
 
-    /** The keyword arguments, as they came. */
+    /** Returns the unvalidated keyword arguments. */
     public Map<String, Object> keywords() {
         return keywords;
     }
 
-    /** A keyword argument that is false if it was left out. */
-    public boolean flag(String keyword) {
+    /** Returns a boolean keyword argument, or {@code false} if it was omitted. */
+    public boolean booleanKwarg(String keyword) {
         return switch (keywords.get(keyword)) {
             case null -> false;
             case Boolean flag -> flag;
-            default -> throw wrongKeyword(keyword, "true or false");
+            default -> throw invalidKwarg(keyword, "true or false");
         };
     }
 
-    /** A keyword argument that is a string, or {@code absent} if it was left out. */
-    public String text(String keyword, String absent) {
+    /** Returns a string keyword argument, or the default if it was omitted. */
+    public String stringKwarg(String keyword, String defaultValue) {
         return switch (keywords.get(keyword)) {
-            case null -> absent;
+            case null -> defaultValue;
             case String text -> text;
-            default -> throw wrongKeyword(keyword, "a string");
+            default -> throw invalidKwarg(keyword, "a string");
         };
     }
 
     /**
-     * A keyword argument that is a whole number from 1, or {@code absent} if it was left out.
+     * Returns a positive integer keyword argument, or the default if it was omitted.
      *
-     * @param most how large it may be
+     * @param max the inclusive maximum
      */
-    public long number(String keyword, long most, long absent) {
+    public long longKwarg(String keyword, long max, long defaultValue) {
         Object value = keywords.get(keyword);
         if (value == null) {
-            return absent;
+            return defaultValue;
         }
-        Long number = Integral.of(value);
+        Long number = IntegerCoercion.toLong(value);
         if (number == null) {
-            throw wrongKeyword(keyword, "a whole number from 1 to " + most);
+            throw invalidKwarg(keyword, "an integer from 1 to " + max);
         }
-        if (number < 1 || number > most) {
-            throw ManagementError.because(
+        if (number < 1 || number > max) {
+            throw ManagementError.exception(
                     ManagementError.INVALID_VALUE,
-                    "keyword argument '%s' is %d, expected 1 to %d"
-                            .formatted(keyword, number, most),
+                    "keyword argument '%s' is %d, expected 1 to %d".formatted(keyword, number, max),
                     keyword);
         }
         return number;
     }
 
     /**
-     * How many entries of a list to look for: as many as the keyword argument {@code limit} says,
-     * else one more than an answer may hold.
+     * Returns the number of list entries to fetch: the keyword argument {@code limit}, or by
+     * default one more than the maximum page size, so that {@link #listResult} can detect an
+     * overflow.
      */
     public int limit() {
-        return (int) number(LIMIT, AT_ONCE, AT_ONCE + 1);
+        return (int) longKwarg(LIMIT, MAX_PAGE_SIZE, MAX_PAGE_SIZE + 1);
     }
 
     /**
-     * The answer with a list of which {@link #limit} was looked for. A longer one than an answer
-     * may hold is refused: whoever calls must ask for it in parts.
+     * Builds the result for a list that was fetched with {@link #limit}.
+     *
+     * @throws WampException if the list exceeds the maximum page size; the caller must then
+     *     paginate
      */
-    public Payload listed(List<?> entries) {
-        if (entries.size() > AT_ONCE) {
-            throw ManagementError.because(
+    public Payload listResult(List<?> entries) {
+        if (entries.size() > MAX_PAGE_SIZE) {
+            throw ManagementError.exception(
                     ManagementError.MISSING_REQUIRED_VALUE,
-                    "there are more than %d: keyword argument '%s' is missing"
-                            .formatted(AT_ONCE, LIMIT),
+                    "the result has more than %d entries; paginate with keyword argument '%s'"
+                            .formatted(MAX_PAGE_SIZE, LIMIT),
                     LIMIT);
         }
         return Payload.of((Object) entries);
     }
 
-    private static WampFailure wrongKeyword(String keyword, String expected) {
-        return ManagementError.because(
+    private static WampException invalidKwarg(String keyword, String expected) {
+        return ManagementError.exception(
                 ManagementError.INVALID_DATATYPE,
                 "keyword argument '" + keyword + "' is not " + expected,
                 keyword);
     }
 
-    private WampFailure wrong(String argument, String expected) {
+    private WampException invalidArg(String argument, String expected) {
         return has(argument)
-                ? ManagementError.because(
+                ? ManagementError.exception(
                         ManagementError.INVALID_DATATYPE,
                         "argument '" + argument + "' is not " + expected,
                         argument)
-                : ManagementError.because(
+                : ManagementError.exception(
                         ManagementError.MISSING_REQUIRED_VALUE,
                         "argument '" + argument + "' is missing, expected " + expected,
                         argument);

@@ -1,6 +1,6 @@
 package io.patchbay.api.management;
 
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The URIs of what management procedures answer if they cannot do what they are asked for, beside
- * those of {@link io.patchbay.wamp.WampError}, and how such an answer looks.
+ * The error URIs that management procedures use in addition to those of {@link
+ * io.patchbay.wamp.WampError}, and factories for their error payloads.
  */
 public final class ManagementError {
     public static final Uri ALREADY_EXISTS = Uri.of("bondy.error.already_exists");
@@ -24,18 +24,18 @@ public final class ManagementError {
     private ManagementError() {}
 
     /**
-     * The answer that says why, for people, as an argument and as {@code message}, and what, for
-     * programs, as {@code code}: what the URI ends with.
+     * Creates an error whose only positional argument is the human-readable message. Its keyword
+     * arguments are {@code message} and {@code code}, the last component of the error URI.
      */
-    public static WampFailure because(Uri error, String message) {
-        return new WampFailure(
+    public static WampException exception(Uri error, String message) {
+        return new WampException(
                 error,
                 Payload.of(List.of(message), Map.of("code", code(error), "message", message)));
     }
 
-    /** The answer that also names, as {@code field}, what of the call is wrong. */
-    public static WampFailure because(Uri error, String message, String field) {
-        return new WampFailure(
+    /** Creates an error that also names the invalid input in the keyword argument {@code field}. */
+    public static WampException exception(Uri error, String message, String field) {
+        return new WampException(
                 error,
                 Payload.of(
                         List.of(message),

@@ -5,13 +5,16 @@ import io.patchbay.wamp.Uri;
 
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Tells sessions what was changed. A service, there while the management API is. Any thread. */
+/**
+ * An OSGi service that publishes management events. Available while the management API is active.
+ * Thread-safe.
+ */
 @ProviderType
 public interface ManagementEvents {
     /**
-     * Publishes in a realm, as the router itself. Nothing happens if there is no such realm.
+     * Publishes an event on behalf of the router. Does nothing if the realm does not exist.
      *
-     * @param topic one of {@code bondy.*}
+     * @param topic a {@code bondy.*} topic
      */
     void publish(Uri realm, Uri topic, Payload payload);
 }

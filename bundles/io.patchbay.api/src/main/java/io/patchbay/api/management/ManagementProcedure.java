@@ -8,41 +8,42 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A procedure by which something is managed. Who may call it is decided, and its arguments are
- * counted, before the handler learns of the call.
+ * The definition of a management procedure. Authorization and the argument count are checked before
+ * the handler is called.
  *
- * @param name its URI without the prefix {@code bondy.}
- * @param required the names of its positional arguments
- * @param optional the names of those that may follow
+ * @param name the URI without the {@code bondy.} prefix
+ * @param required the names of the required positional arguments
+ * @param optional the names of the optional positional arguments that follow them
  */
 public record ManagementProcedure(
         String name, Scope scope, List<String> required, List<String> optional, Handler handler) {
 
-    /** What a procedure is about, which decides who may call it beside the grants of the realm. */
+    /** The target of a procedure, which restricts its callers in addition to the realm's grants. */
     public enum Scope {
-        /** The session that calls. Anybody may, anonymous clients too. */
+        /** Acts on the calling session. Open to all sessions, including anonymous ones. */
         SESSION,
         /**
-         * One realm: that of the session that calls, or another that is named by one more argument
-         * before the others, which only sessions of the master realm may do. Anonymous clients may
-         * not.
+         * Acts on the caller's realm. Sessions of the master realm may target another realm through
+         * an additional first argument. Not open to anonymous sessions.
          */
         REALM,
-        /** The whole router. Only sessions of the master realm may, and not anonymous ones. */
+        /** Acts on the whole router. Open only to non-anonymous sessions of the master realm. */
         MASTER
     }
 
-    /** Answers calls. */
+    /** The implementation of a management procedure. */
     @ConsumerType
     @FunctionalInterface
     public interface Handler {
         /**
-         * Called on a thread of the management API, for one call after another: it may look things
-         * up there, but does not wait. A {@link io.patchbay.api.session.WampFailure}, thrown or of
-         * the stage, is the answer; see {@link ManagementError}. Whatever else fails is logged, and
-         * the caller learns no more than that it failed.
+         * Handles a call. Calls run sequentially on a management API thread; the handler may
+         * perform lookups but must not block.
+         *
+         * <p>A {@link io.patchbay.api.session.WampException} that is thrown or fails the stage is
+         * sent to the caller; see {@link ManagementError}. Any other exception is logged, and the
+         * caller receives a generic error.
          */
-        CompletionStage<Payload> answer(ManagementCall call);
+        CompletionStage<Payload> handle(ManagementCall call);
     }
 
     public ManagementProcedure {
@@ -50,14 +51,17 @@ public record ManagementProcedure(
         optional = List.copyOf(optional);
     }
 
+    /** Defines a procedure with {@link Scope#SESSION}. */
     public static ManagementProcedure ofSession(String name, Handler handler, String... required) {
         return of(name, Scope.SESSION, handler, required);
     }
 
+    /** Defines a procedure with {@link Scope#REALM}. */
     public static ManagementProcedure inRealm(String name, Handler handler, String... required) {
         return of(name, Scope.REALM, handler, required);
     }
 
+    /** Defines a procedure with {@link Scope#MASTER}. */
     public static ManagementProcedure onMaster(String name, Handler handler, String... required) {
         return of(name, Scope.MASTER, handler, required);
     }
@@ -67,8 +71,8 @@ public record ManagementProcedure(
         return new ManagementProcedure(name, scope, List.of(required), List.of(), handler);
     }
 
-    /** The same with arguments that may be left out. */
-    public ManagementProcedure optionally(String... arguments) {
+    /** Returns a copy with the given optional positional arguments. */
+    public ManagementProcedure withOptionalArgs(String... arguments) {
         return new ManagementProcedure(name, scope, required, List.of(arguments), handler);
     }
 }

@@ -5,11 +5,14 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.Collection;
 
 /**
- * Offers procedures that manage something, in every realm. Registered as a service; comes and goes
- * at any time.
+ * An OSGi service that contributes management procedures to every realm. It can be registered and
+ * unregistered at any time.
  */
 @ConsumerType
 public interface ManagementProcedures {
-    /** Always the same. Of several procedures of one name the one that came first is called. */
+    /**
+     * Returns the procedures; the result must be constant. If several procedures have the same
+     * name, the one registered first is called.
+     */
     Collection<ManagementProcedure> procedures();
 }

@@ -1,6 +1,5 @@
 /**
- * The extension point for management procedures, {@code bondy.*}. For every bundle that has
- * something to be managed, and for the one bundle that answers the calls; see {@link
+ * The extension point for the {@code bondy.*} management procedures; see {@link
  * io.patchbay.api.management.ManagementProcedures}.
  */
 @NullMarked

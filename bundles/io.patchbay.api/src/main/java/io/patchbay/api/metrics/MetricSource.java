@@ -3,22 +3,30 @@ package io.patchbay.api.metrics;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Has figures to show. Registered as a service and asked whenever somebody looks. Any thread. */
+/** An OSGi service that provides metrics on each scrape. Must be thread-safe. */
 @ConsumerType
 public interface MetricSource {
+    /** Reports the current value of each metric to the sink. */
     void collect(Sink sink);
 
-    /** Takes samples. Names follow Prometheus: {@code patchbay_sessions_opened_total}. */
+    /**
+     * Receives metric samples. Names follow Prometheus conventions, for example {@code
+     * patchbay_sessions_opened_total}.
+     */
     @ProviderType
     interface Sink {
         /**
-         * A value that only grows.
+         * Reports a monotonically increasing value.
          *
-         * @param labels names and values in turn
+         * @param labels alternating label names and values
          */
         void counter(String name, String help, double value, String... labels);
 
-        /** A value that goes up and down. */
+        /**
+         * Reports a value that can increase and decrease.
+         *
+         * @param labels alternating label names and values
+         */
         void gauge(String name, String help, double value, String... labels);
     }
 }

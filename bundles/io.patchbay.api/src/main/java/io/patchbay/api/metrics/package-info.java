@@ -1,7 +1,4 @@
-/**
- * The extension point for metrics. For every bundle that counts something; see {@link
- * io.patchbay.api.metrics.MetricSource}.
- */
+/** The extension point for metrics; see {@link io.patchbay.api.metrics.MetricSource}. */
 @NullMarked
 @Export
 @Version("1.0.0")

@@ -1,8 +1,11 @@
 package io.patchbay.api.realm;
 
-/** When a realm tells a callee who calls, or a subscriber who publishes. */
+/**
+ * The policy for disclosing a caller's identity to the callee, or a publisher's identity to
+ * subscribers.
+ */
 public enum Disclosure {
-    /** When either side asks for it. */
+    /** Discloses the identity if either side requests it. */
     ON_REQUEST,
     ALWAYS,
     NEVER

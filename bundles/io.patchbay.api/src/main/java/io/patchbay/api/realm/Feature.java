@@ -4,11 +4,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What the router can do beyond the Basic Profile, named as WELCOME announces it. A realm may be
- * without. Specification: "Feature Announcement".
+ * The Advanced Profile features of the router, named as in WELCOME. A realm can disable them.
+ * Specification: "Feature Announcement".
  */
 public enum Feature {
-    /** Where there is none, who asks to retain or for what is retained is not refused. */
+    /**
+     * If disabled, requests to retain events or to receive retained events are ignored, not
+     * rejected.
+     */
     EVENT_RETENTION("broker"),
     EVENT_HISTORY("broker"),
     PATTERN_BASED_SUBSCRIPTION("broker"),
@@ -43,11 +46,12 @@ public enum Feature {
         this.roles = List.of(roles);
     }
 
+    /** Returns the feature name used in WELCOME. */
     public String wireName() {
         return wireName;
     }
 
-    /** The roles of the router that announce it. */
+    /** Returns the router roles that announce this feature. */
     public List<String> roles() {
         return roles;
     }

@@ -6,22 +6,22 @@ import io.patchbay.wamp.Uri;
 import java.time.Duration;
 
 /**
- * Which events a realm remembers, for those who ask later, and how many of them.
+ * A rule that enables event history for a topic or pattern and limits its size.
  *
- * @param match how topics are compared with {@code uri}
+ * @param match the policy for matching topics against {@code uri}
  * @param uri a topic or pattern
- * @param events how many events
- * @param bytes how much all of them may take
- * @param age how long each of them is remembered; zero for as long as there is room
- * @param isDurable whether they are still there after a restart
+ * @param events the maximum number of events
+ * @param bytes the maximum total size of the events
+ * @param age the maximum age of an event, or zero for no limit
+ * @param isDurable whether the history survives a restart
  */
 public record HistoryRule(
         MatchPolicy match, Uri uri, int events, int bytes, Duration age, boolean isDurable) {
-    public static final int USUAL_EVENTS = 10_000;
-    public static final int USUAL_BYTES = 64 << 20;
+    public static final int DEFAULT_EVENTS = 10_000;
+    public static final int DEFAULT_BYTES = 64 << 20;
 
-    /** Whether both are about the same topics. */
-    public boolean isForTheSame(HistoryRule other) {
+    /** Returns whether both rules have the same URI and match policy. */
+    public boolean hasSamePattern(HistoryRule other) {
         return match == other.match && uri.equals(other.uri);
     }
 }

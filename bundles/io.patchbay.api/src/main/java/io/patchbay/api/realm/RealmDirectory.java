@@ -11,48 +11,51 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The realms of this router. One service, there once it knows them all. Any thread.
+ * The directory of all realms. This singleton OSGi service is registered once all realms are
+ * loaded. Thread-safe.
  *
- * <p>Whoever watches keeps serving by what it was told last when the service goes.
+ * <p>If the service is unregistered, its listeners continue with the last state that they received.
  */
 @ProviderType
 public interface RealmDirectory {
-    /** The realm of those who manage the others. */
+    /** The master realm, from which the other realms are managed. */
     Uri MASTER = Uri.of("com.leapsight.bondy");
 
-    /** Tells the listener at once of all realms, and then of each change. */
-    Watch watch(Listener listener);
+    /**
+     * Adds a listener, which immediately receives a snapshot of all realms and then every change.
+     */
+    ListenerRegistration watch(Listener listener);
 
     /**
-     * A client wants to come into a realm that is not there. If realms may be made for clients it
-     * is, now, and the listeners have been told; never fails.
+     * Creates a missing realm for a joining client, if automatic creation is allowed. Listeners are
+     * notified before the stage completes. The stage never fails.
      *
-     * @param client whose attempts are counted
-     * @return whether the realm is there now
+     * @param client the connection against which the attempt is counted
+     * @return whether the realm now exists
      */
-    default CompletionStage<Boolean> request(Uri realm, ConnectionInfo client) {
+    default CompletionStage<Boolean> autoCreate(Uri realm, ConnectionInfo client) {
         return CompletableFuture.completedStage(false);
     }
 
-    /** Called by one thread at a time; must not block. */
+    /** A listener for realm changes. Called by one thread at a time; must not block. */
     @ConsumerType
     interface Listener {
-        /** These are all realms; whichever is not among them is gone. */
-        void all(Collection<RealmGuard> realms);
+        /** Receives the complete set of realms. Any realm that is not in it has been removed. */
+        void onSnapshot(Collection<RealmSecurity> realms);
 
-        /** A realm is new or has other rules. */
-        void changed(RealmGuard realm);
+        /** Called when a realm is created or its rules change. */
+        void changed(RealmSecurity realm);
 
-        /** A realm is gone. */
-        void removed(RealmGuard realm);
+        /** Called when a realm is removed. */
+        void removed(RealmSecurity realm);
 
-        /** Something is other than it was about a user of the realm, say its groups. */
-        default void userChanged(RealmGuard realm, String username) {}
+        /** Called when a user of the realm changes, for example in group membership. */
+        default void userChanged(RealmSecurity realm, String username) {}
     }
 
-    /** Ends the calls to a listener when closed. */
+    /** A handle that removes the listener when closed. */
     @ProviderType
-    interface Watch extends AutoCloseable {
+    interface ListenerRegistration extends AutoCloseable {
         @Override
         void close();
     }

@@ -6,25 +6,25 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * How a realm routes.
+ * The routing rules of a realm.
  *
- * @param uriRule which URIs are valid
- * @param without the features that are off
- * @param callerDisclosure when callees are told who calls
- * @param publisherDisclosure when subscribers are told who publishes
- * @param retention how much it retains
- * @param history which events it remembers; the first rule for a topic counts
+ * @param uriRule the URI validation rule
+ * @param disabledFeatures the features that the realm does not offer
+ * @param callerDisclosure the policy for disclosing callers to callees
+ * @param publisherDisclosure the policy for disclosing publishers to subscribers
+ * @param retention the limits on retained events
+ * @param history the event history rules; the first rule that matches a topic applies
  */
 public record RealmRules(
         UriRule uriRule,
-        Set<Feature> without,
+        Set<Feature> disabledFeatures,
         Disclosure callerDisclosure,
         Disclosure publisherDisclosure,
         Retention retention,
         List<HistoryRule> history) {
 
     public RealmRules {
-        without = Set.copyOf(without);
+        disabledFeatures = Set.copyOf(disabledFeatures);
         history = List.copyOf(history);
     }
 }

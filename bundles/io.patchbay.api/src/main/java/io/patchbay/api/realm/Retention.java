@@ -1,12 +1,12 @@
 package io.patchbay.api.realm;
 
 /**
- * How much a realm retains.
+ * The limits on the retained events of a realm.
  *
- * @param events how many events
- * @param bytes how much all of them may take
- * @param eventBytes how much one of them may take
+ * @param events the maximum number of events
+ * @param bytes the maximum total size of the events
+ * @param eventBytes the maximum size of one event
  */
 public record Retention(int events, int bytes, int eventBytes) {
-    public static final Retention USUAL = new Retention(100_000, 64 << 20, 64 << 10);
+    public static final Retention DEFAULT = new Retention(100_000, 64 << 20, 64 << 10);
 }

@@ -1,6 +1,6 @@
 /**
- * What realms there are, who may come into them and what may be done there. For the bundle that
- * keeps users and grants, which tells the router by a {@link io.patchbay.api.realm.RealmDirectory}.
+ * Realms and their authentication, authorization and routing rules. The bundle that manages users
+ * and grants provides them to the router through {@link io.patchbay.api.realm.RealmDirectory}.
  */
 @NullMarked
 @Export

@@ -1,12 +1,12 @@
 package io.patchbay.api.serializer;
 
 import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
 
 /**
- * A cursor over a batch: several messages in one piece (specification, Message Batching). Text
- * messages end with a record separator, others begin with their length in four octets. For
- * transports; one thread.
+ * A cursor over a batch of messages, for use by transports. Text messages end with a record
+ * separator; binary messages have a four-byte length prefix. Not thread-safe. Specification:
+ * "Message Batching".
  */
 public final class BatchReader {
     private final byte[] data;
@@ -18,13 +18,13 @@ public final class BatchReader {
     private byte separator = BatchWriter.SEPARATOR;
 
     /**
-     * Reads in place.
+     * Creates a reader over the array without copying it.
      *
-     * @throws MalformedDocument if there is nothing, as a batch has at least one message
+     * @throws MalformedDocumentException if the batch is empty
      */
     public BatchReader(byte[] data, int offset, int length, boolean isText) {
         if (length == 0) {
-            throw new MalformedDocument("batch without a message", offset);
+            throw new MalformedDocumentException("empty batch", offset);
         }
         this.data = data;
         this.next = offset;
@@ -37,9 +37,10 @@ public final class BatchReader {
     }
 
     /**
-     * Goes to the next message, which is then where {@link #offset} and {@link #length} say.
+     * Advances to the next message, whose location is then given by {@link #offset} and {@link
+     * #length}.
      *
-     * @throws MalformedDocument if what is left is not a whole one
+     * @throws MalformedDocumentException if the message is truncated
      */
     public void next() {
         if (isText) {
@@ -50,7 +51,7 @@ public final class BatchReader {
             offset = next + Integer.BYTES;
             length = end < offset ? -1 : Bytes.getInt(data, next);
             if (length < 0 || length > end - offset) {
-                throw new MalformedDocument("batch that ends within a message", next);
+                throw new MalformedDocumentException("truncated message in batch", next);
             }
             next = offset + length;
         }
@@ -63,7 +64,8 @@ public final class BatchReader {
                 return at;
             }
         }
-        throw new MalformedDocument("batch whose last message has no separator", end);
+        throw new MalformedDocumentException(
+                "missing separator after the last message in batch", end);
     }
 
     public byte[] data() {
@@ -78,17 +80,19 @@ public final class BatchReader {
         return length;
     }
 
-    /** What the message ends with, for {@link BatchWriter#separator}. */
+    /**
+     * Returns the separator that ended the current text message, for {@link BatchWriter#separator}.
+     */
     public byte separator() {
         return separator;
     }
 
-    /** The index of what follows the message. */
+    /** Returns the index of the first byte after the current message. */
     public int position() {
         return next;
     }
 
-    /** The octets that follow the message. */
+    /** Returns the number of bytes after the current message. */
     public int remaining() {
         return end - next;
     }

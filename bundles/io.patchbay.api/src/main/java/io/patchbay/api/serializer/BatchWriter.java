@@ -4,21 +4,24 @@ import io.patchbay.wamp.codec.Bytes;
 
 import java.util.Arrays;
 
-/** Gathers messages in a batch, as {@link BatchReader} takes it apart. For one thread; reused. */
+/**
+ * Builds a batch of messages in the format that {@link BatchReader} reads. Reusable; not
+ * thread-safe.
+ */
 public final class BatchWriter {
     static final byte SEPARATOR = 0x1e;
 
     /**
-     * What AutobahnPython writes and reads instead: it took the {@code \30} of the specification
-     * for octal.
+     * The separator used by AutobahnPython, which interprets the specification's {@code \30} as
+     * octal.
      */
     static final byte OCTAL_SEPARATOR = 0x18;
 
-    private static final byte[] NOTHING = {};
-    private static final int SIZE_MIN = 256;
+    private static final byte[] EMPTY = {};
+    private static final int MIN_CAPACITY = 256;
 
     private final boolean isText;
-    private byte[] bytes = NOTHING;
+    private byte[] bytes = EMPTY;
     private int length;
     private byte separator = SEPARATOR;
 
@@ -26,12 +29,12 @@ public final class BatchWriter {
         this.isText = isText;
     }
 
-    /** Has text messages end like those of the other side. */
-    public void separator(byte other) {
-        separator = other;
+    /** Sets the separator for text messages, to match the one that the peer uses. */
+    public void separator(byte newSeparator) {
+        separator = newSeparator;
     }
 
-    /** Adds a message that consists of two parts. */
+    /** Appends a message that consists of a head and a tail. */
     public void add(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
         int messageLength = headLength + tailLength;
         reserve(messageLength + Integer.BYTES);
@@ -47,14 +50,14 @@ public final class BatchWriter {
         }
     }
 
-    private void reserve(int more) {
-        if (length + more > bytes.length) {
-            int size = Math.max(length + more, Math.max(SIZE_MIN, 2 * bytes.length));
+    private void reserve(int additionalBytes) {
+        if (length + additionalBytes > bytes.length) {
+            int size = Math.max(length + additionalBytes, Math.max(MIN_CAPACITY, 2 * bytes.length));
             bytes = Arrays.copyOf(bytes, size);
         }
     }
 
-    /** Holds the batch at [0, {@link #length}). */
+    /** Returns the internal buffer, which holds the batch at [0, {@link #length}). */
     public byte[] bytes() {
         return bytes;
     }
@@ -63,9 +66,9 @@ public final class BatchWriter {
         return length;
     }
 
-    /** Begins another one, and keeps no memory. */
+    /** Starts a new batch and releases the buffer. */
     public void reset() {
-        bytes = NOTHING;
+        bytes = EMPTY;
         length = 0;
     }
 }

@@ -7,27 +7,27 @@ import io.patchbay.wamp.codec.MessageCodec;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * A format that sessions can speak, registered as a service. When it is unregistered, the sessions
- * that use it end. Any thread.
+ * A WAMP serializer, registered as an OSGi service. Unregistering it closes the sessions that use
+ * it. Must be thread-safe.
  */
 @ConsumerType
 public interface Serializer extends Format {
-    /** The number in the raw socket handshake, or 0 if it has none. */
+    /** Returns the serializer ID in the RawSocket handshake, or 0 if there is none. */
     int rawSocketId();
 
-    /** Whether a document is text in UTF-8, so that WebSocket carries it in text messages. */
+    /** Returns whether documents are UTF-8 text, which WebSocket carries in text messages. */
     boolean isText();
 
-    /** The WebSocket subprotocol. */
+    /** Returns the WebSocket subprotocol name. */
     default String subprotocol() {
         return "wamp.2." + name();
     }
 
     /**
-     * Between messages and what a session sends: lists of values, unless a serializer has a form of
-     * its own for them.
+     * Returns the message codec. By default, messages are encoded as lists of values; a serializer
+     * with its own message layout overrides this method.
      *
-     * @param codecs those of the session's thread
+     * @param codecs the codec cache of the session's thread
      */
     default MessageCodec codec(Codecs codecs) {
         return codecs.of(this);

@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What WebSocket and HTTP clients ask for by a name like {@code wamp.2.json.batched}.
+ * A subprotocol that WebSocket and HTTP clients request by a name such as {@code
+ * wamp.2.json.batched}.
  *
- * @param isBatched whether messages come and go in batches, see {@link BatchReader}
+ * @param isBatched whether messages are batched in both directions; see {@link BatchReader}
  */
 public record Subprotocol(Serializer serializer, boolean isBatched) {
     private static final String BATCHED = ".batched";
@@ -16,14 +17,18 @@ public record Subprotocol(Serializer serializer, boolean isBatched) {
         return serializer.subprotocol() + (isBatched ? BATCHED : "");
     }
 
-    /** The first of the client's choices that is there. */
+    /**
+     * Returns the first requested subprotocol whose serializer is available, or empty if there is
+     * none.
+     */
     public static Optional<Subprotocol> choose(
-            Iterable<String> wanted, Collection<Serializer> there) {
-        for (String name : wanted) {
+            Iterable<String> requested, Collection<Serializer> available) {
+        for (String name : requested) {
             boolean isBatched = name.endsWith(BATCHED);
-            String plain = isBatched ? name.substring(0, name.length() - BATCHED.length()) : name;
-            for (Serializer serializer : there) {
-                if (serializer.subprotocol().equals(plain)) {
+            String baseName =
+                    isBatched ? name.substring(0, name.length() - BATCHED.length()) : name;
+            for (Serializer serializer : available) {
+                if (serializer.subprotocol().equals(baseName)) {
                     return Optional.of(new Subprotocol(serializer, isBatched));
                 }
             }
@@ -31,8 +36,11 @@ public record Subprotocol(Serializer serializer, boolean isBatched) {
         return Optional.empty();
     }
 
-    /** The names that may be asked for now, in alphabetical order; each may be batched, too. */
-    public static List<String> names(Collection<Serializer> there) {
-        return there.stream().map(Serializer::subprotocol).sorted().toList();
+    /**
+     * Returns the available subprotocol names in alphabetical order, without their batched
+     * variants.
+     */
+    public static List<String> names(Collection<Serializer> available) {
+        return available.stream().map(Serializer::subprotocol).sorted().toList();
     }
 }

@@ -1,6 +1,5 @@
 /**
- * The extension point for serialization formats. For serializer bundles; see {@link
- * io.patchbay.api.serializer.Serializer}.
+ * The extension point for serialization formats; see {@link io.patchbay.api.serializer.Serializer}.
  */
 @NullMarked
 @Export

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Passes the events published on this node to sinks that must not miss any. Unlike {@link
- * LocalSession#keep}, a tap needs no session, so it can precede its realm and outlive its bundle. A
+ * LocalSession#tap}, a tap needs no session, so it can precede its realm and outlive its bundle. A
  * service of the core. Thread-safe.
  */
 @ProviderType
@@ -21,7 +21,7 @@ public interface EventTaps {
      * @param owner matched against the exclude and eligible lists of publishers
      */
     Tap openTap(
-            Identity owner, Uri realm, MatchPolicy match, Uri topic, LocalSession.EventKeeper sink);
+            Identity owner, Uri realm, MatchPolicy match, Uri topic, LocalSession.TapHandler sink);
 
     /** Closes the owner's suspended taps. Call this after opening their replacements. */
     void closeSuspendedTaps(Identity owner);

@@ -28,12 +28,12 @@ public record Identity(
         List<String> roles,
         @Nullable Authentication authentication) {
 
-    /** The role of the router's own sessions, which may do everything; nobody can ask for it. */
+    /** The unrestricted role of the router's internal sessions. Clients cannot request it. */
     public static final String TRUSTED = "patchbay.trusted";
 
     /**
-     * The provider of those who are users of their realm: what they may do follows from what the
-     * realm knows of them now.
+     * The {@code authprovider} of users stored in the realm, whose permissions follow their current
+     * user record.
      */
     public static final String REALM_USER = "patchbay.realm";
 
@@ -60,12 +60,12 @@ public record Identity(
         this(authid, authrole, authmethod, authprovider, authextra, List.of());
     }
 
-    /** A user of the realm, who acts in all groups that are its own. */
+    /** Returns the identity of a realm user with all its groups active. */
     public static Identity ofUser(String username, String authmethod) {
         return new Identity(username, "", authmethod, REALM_USER, Dict.EMPTY);
     }
 
-    /** The same, of whom WELCOME tells more. */
+    /** Returns a copy with the given {@code authextra}. */
     public Identity withExtra(Dict extra) {
         return new Identity(
                 authid, authrole, authmethod, authprovider, extra, roles, authentication);

@@ -11,66 +11,75 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A client session inside the router. It is authorized, routed and counted like any other. All
- * methods may be called by any thread and return at once; stages complete on the session's own
- * thread, handlers run there one after another and must not block. A request that the router
- * refuses fails its stage with {@link WampFailure}.
+ * An in-process client session, which is authorized, routed and counted like any other session.
+ *
+ * <p>All methods are thread-safe and non-blocking. Stages complete on the session's thread.
+ * Handlers run sequentially on that thread and must not block. If the router rejects a request, its
+ * stage fails with {@link WampException}.
  */
 @ProviderType
 public interface LocalSession extends Session, AutoCloseable {
-    /** Calls; the stage yields the result, which is never asked for in parts. */
+    /** Calls a procedure and returns its result. Progressive results are never requested. */
     CompletionStage<Payload> call(Uri procedure, Dict options, Payload payload);
 
     /**
-     * Calls, and can give up.
+     * Starts a call that can be canceled.
      *
-     * @param parts gets what comes before the result, with the option {@code receive_progress}
+     * @param progressHandler receives progressive results if the {@code receive_progress} option is
+     *     set
      */
-    Call begin(Uri procedure, Dict options, Payload payload, PartHandler parts);
+    Call startCall(Uri procedure, Dict options, Payload payload, ProgressHandler progressHandler);
 
-    /** Publishes; the stage yields the id of the publication once the broker has it. */
+    /**
+     * Publishes an event. The stage yields the publication ID once the broker has accepted the
+     * event.
+     */
     CompletionStage<Long> publish(Uri topic, Dict options, Payload payload);
 
-    /** Subscribes; the stage yields the way to unsubscribe. */
+    /** Subscribes to a topic. The stage yields the handle for unsubscribing. */
     CompletionStage<Handle> subscribe(Uri topic, Dict options, EventHandler handler);
 
     /**
-     * Keeps what is published on this node from now on, as one who must not miss anything. Nobody
-     * sees this as a subscription, and events from other nodes of a cluster do not come: their own
-     * nodes have them kept.
+     * Installs a publish tap, which receives every matching event published on this node, for
+     * consumers that must not lose events. A tap is not visible as a subscription. Events published
+     * on other nodes go only to the taps on those nodes.
      *
-     * @param options as for {@link #subscribe}, of which {@code match} counts
-     * @return the way to end it, whose id says nothing
+     * @param options as for {@link #subscribe}; only {@code match} is used
+     * @return the handle for removing the tap; its ID has no meaning
      */
-    CompletionStage<Handle> keep(Uri topic, Dict options, EventKeeper keeper);
+    CompletionStage<Handle> tap(Uri topic, Dict options, TapHandler handler);
 
-    /** Registers; the stage yields the way to unregister. */
+    /** Registers a procedure. The stage yields the handle for unregistering. */
     CompletionStage<Handle> register(Uri procedure, Dict options, CallHandler handler);
 
-    /** Whether it is still in its realm; false once it has left or was ended. */
+    /** Returns {@code false} once the session has left its realm or was terminated. */
     boolean isOpen();
 
-    /** Leaves the realm; pending calls fail, subscriptions and registrations end. */
+    /** Leaves the realm. Pending calls fail, and subscriptions and registrations are removed. */
     @Override
     void close();
 
-    /** A call that is under way. */
+    /** A call in progress. */
     @ProviderType
     interface Call {
+        /** Returns the final result. The stage fails with {@link WampException} on ERROR. */
         CompletionStage<Result> result();
 
-        /** Gives up: the result fails with {@code wamp.error.canceled}, and the callee is told. */
+        /**
+         * Cancels the call. The result fails with {@code wamp.error.canceled}, and the callee is
+         * notified.
+         */
         void cancel();
     }
 
-    /** What a call has led to. */
+    /** The final result of a call. */
     record Result(Dict details, Payload payload) {}
 
-    /** Receives results in parts, in their order. The payload is kept: it may be stored. */
+    /** Receives progressive results in order. The payload is detached and may be stored. */
     @ConsumerType
     @FunctionalInterface
-    interface PartHandler {
-        void onPart(Dict details, Payload payload);
+    interface ProgressHandler {
+        void onProgress(Dict details, Payload payload);
 
         /**
          * Called on the session's loop after each part. If a stage is returned, the router stops
@@ -82,40 +91,42 @@ public interface LocalSession extends Session, AutoCloseable {
         }
     }
 
-    /** Something held by the session that can be given back. */
+    /** A subscription, registration or tap of the session. */
     @ProviderType
     interface Handle {
+        /** Returns the subscription or registration ID. */
         long id();
 
+        /** Unsubscribes, unregisters or removes the tap. */
         CompletionStage<Void> release();
     }
 
-    /** Receives events. The payload is kept: it may be stored and shared. */
+    /** Receives events. The payload is detached and may be stored and shared. */
     @ConsumerType
     interface EventHandler {
         void onEvent(long publication, Dict details, Payload payload);
     }
 
     /**
-     * Keeps events. Called on the threads of the publishers, by several at a time but in order for
-     * each of them; must not block. The payload is kept: it may be stored and shared.
+     * Receives the events of a publish tap. Called concurrently on the publishers' threads, in
+     * order per publisher; must not block. The payload is detached and may be stored and shared.
      */
     @ConsumerType
-    interface EventKeeper {
+    interface TapHandler {
         /**
-         * Takes an event. A publisher that asked for an acknowledgement gets it when the stage is
-         * complete, and an ERROR if that fails. Publishers are not read from while a lot waits to
-         * be kept.
+         * Handles a published event. A publisher that requested an acknowledgement receives
+         * PUBLISHED when the stage completes, or ERROR if it fails. The router applies
+         * back-pressure to publishers while too much is pending.
          *
-         * @param details those of the event, and {@code retain} if it was published so
+         * @param details the event details, plus {@code retain} if the publisher set it
          */
-        CompletionStage<Void> keep(long publication, Dict details, Payload payload);
+        CompletionStage<Void> onPublish(long publication, Dict details, Payload payload);
     }
 
     /**
-     * Answers calls. A stage that fails with {@link WampFailure} sends that error to the caller;
-     * any other failure is sent as {@code wamp.error.runtime_error} and logged. Once nobody waits
-     * for the answer any more its future is canceled; a minimal stage is not.
+     * Handles invocations. If the stage fails with {@link WampException}, that error is sent to the
+     * caller; any other failure is logged and sent as {@code wamp.error.runtime_error}. When the
+     * result is no longer needed, the returned future is canceled, unless it is a minimal stage.
      */
     @ConsumerType
     interface CallHandler {

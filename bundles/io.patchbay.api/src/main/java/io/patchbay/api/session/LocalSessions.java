@@ -1,7 +1,7 @@
 package io.patchbay.api.session;
 
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Loop;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
@@ -11,53 +11,66 @@ import org.osgi.annotation.versioning.ProviderType;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Opens sessions for bundles. A service of the core. Any thread. */
+/** An OSGi service of the core that opens in-process sessions. Thread-safe. */
 @ProviderType
 public interface LocalSessions {
-    /** A session of that identity, or empty when there is no such realm. */
+    /** Opens a session with the given identity, or returns empty if the realm does not exist. */
     Optional<LocalSession> open(Uri realm, Identity identity);
 
     /**
-     * A session of that identity whose client speaks the protocol itself, or empty when there is no
-     * such realm. Called on the loop, which is one that connections live on.
+     * Opens a message-level session with the given identity, or returns empty if the realm does not
+     * exist. Must be called on {@code loop}, which must be a transport event loop.
      *
-     * @param roles what the client can do, as in {@code HELLO.Details.roles}
+     * @param roles the client's roles and features, as in {@code HELLO.Details.roles}
      */
-    Optional<MessageSession> open(
-            Uri realm, Identity identity, Dict roles, Loop loop, MessageClient client);
+    Optional<RawSession> open(
+            Uri realm,
+            Identity identity,
+            Dict roles,
+            EventLoopExecutor loop,
+            RawSessionHandler handler);
 
     /**
-     * A session for a client that came another way than by a transport, say over HTTP: it is
-     * authenticated, throttled and counted like any other.
+     * Opens a session for a client that does not use a WAMP transport, such as an HTTP client. The
+     * client is authenticated, throttled and counted like any other.
      *
-     * @param hello {@code HELLO.Details} without roles: who it is, and how it can prove that
-     * @param answer what it says to a challenge; whoever is challenged twice is refused
-     * @param connection how it came
-     * @param loop on which the session lives; empty: one that connections do not live on
-     * @return fails with {@link WampFailure} by the reason of an ABORT, its message as argument
+     * @param hello {@code HELLO.Details} without roles, containing the claimed identity and the
+     *     authentication methods
+     * @param signature the response to a challenge; a second challenge fails the login
+     * @param connection the client's connection
+     * @param loop the event loop for the session, or empty to use one that serves no connections
+     * @return the session; on ABORT the stage fails with a {@link WampException} that has the
+     *     reason as its URI and the message as its argument
      */
     CompletionStage<LocalSession> join(
-            Uri realm, Dict hello, String answer, ConnectionInfo connection, Optional<Loop> loop);
+            Uri realm,
+            Dict hello,
+            String signature,
+            ConnectionInfo connection,
+            Optional<EventLoopExecutor> loop);
 
-    /** The session of that id, whoever it belongs to, while it is in the realm. */
+    /** Returns the session of any client by ID, or empty if it is not in the realm. */
     Optional<Session> find(Uri realm, long id);
 
-    /** Tells the listener at once of all realms that can be joined, and then of each change. */
-    Watch watch(RealmListener listener);
+    /**
+     * Adds a listener, which is notified immediately of all joinable realms and then of every
+     * change.
+     */
+    ListenerRegistration watch(RealmListener listener);
 
-    /** Called by one thread at a time; must not block. */
+    /** A listener for realm availability. Called by one thread at a time; must not block. */
     @ConsumerType
     interface RealmListener {
-        /** From now on sessions can be opened there. */
+        /** Called when a realm starts accepting sessions. */
         void opened(Uri realm);
 
-        /** The realm is gone, and its sessions end. */
+        /** Called when a realm is removed, which closes its sessions. */
         void closed(Uri realm);
     }
 
-    /** Ends the calls to a listener when closed. */
+    /** A handle that removes the listener when closed. */
     @ProviderType
-    interface Watch extends AutoCloseable {
+    interface ListenerRegistration extends AutoCloseable {
         @Override
         void close();
     }

@@ -1,17 +1,18 @@
 package io.patchbay.api.session;
 
-import io.patchbay.api.realm.Rights;
+import io.patchbay.api.realm.SessionPermissions;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * An established session, as other bundles see it. All that it tells is constant, but for its
- * rights; any thread.
+ * A read-only view of an established session. All properties except the permissions are constant.
+ * Thread-safe.
  */
 @ProviderType
 public interface Session {
+    /** Returns the WAMP session ID. */
     long id();
 
     Uri realm();
@@ -20,6 +21,6 @@ public interface Session {
 
     ConnectionInfo connection();
 
-    /** What it may do by the grants that are in force now. */
-    Rights rights();
+    /** Returns the session's permissions under the current grants. */
+    SessionPermissions permissions();
 }

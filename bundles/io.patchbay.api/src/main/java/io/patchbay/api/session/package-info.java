@@ -1,7 +1,4 @@
-/**
- * Sessions as others see them, and sessions that a bundle opens inside the router. For every bundle
- * that is a client of a realm.
- */
+/** Session views and in-process sessions, for bundles that act as clients of a realm. */
 @NullMarked
 @Export
 @Version("1.0.0")

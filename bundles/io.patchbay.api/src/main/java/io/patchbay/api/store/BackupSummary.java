@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * What a backup holds.
+ * The metadata of a backup.
  *
- * @param file where it is
- * @param created when it was made
- * @param incarnation the history that it was taken from
- * @param records how many records it holds
- * @param bytes its size
+ * @param file the backup file
+ * @param created the creation time
+ * @param incarnation the {@linkplain Store#incarnation incarnation} of the store that was backed up
+ * @param records the number of records
+ * @param bytes the size of the backup
  */
 public record BackupSummary(
         Path file, Instant created, String incarnation, long records, long bytes) {}

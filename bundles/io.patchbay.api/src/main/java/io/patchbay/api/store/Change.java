@@ -3,12 +3,12 @@ package io.patchbay.api.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that is written or, without a value, removed. The value is handed over: nobody changes
- * it any more.
+ * A write or removal of one record. Ownership of the value passes to the store; it must not be
+ * modified afterwards.
  *
- * @param map the name of its map
- * @param key what it is found by, 1 to 1024 characters
- * @param value what is kept; null to remove the record
+ * @param map the map name
+ * @param key the record key, 1 to 1024 characters
+ * @param value the new value, or {@code null} to remove the record
  */
 public record Change(String map, String key, byte @Nullable [] value) {
     public static Change put(String map, String key, byte[] value) {

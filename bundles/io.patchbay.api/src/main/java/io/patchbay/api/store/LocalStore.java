@@ -7,24 +7,24 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a node has on its own disk. For the one bundle that makes of the stores of all nodes the
- * {@link Store} that everybody else uses, and which is always there when this one is.
+ * The unreplicated store on this node's disk. Only the replication bundle uses it, to provide the
+ * cluster-wide {@link Store} for all other bundles. That service is available whenever this one is.
  */
 @ProviderType
 public interface LocalStore extends Store {
-    /** The names of all maps that have records, and perhaps of others. */
+    /** Returns the names of all non-empty maps, and possibly of empty ones. */
     Set<String> maps();
 
     /**
-     * Does nothing if {@link #commit} would take the changes.
+     * Validates changes as {@link #commit} does, without applying them.
      *
-     * @throws IllegalArgumentException if a name, key or value is not allowed
+     * @throws IllegalArgumentException if a map name, key or value is invalid
      */
     void check(List<Change> changes);
 
     /**
-     * Like {@link #commit}, for changes that were checked where they were made: values may be
-     * larger than is allowed here.
+     * Like {@link #commit}, but for changes that were validated at their origin. Values may exceed
+     * the local size limit.
      */
     CompletionStage<Void> apply(List<Change> changes);
 }

@@ -6,21 +6,21 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.Set;
 
 /**
- * Says which of several changes counts that were made to one record on nodes of a cluster that did
- * not know of each other's. A change that was made by somebody who had seen the others always
- * counts, whatever this says. Registered as a service; where there is none for a map the latest
- * change counts. Any thread.
+ * Resolves conflicts between concurrent changes to a record on different nodes. A change that
+ * causally follows the others always wins, regardless of this rule.
+ *
+ * <p>Registered as an OSGi service; must be thread-safe. Maps without a rule use last-writer-wins.
  */
 @ConsumerType
 public interface MergeRule {
-    /** The maps that it is for. Constant. */
+    /** Returns the names of the maps to which this rule applies. The result must be constant. */
     Set<String> maps();
 
     /**
-     * How much a change weighs: the greatest counts, of equal ones the latest. Depends on nothing
-     * but the arguments, and is the same on all nodes.
+     * Returns the priority of a change. The highest priority wins, and ties go to the latest
+     * change. Must be a pure function that is identical on all nodes.
      *
-     * @param value null if the record was removed
+     * @param value the value, or {@code null} for a removal
      */
-    int weight(String map, String key, byte @Nullable [] value);
+    int priority(String map, String key, byte @Nullable [] value);
 }

@@ -7,33 +7,36 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The durable records of one map, read from memory. Any thread; readers take no lock and see what
- * is durable and nothing else. Values are copies that belong to whoever asked.
+ * A read-only, in-memory view of one map of the store. Reads are thread-safe and lock-free, and see
+ * only durable changes. Values are copies owned by the caller.
  */
 @ProviderType
 public interface RecordMap {
     String name();
 
     /**
-     * The value under that key, proven against its checksum.
+     * Returns the value of a key after verifying its checksum, or empty if there is no such record.
      *
-     * @throws DamagedRecord if there was one that can no longer be told
+     * @throws CorruptRecordException if the value is corrupt
      */
     Optional<byte[]> get(String key);
 
-    /** How many records can be read. */
+    /** Returns the number of readable records. */
     int size();
 
     /**
-     * Visits the records whose keys begin so, by rising key; weakly consistent. Damaged ones are
-     * left out: see {@link #damaged}.
+     * Visits the records with the given key prefix in ascending key order. Iteration is weakly
+     * consistent and skips corrupt records; see {@link #corruptKeys}.
      */
     void forEach(String prefix, Visitor visitor);
 
-    /** The keys whose values were found damaged, until they are written or removed again. */
-    Set<String> damaged();
+    /**
+     * Returns the keys whose values were found to be corrupt and have not been overwritten or
+     * removed since.
+     */
+    Set<String> corruptKeys();
 
-    /** Is shown records. */
+    /** A callback for iterating over records. */
     @ConsumerType
     @FunctionalInterface
     interface Visitor {

@@ -9,38 +9,37 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Durable records, in named maps from text to bytes. A service that is there once everything is
- * loaded and was proven whole; all is then held in memory.
+ * A durable store of named maps from strings to byte arrays. This OSGi service is registered once
+ * all records have been loaded into memory and verified.
  *
- * <p>In a cluster all nodes have the same records, except for those in maps whose names begin with
- * {@code local.}: these are the node's own. A change is durable here when its stage completes, and
- * reaches the other nodes soon after; what others change is told to listeners like what is changed
- * here. Changes of one commit usually reach them together, but that is not promised. If records are
- * changed on several nodes at once a {@link MergeRule} decides.
+ * <p>In a cluster, all maps are replicated except those whose names start with {@code local.}. A
+ * change is durable on this node when its stage completes, and is replicated asynchronously.
+ * Listeners are notified of local and remote changes alike. The changes of one commit usually reach
+ * other nodes together, but this is not guaranteed. A {@link MergeRule} resolves concurrent
+ * changes.
  *
- * <p>Any thread may call any method, and none blocks. Stages complete, and listeners are called, on
- * the store's own thread, which must not be kept: whoever has more to do goes elsewhere.
+ * <p>All methods are thread-safe and non-blocking. Stages complete and listeners run on the store's
+ * thread, which must not be blocked; hand longer work to another executor.
  */
 @ProviderType
 public interface Store {
     /**
-     * The map of that name, which is empty if nothing was ever written to it.
+     * Returns the named map, which is empty if it has never been written to.
      *
-     * @param name a lower-case letter, then up to 61 of lower-case letters, digits, {@code . _ -}
+     * @param name a lower-case letter followed by up to 61 lower-case letters, digits or {@code . _
+     *     -}
      */
     RecordMap map(String name);
 
     /**
-     * Makes all of the changes or none. The stage completes once they will outlive a crash of the
-     * machine; only then are they seen by readers. Changes are made in the order of the calls, in
-     * one step for what outlives a crash and one by one for readers. Of several changes to one key
-     * the last counts.
+     * Commits changes atomically. The stage completes once they will survive a machine crash; only
+     * then do they become visible. Commits are applied in call order. Readers may observe the
+     * changes of a commit one at a time. If a key is changed more than once, the last change wins.
      *
-     * <p>The stage fails with {@link StoreFailure}. If that is no {@link
-     * StoreFailure.Reason#OVERLOADED} it is not known whether the changes will be there after the
-     * next start.
+     * <p>On error the stage fails with {@link StoreException}. Unless the reason is {@link
+     * StoreException.Reason#OVERLOADED}, the changes may or may not be present after a restart.
      *
-     * @throws IllegalArgumentException if a name, key or value is not allowed; nothing is changed
+     * @throws IllegalArgumentException if a map name, key or value is invalid; nothing is changed
      */
     CompletionStage<Void> commit(List<Change> changes);
 
@@ -66,38 +65,38 @@ public interface Store {
         return false;
     }
 
-    /** Tells the listener of every commit from now on, in order, once it is durable. */
-    Listening listen(ChangeListener listener);
+    /** Adds a listener that is notified of each subsequent commit, in order, once it is durable. */
+    ListenerRegistration listen(ChangeListener listener);
 
     /**
-     * Names the history of what is stored. Random, and another one whenever acknowledged changes
-     * may have been lost: in a new store, after {@link #restore} and after a salvage.
+     * Returns a random ID of the store's history. It changes whenever acknowledged changes may have
+     * been lost: in a new store, after {@link #restore} and after a salvage.
      */
     String incarnation();
 
     /**
-     * Writes all records, as they are at one moment, to a new file, while the store is in use. It
-     * is encrypted if the store has a key for backups.
+     * Writes a point-in-time snapshot of all records to a new file while the store stays online.
+     * The file is encrypted if a backup key is configured.
      */
     CompletionStage<BackupSummary> backup(Path file);
 
     /**
-     * Replaces all records by those of a backup in one commit, of which listeners learn the
-     * differences. The stage fails with {@link StoreFailure} and nothing is changed if the backup
-     * is not whole, is of a newer format, or is encrypted with another key.
+     * Replaces all records with those of a backup in one commit; listeners receive only the
+     * differences. The stage fails with {@link StoreException}, and nothing is changed, if the
+     * backup is corrupt, has a newer format or is encrypted with another key.
      */
     CompletionStage<BackupSummary> restore(Path file);
 
-    /** Learns of commits. */
+    /** A listener for commits. */
     @ConsumerType
     interface ChangeListener {
-        /** Called with all changes of a commit once it is durable and seen by readers. */
+        /** Called with all changes of a commit once they are durable and visible to readers. */
         void committed(List<Change> changes);
     }
 
-    /** Ends the calls to a listener when closed. */
+    /** A handle that removes the listener when closed. */
     @ProviderType
-    interface Listening extends AutoCloseable {
+    interface ListenerRegistration extends AutoCloseable {
         @Override
         void close();
     }

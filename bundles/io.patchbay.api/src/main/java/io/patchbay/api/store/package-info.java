@@ -1,7 +1,4 @@
-/**
- * The extension point for durable records. For every bundle that has facts to keep, and for the one
- * bundle that keeps them; see {@link io.patchbay.api.store.Store}.
- */
+/** The API of the durable key-value store; see {@link io.patchbay.api.store.Store}. */
 @NullMarked
 @Export
 @Version("1.0.0")

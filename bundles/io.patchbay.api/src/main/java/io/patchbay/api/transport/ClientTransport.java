@@ -8,26 +8,26 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Opens connections to other routers, as their clients do. A service of transports that can. Any
- * thread; nothing blocks.
+ * An OSGi service of a transport that opens client connections to other routers. Thread-safe and
+ * non-blocking.
  */
 @ConsumerType
 public interface ClientTransport {
-    /** A loop for connections to live on; each in turn. */
-    Loop loop();
+    /** Returns an event loop for a new connection, chosen round-robin. */
+    EventLoopExecutor loop();
 
     /**
-     * Connects and agrees on the serializer. One of the two functions is called, once and on that
-     * loop.
+     * Connects and negotiates the serializer. Exactly one of the callbacks is called, once, on the
+     * given event loop.
      *
-     * @param loop one of {@link #loop}
-     * @param opened yields who takes the messages of the other router
-     * @param failed told why there is no connection
+     * @param loop an event loop returned by {@link #loop}
+     * @param onOpen receives the connection and returns the handler for inbound messages
+     * @param onFailure receives the cause if the connection cannot be established
      */
     void connect(
-            Destination destination,
+            ConnectOptions options,
             Serializer serializer,
-            Loop loop,
-            Function<Connection, Peer> opened,
-            Consumer<Throwable> failed);
+            EventLoopExecutor loop,
+            Function<Connection, ConnectionHandler> onOpen,
+            Consumer<Throwable> onFailure);
 }

@@ -1,17 +1,19 @@
 package io.patchbay.api.transport;
 
-/** Why the router ends a connection; a transport translates it to what its protocol has. */
+/**
+ * The reason for which the router closes a connection. Each transport maps it to its own protocol.
+ */
 public enum CloseReason {
-    /** The session ended as agreed. */
+    /** The session ended normally. */
     NORMAL,
-    /** The router, the listener or a part of it goes away. */
+    /** The router, the listener or one of their components is shutting down. */
     GOING_AWAY,
-    /** The peer broke the protocol. */
+    /** The peer violated the protocol. */
     PROTOCOL_VIOLATION,
-    /** The peer may not be here. */
+    /** The peer was denied access. */
     REFUSED,
-    /** The peer does not keep up with what it asked for. */
+    /** The peer does not read its messages fast enough. */
     TOO_SLOW,
-    /** The router failed. */
+    /** An internal error occurred in the router. */
     INTERNAL_ERROR
 }

@@ -3,39 +3,39 @@ package io.patchbay.api.transport;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * A connection to a peer that carries whole messages, made by a transport. Unless said otherwise
- * its methods are called on its {@link #loop} only, and none blocks.
+ * A message-oriented connection provided by a transport. Unless noted otherwise, methods must be
+ * called on its {@link #loop}. No method blocks.
  */
 @ConsumerType
 public interface Connection {
-    /** How long a message may be of a peer that is not {@link #trust trusted} yet. */
-    int GREETING_BYTES = 128 << 10;
+    /** The maximum size of an inbound message until {@link #markAuthenticated} is called. */
+    int MAX_PRE_AUTH_MESSAGE_BYTES = 128 << 10;
 
-    /** The loop on which this connection lives. Any thread. */
-    Loop loop();
+    /** Returns the event loop to which this connection is confined. Thread-safe. */
+    EventLoopExecutor loop();
 
-    /** Any thread. */
+    /** Returns the connection's metadata. Thread-safe. */
     ConnectionInfo info();
 
-    /** The size in bytes of the largest message that the peer accepts. Any thread. */
+    /** Returns the size in bytes of the largest message that the peer accepts. Thread-safe. */
     int maxMessageBytes();
 
     /**
-     * Whether messages come in the order in which the peer has sent them. Where they may not, their
-     * request ids need not be sequential. Any thread.
+     * Returns whether messages arrive in the order in which the peer sent them. If not, request IDs
+     * need not be sequential. Thread-safe.
      */
     default boolean isOrdered() {
         return true;
     }
 
     /**
-     * Sends one message: {@code head} followed by a part of {@code tail}. Both are copied. What is
-     * sent in one turn of the loop leaves in one write at its end. After {@link #close} messages
-     * are dropped.
+     * Sends one message that consists of {@code head} followed by a range of {@code tail}. Both are
+     * copied. Messages sent in one event-loop iteration are flushed together at its end. Messages
+     * sent after {@link #close} are dropped.
      */
     void send(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength);
 
-    /** The bytes that were sent but that the operating system has not taken yet. */
+    /** Returns the number of outbound bytes not yet handed to the operating system. */
     long pendingBytes();
 
     /**
@@ -48,12 +48,15 @@ public interface Connection {
     }
 
     /**
-     * The peer has shown who it is. Before that, no message is accepted that is longer than {@link
-     * #GREETING_BYTES}: whoever connects could fill the memory with the beginnings of long ones.
+     * Marks the peer as authenticated and lifts the {@link #MAX_PRE_AUTH_MESSAGE_BYTES} limit,
+     * which prevents unauthenticated peers from exhausting memory with large incomplete messages.
      */
-    default void trust() {}
+    default void markAuthenticated() {}
 
-    /** Reverts {@link #trust}: the session has ended and the peer has to authenticate again. */
+    /**
+     * Reverts {@link #markAuthenticated}: the session has ended and the peer has to authenticate
+     * again.
+     */
     default void distrust() {}
 
     /**
@@ -78,7 +81,7 @@ public interface Connection {
     }
 
     /** Stops or resumes reading from the peer. */
-    void setReading(boolean on);
+    void setReading(boolean enabled);
 
     /** Ends the connection once what was sent has left, or when the peer stops reading it. */
     void close(CloseReason reason);

@@ -10,16 +10,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What is known about a connection. Immutable.
+ * The metadata of a connection. Immutable.
  *
- * @param transport the kind of transport, say {@code websocket}
- * @param listener the listener that accepted it
- * @param remote the address of the peer; not an {@link InetSocketAddress} for a Unix socket
- * @param secure whether it runs over TLS
- * @param peerCertificates the client's certificate chain, empty if it gave none
- * @param channels what identifies the TLS connection, by type of channel binding (RFC 5929, 9266)
- * @param cookies those that came with the request by which the connection began and whose names
- *     begin with {@link #COOKIES}, by name; they are secrets
+ * @param transport the transport type, for example {@code websocket}
+ * @param listener the name of the listener that accepted the connection
+ * @param remote the peer address; not an {@link InetSocketAddress} for a Unix socket
+ * @param secure whether the connection uses TLS
+ * @param peerCertificates the client's certificate chain; empty if it presented none
+ * @param channelBindingData the TLS channel binding data by binding type (RFC 5929, 9266)
+ * @param cookies the cookies of the opening HTTP request whose names start with {@link
+ *     #COOKIE_PREFIX}, by name; must be kept secret
  */
 public record ConnectionInfo(
         String transport,
@@ -27,26 +27,26 @@ public record ConnectionInfo(
         SocketAddress remote,
         boolean secure,
         List<X509Certificate> peerCertificates,
-        Map<String, byte[]> channels,
+        Map<String, byte[]> channelBindingData,
         Map<String, String> cookies) {
-    /** What the names of the cookies begin with that are meant for a router. */
-    public static final String COOKIES = "bondy_";
+    /** The name prefix of cookies intended for the router. */
+    public static final String COOKIE_PREFIX = "bondy_";
 
-    /** The transport of sessions that bundles of the router have opened for themselves. */
+    /** The transport type of in-process sessions. */
     public static final String LOCAL = "local";
 
-    /** Of a connection that began with no cookies. */
+    /** Creates the metadata of a connection without cookies. */
     public ConnectionInfo(
             String transport,
             String listener,
             SocketAddress remote,
             boolean secure,
             List<X509Certificate> peerCertificates,
-            Map<String, byte[]> channels) {
-        this(transport, listener, remote, secure, peerCertificates, channels, Map.of());
+            Map<String, byte[]> channelBindingData) {
+        this(transport, listener, remote, secure, peerCertificates, channelBindingData, Map.of());
     }
 
-    /** Of a connection that is not bound to a channel. */
+    /** Creates the metadata of a connection without cookies or channel bindings. */
     public ConnectionInfo(
             String transport,
             String listener,
@@ -56,23 +56,23 @@ public record ConnectionInfo(
         this(transport, listener, remote, secure, peerCertificates, Map.of());
     }
 
-    /** What both ends know of their TLS connection and nobody has for another one. */
+    /** Returns the TLS channel binding data of the given type, or empty if it is unavailable. */
     public Optional<byte[]> channelBinding(String type) {
-        return Optional.ofNullable(channels.get(type));
+        return Optional.ofNullable(channelBindingData.get(type));
     }
 
-    /** The types of channel binding that there are. */
+    /** Returns the available channel binding types. */
     public Set<String> channelBindings() {
-        return channels.keySet();
+        return channelBindingData.keySet();
     }
 
-    /** Without the cookies. */
+    /** Returns a description that omits the cookies. */
     @Override
     public String toString() {
         return transport + " " + listener + " " + remote;
     }
 
-    /** The peer's IP address; empty for a peer on this machine that has none. */
+    /** Returns the peer's IP address, or empty for a local peer that has none. */
     public Optional<InetAddress> address() {
         return remote instanceof InetSocketAddress inet
                 ? Optional.ofNullable(inet.getAddress())

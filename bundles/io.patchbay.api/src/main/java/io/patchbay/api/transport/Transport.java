@@ -5,15 +5,18 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.net.SocketAddress;
 import java.util.List;
 
-/** A running listener of a transport, registered as a service while it lives. Any thread. */
+/** A transport listener, registered as an OSGi service while it is running. Must be thread-safe. */
 @ConsumerType
 public interface Transport {
-    /** The name by which operators know it, say {@code rawsocket-default}. */
+    /** Returns the name shown to operators, for example {@code rawsocket-default}. */
     String name();
 
-    /** The addresses that it listens on; empty once it has stopped accepting. */
+    /** Returns the bound addresses, or an empty list after {@link #stopAccepting}. */
     List<SocketAddress> addresses();
 
-    /** Closes what listens; connections that exist live on. Returns when that is done. */
+    /**
+     * Closes the listening sockets and blocks until they are closed. Established connections stay
+     * open.
+     */
     void stopAccepting();
 }

@@ -1,6 +1,6 @@
 /**
- * How bytes come in and go out: a transport accepts connections and hands each to the {@link
- * io.patchbay.api.transport.RouterDoor}. For transport bundles and the core.
+ * The interfaces between transports and the core. A transport accepts connections and hands them to
+ * the {@link io.patchbay.api.transport.ConnectionAcceptor}.
  */
 @NullMarked
 @Export

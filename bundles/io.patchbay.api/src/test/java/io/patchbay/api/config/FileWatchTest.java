@@ -12,12 +12,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 class FileWatchTest {
-    @TempDir private Path folder;
+    @TempDir private Path directory;
 
     @Test
-    void saysOnceThatAFileWasMadeWrittenOrRemoved() throws IOException {
-        Path file = folder.resolve("one");
-        var watch = new FileWatch(List.of(folder.resolve("other"), file));
+    void reportsCreationModificationAndDeletionOnce() throws IOException {
+        Path file = directory.resolve("one");
+        var watch = new FileWatch(List.of(directory.resolve("other"), file));
         assertThat(watch.hasChanged()).as("the first time").isTrue();
         assertThat(watch.hasChanged()).isFalse();
 
@@ -34,9 +34,9 @@ class FileWatchTest {
     }
 
     @Test
-    void noticesAnotherFileOfTheSameSizeAndTimeInItsPlace() throws IOException {
-        Path file = Files.writeString(folder.resolve("one"), "a");
-        Path next = Files.writeString(folder.resolve("next"), "b");
+    void detectsReplacementWithSameSizeAndTimestamp() throws IOException {
+        Path file = Files.writeString(directory.resolve("one"), "a");
+        Path next = Files.writeString(directory.resolve("next"), "b");
         Files.setLastModifiedTime(next, Files.getLastModifiedTime(file));
         var watch = new FileWatch(file);
         watch.hasChanged();
@@ -47,10 +47,10 @@ class FileWatchTest {
     }
 
     @Test
-    void saysSoAgainOfAChangeThatWasOfNoUse() {
-        var watch = new FileWatch(folder.resolve("one"));
+    void reportsChangeAfterReset() {
+        var watch = new FileWatch(directory.resolve("one"));
         watch.hasChanged();
-        watch.forget();
+        watch.reset();
         assertThat(watch.hasChanged()).isTrue();
     }
 }

@@ -15,58 +15,58 @@ import java.util.Optional;
 class SecretsTest {
     private final Secrets secrets = new Secrets();
 
-    /** Knows one secret. */
-    private record Vault(String name, Map<String, String> known) implements SecretProvider {
+    /** A map-backed secret provider. */
+    private record Vault(String name, Map<String, String> entries) implements SecretProvider {
         @Override
         public Optional<String> secret(String key) {
-            return Optional.ofNullable(known.get(key));
+            return Optional.ofNullable(entries.get(key));
         }
     }
 
     @Test
-    void aTextThatNamesNoSecretIsItself() {
-        assertThat(secrets.read("plain")).contains("plain");
-        assertThat(secrets.read("a $[b] c")).contains("a $[b] c");
-        assertThat(secrets.read("")).contains("");
+    void leavesStringWithoutReferencesUnchanged() {
+        assertThat(secrets.resolve("plain")).contains("plain");
+        assertThat(secrets.resolve("a $[b] c")).contains("a $[b] c");
+        assertThat(secrets.resolve("")).contains("");
     }
 
     @Test
-    void secretsStandInTheEnvironmentAndInFiles(@TempDir Path folder) throws IOException {
-        Path file = Files.writeString(folder.resolve("key"), "known\n");
+    void resolvesEnvironmentAndFileReferences(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("key"), "known\n");
 
-        assertThat(secrets.read("$[env:PATH]")).contains(System.getenv("PATH"));
-        assertThat(secrets.read("$[file:" + file + "]")).contains("known");
-        assertThat(secrets.read("$[env:PATCHBAY_NO_SUCH]")).isEmpty();
-        assertThat(secrets.read("$[file:" + file + ".old]")).isEmpty();
+        assertThat(secrets.resolve("$[env:PATH]")).contains(System.getenv("PATH"));
+        assertThat(secrets.resolve("$[file:" + file + "]")).contains("known");
+        assertThat(secrets.resolve("$[env:PATCHBAY_NO_SUCH]")).isEmpty();
+        assertThat(secrets.resolve("$[file:" + file + ".old]")).isEmpty();
     }
 
     @Test
-    void secretsMayStandBetweenOtherText() {
+    void resolvesEmbeddedReferences() {
         String path = System.getenv("PATH");
 
-        assertThat(secrets.read("a $[env:PATH], $[env:PATH] b"))
+        assertThat(secrets.resolve("a $[env:PATH], $[env:PATH] b"))
                 .contains("a " + path + ", " + path + " b");
-        assertThat(secrets.read("$[env:PATH] $[env:PATCHBAY_NO_SUCH]")).isEmpty();
+        assertThat(secrets.resolve("$[env:PATH] $[env:PATCHBAY_NO_SUCH]")).isEmpty();
     }
 
     @Test
-    void aProviderIsAskedByItsNameWhileItIsThere() {
+    void resolvesProviderReferenceOnlyWhileRegistered() {
         var vault = new Vault("vault", Map.of("shop/password", "secret"));
-        assertThat(secrets.read("$[vault:shop/password]")).isEmpty();
+        assertThat(secrets.resolve("$[vault:shop/password]")).isEmpty();
 
         secrets.add(vault);
-        assertThat(secrets.read("$[vault:shop/password]")).contains("secret");
-        assertThat(secrets.read("$[vault:shop/other]")).isEmpty();
-        assertThat(secrets.read("$[safe:shop/password]")).isEmpty();
+        assertThat(secrets.resolve("$[vault:shop/password]")).contains("secret");
+        assertThat(secrets.resolve("$[vault:shop/other]")).isEmpty();
+        assertThat(secrets.resolve("$[safe:shop/password]")).isEmpty();
 
         secrets.remove(vault);
-        assertThat(secrets.read("$[vault:shop/password]")).isEmpty();
+        assertThat(secrets.resolve("$[vault:shop/password]")).isEmpty();
     }
 
     @Test
-    void peopleSeeReferencesAndNoSecrets() {
+    void redactsSecretsButNotReferences() {
         assertThat(
-                        Secrets.hidden(
+                        Secrets.redact(
                                 Map.of(
                                         "secret",
                                         "s3cret",
@@ -81,29 +81,29 @@ class SecretsTest {
     }
 
     @Test
-    void whatIsToldMayBeSentBackWithoutLosingASecret() {
+    void restoresRedactedValues() {
         Map<String, Object> before =
                 Map.of("secret", "s3cret", "sasl", Map.of("password", "pw"), "qos", 1L);
-        var sent = new HashMap<>(Secrets.hidden(before));
-        sent.put("qos", 2L);
+        var submitted = new HashMap<>(Secrets.redact(before));
+        submitted.put("qos", 2L);
 
-        assertThat(Secrets.restored(sent, before))
+        assertThat(Secrets.restoreRedacted(submitted, before))
                 .isEqualTo(Map.of("secret", "s3cret", "sasl", Map.of("password", "pw"), "qos", 2L));
-        assertThat(Secrets.restored(Map.of("secret", "new"), before))
+        assertThat(Secrets.restoreRedacted(Map.of("secret", "new"), before))
                 .isEqualTo(Map.of("secret", "new"));
     }
 
     @Test
-    void variablesAreSecretWhateverTheirNames() {
-        Map<String, Object> told =
-                Secrets.hidden(
+    void redactsAllVariablesRegardlessOfName() {
+        Map<String, Object> redacted =
+                Secrets.redact(
                         Map.of(
                                 "vars",
                                 Map.of("key", "s3cret", "other", "$[env:KEY]"),
                                 "fetch",
                                 Map.of("token_path", "access_token")));
 
-        assertThat(told)
+        assertThat(redacted)
                 .isEqualTo(
                         Map.of(
                                 "vars",

@@ -29,18 +29,18 @@ class SettingsTest {
     }
 
     @Test
-    void valuesNotGivenHaveTheDefaultOfTheDefinition() {
+    void usesDefinitionDefaultsForAbsentValues() {
         Settings settings = settings();
 
-        assertThat(settings.integer("size.limit.bytes", 0, 10)).isEqualTo(7);
-        assertThat(settings.text("native")).isEqualTo("auto");
-        assertThat(settings.flag("log_all")).isTrue();
-        assertThat(settings.list("names")).containsExactly("a", "b");
-        assertThat(settings.path("folder")).isEmpty();
+        assertThat(settings.getInt("size.limit.bytes", 0, 10)).isEqualTo(7);
+        assertThat(settings.getString("native")).isEqualTo("auto");
+        assertThat(settings.getBoolean("log_all")).isTrue();
+        assertThat(settings.getStringList("names")).containsExactly("a", "b");
+        assertThat(settings.getPath("folder")).isEmpty();
     }
 
     @Test
-    void valuesMayBeTextOrTyped() {
+    void acceptsTypedAndStringValues() {
         Settings settings =
                 settings(
                         "size.limit.bytes", " 9 ",
@@ -48,35 +48,35 @@ class SettingsTest {
                         "names", "x, y,",
                         "folder", "/tmp/x");
 
-        assertThat(settings.integer("size.limit.bytes", 0, 10)).isEqualTo(9);
-        assertThat(settings.flag("log_all")).isFalse();
-        assertThat(settings.list("names")).containsExactly("x", "y");
-        assertThat(settings.path("folder")).contains(Path.of("/tmp/x"));
+        assertThat(settings.getInt("size.limit.bytes", 0, 10)).isEqualTo(9);
+        assertThat(settings.getBoolean("log_all")).isFalse();
+        assertThat(settings.getStringList("names")).containsExactly("x", "y");
+        assertThat(settings.getPath("folder")).contains(Path.of("/tmp/x"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"11", "-1", "1.5", "ten", "", "99999999999999999999"})
-    void badNumbersAreExplained(String value) {
+    void reportsInvalidNumber(String value) {
         Settings settings =
                 settings("size.limit.bytes", value, FILE, "file:/etc/com.example.thing-a.cfg");
 
-        assertThatThrownBy(() -> settings.integer("size.limit.bytes", 0, 10))
-                .isInstanceOf(InvalidSetting.class)
+        assertThatThrownBy(() -> settings.getInt("size.limit.bytes", 0, 10))
+                .isInstanceOf(InvalidSettingException.class)
                 .hasMessage(
                         "com.example.thing-a.cfg: size.limit.bytes = "
                                 + value
-                                + ": expected a whole number from 0 to 10");
+                                + ": expected an integer from 0 to 10");
     }
 
     @Test
-    void badWordsAreExplained() {
-        assertThatThrownBy(() -> settings("native", "fast").choice("native", "auto", "nio"))
+    void reportsInvalidChoice() {
+        assertThatThrownBy(() -> settings("native", "fast").getChoice("native", "auto", "nio"))
                 .hasMessage("com.example.thing: native = fast: expected one of auto, nio");
     }
 
     @Test
-    void aKeyThatTheDefinitionLacksIsAnErrorOfTheBundle() {
-        assertThatThrownBy(() -> settings().text("colour"))
+    void rejectsUndeclaredKey() {
+        assertThatThrownBy(() -> settings().getString("colour"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("colour");
     }
@@ -88,21 +88,21 @@ class SettingsTest {
         "file:/etc/com.example.thing~c.config, c",
         "file:/etc/com.example.thing.cfg, default"
     })
-    void instancesAreNamedByTheirFile(String file, String name) {
+    void derivesInstanceNameFromFileName(String file, String name) {
         assertThat(Settings.instance(PID, Map.of(FILE, file))).isEqualTo(name);
     }
 
     @Test
-    void instancesAreNamedByTheirPidWithoutAFile() {
+    void derivesInstanceNameFromPidWithoutFile() {
         assertThat(Settings.instance(PID, Map.of("service.pid", "com.example.thing~d")))
                 .isEqualTo("d");
         assertThat(Settings.instance(PID, Map.of())).isEqualTo("default");
     }
 
     @Test
-    void aPathThatIsNoneIsToldAndNotThrownAsTheLibraryDoes() {
-        assertThatThrownBy(() -> settings("folder", "a\0b").path("folder"))
-                .isInstanceOf(InvalidSetting.class)
+    void reportsInvalidPathAsInvalidSetting() {
+        assertThatThrownBy(() -> settings("folder", "a\0b").getPath("folder"))
+                .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("expected a path");
     }
 

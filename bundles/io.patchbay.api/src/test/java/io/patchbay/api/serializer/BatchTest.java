@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,19 +41,19 @@ class BatchTest {
     }
 
     @Test
-    void otherMessagesBeginWithTheirLength() {
+    void binaryMessagesHaveLengthPrefix() {
         assertThat(write(false, "ab", "c")).containsExactly(0, 0, 0, 2, 'a', 'b', 0, 0, 0, 1, 'c');
     }
 
     @Test
-    void textMessagesMayEndAsOneLibraryHasIt() {
+    void acceptsAutobahnPythonSeparator() {
         assertThat(read("[1]\u0018[2]\u001e".getBytes(ISO_8859_1), true))
                 .containsExactly("[1]", "[2]");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void whatIsWrittenIsRead(boolean isText) {
+    void roundTripsMessages(boolean isText) {
         String[] messages = {"[1]", "", "x".repeat(70_000), "[2]"};
 
         assertThat(read(write(isText, messages), isText)).containsExactly(messages);
@@ -61,16 +61,16 @@ class BatchTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "[1]", "[1]\u001e[2]"})
-    void textWithoutASeparatorAtItsEndIsMalformed(String batch) {
+    void rejectsTextWithoutTrailingSeparator(String batch) {
         assertThatThrownBy(() -> read(batch.getBytes(ISO_8859_1), true))
-                .isInstanceOf(MalformedDocument.class);
+                .isInstanceOf(MalformedDocumentException.class);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"", "\0", "\0\0\0", "\0\0\0\1", "\0\0\0\2a", "\0\0\0\1ab", "\377\0\0\0a"})
-    void lengthsThatDoNotAddUpAreMalformed(String batch) {
+    void rejectsInconsistentLengths(String batch) {
         assertThatThrownBy(() -> read(batch.getBytes(ISO_8859_1), false))
-                .isInstanceOf(MalformedDocument.class);
+                .isInstanceOf(MalformedDocumentException.class);
     }
 }

@@ -2,9 +2,9 @@ package io.patchbay.auth.anonymous;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.auth.Conversation;
 import io.patchbay.api.session.Identity;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testkit.TestPrincipal;
@@ -17,7 +17,7 @@ class AnonymousAuthTest {
     private final AnonymousAuth method = new AnonymousAuth();
 
     @Test
-    void letsInWithoutAskingWhateverTheClientSaysItIs() {
+    void acceptsWithoutChallengeAndIgnoresClaimedIdentity() {
         Identity identity = accepted(Dict.of("authid", "admin").with("authrole", "admin"));
 
         assertThat(identity.authrole()).isEqualTo("anonymous");
@@ -27,7 +27,7 @@ class AnonymousAuthTest {
     }
 
     @Test
-    void everyClientHasAnIdOfItsOwn() {
+    void assignsUniqueAuthidToEachClient() {
         assertThat(accepted(Dict.EMPTY).authid()).isNotEqualTo(accepted(Dict.EMPTY).authid());
     }
 
@@ -36,7 +36,7 @@ class AnonymousAuthTest {
         return ((AuthOutcome.Accepted) outcome).identity();
     }
 
-    private Conversation begin(Dict details) {
+    private AuthExchange begin(Dict details) {
         return method.begin(
                 new AuthRequest(
                         Uri.of("realm1"),

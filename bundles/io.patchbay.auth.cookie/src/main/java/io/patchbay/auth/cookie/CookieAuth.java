@@ -1,9 +1,9 @@
 package io.patchbay.auth.cookie;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.auth.Conversation;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.auth.WampAuthMethod;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -14,8 +14,9 @@ import org.osgi.service.component.annotations.Component;
 import java.util.Locale;
 
 /**
- * The client's connection began with a cookie that has a ticket. Nothing is asked: a page may use
- * the cookie without being able to read it.
+ * The {@code cookie} authentication method. Verifies the ticket in a cookie that was sent when the
+ * connection was opened. There is no challenge, so a page can use the cookie without being able to
+ * read it.
  */
 @Component(immediate = true)
 @WampAuthMethod(method = CookieAuth.NAME)
@@ -23,20 +24,21 @@ public final class CookieAuth implements AuthMethod {
     static final String NAME = "cookie";
 
     @Override
-    public boolean isPossible(Uri realm, ConnectionInfo connection) {
-        return connection.cookies().containsKey(cookie(realm));
+    public boolean supports(Uri realm, ConnectionInfo connection) {
+        return connection.cookies().containsKey(cookieName(realm));
     }
 
-    private static String cookie(Uri realm) {
-        return ConnectionInfo.COOKIES + "ticket_" + realm.toString().toLowerCase(Locale.ROOT);
+    private static String cookieName(Uri realm) {
+        return ConnectionInfo.COOKIE_PREFIX + "ticket_" + realm.toString().toLowerCase(Locale.ROOT);
     }
 
     @Override
-    public Conversation begin(AuthRequest request) {
-        String ticket = request.connection().cookies().getOrDefault(cookie(request.realm()), "");
+    public AuthExchange begin(AuthRequest request) {
+        String ticket =
+                request.connection().cookies().getOrDefault(cookieName(request.realm()), "");
         return () ->
                 request.principal()
-                        .redeem(TokenKind.TICKET, ticket, NAME)
+                        .verifyToken(TokenKind.TICKET, ticket, NAME)
                         .thenApply(AuthOutcome::of);
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Cookies.
+ * Cookie authentication.
  *
  * <p>Private to its bundle.
  */

@@ -19,47 +19,52 @@ import java.util.Map;
 class CookieAuthTest {
     private static final Uri REALM = Uri.of("com.example.Realm");
     private static final TestPrincipal JOE =
-            TestPrincipal.named("joe").holding(TokenKind.TICKET, "the ticket");
+            TestPrincipal.named("joe").withToken(TokenKind.TICKET, "the ticket");
 
     private final CookieAuth method = new CookieAuth();
 
-    private static ConnectionInfo with(Map<String, String> cookies) {
+    private static ConnectionInfo connectionWith(Map<String, String> cookies) {
         return new ConnectionInfo(
                 "websocket", "test", new InetSocketAddress(0), true, List.of(), Map.of(), cookies);
     }
 
     private AuthOutcome outcome(Map<String, String> cookies) {
-        return method.begin(new AuthRequest(REALM, 1, Dict.EMPTY, with(cookies), JOE))
+        return method.begin(new AuthRequest(REALM, 1, Dict.EMPTY, connectionWith(cookies), JOE))
                 .start()
                 .toCompletableFuture()
                 .join();
     }
 
     @Test
-    void theTicketInTheCookieOfTheRealmLetsIn() {
+    void acceptsTicketInRealmCookie() {
         assertThat(outcome(Map.of("bondy_ticket_com.example.realm", "the ticket")))
                 .isEqualTo(new AuthOutcome.Accepted(JOE.identity("cookie")));
     }
 
     @Test
-    void anotherTicketOrTheCookieOfAnotherRealmProvesNothing() {
+    void rejectsWrongTicketOrCookieOfAnotherRealm() {
         assertThat(outcome(Map.of("bondy_ticket_com.example.realm", "another")))
-                .isEqualTo(new AuthOutcome.Unproven());
+                .isEqualTo(new AuthOutcome.Rejected());
         assertThat(outcome(Map.of("bondy_ticket_com.example.other", "the ticket")))
-                .isEqualTo(new AuthOutcome.Unproven());
-        assertThat(outcome(Map.of())).isEqualTo(new AuthOutcome.Unproven());
+                .isEqualTo(new AuthOutcome.Rejected());
+        assertThat(outcome(Map.of())).isEqualTo(new AuthOutcome.Rejected());
     }
 
     @Test
-    void whoHasNoSuchCookieIsAuthenticatedOtherwise() {
-        assertThat(method.isPossible(REALM, with(Map.of()))).isFalse();
-        assertThat(method.isPossible(REALM, with(Map.of("bondy_ticket_other", "x")))).isFalse();
-        assertThat(method.isPossible(REALM, with(Map.of("bondy_ticket_com.example.realm", "x"))))
+    void isUnsupportedWithoutRealmCookie() {
+        assertThat(method.supports(REALM, connectionWith(Map.of()))).isFalse();
+        assertThat(method.supports(REALM, connectionWith(Map.of("bondy_ticket_other", "x"))))
+                .isFalse();
+        assertThat(
+                        method.supports(
+                                REALM,
+                                connectionWith(Map.of("bondy_ticket_com.example.realm", "x"))))
                 .isTrue();
     }
 
     @Test
-    void cookiesAreNotTold() {
-        assertThat(with(Map.of("bondy_ticket_a", "secret")).toString()).doesNotContain("secret");
+    void toStringOmitsCookies() {
+        assertThat(connectionWith(Map.of("bondy_ticket_a", "secret")).toString())
+                .doesNotContain("secret");
     }
 }

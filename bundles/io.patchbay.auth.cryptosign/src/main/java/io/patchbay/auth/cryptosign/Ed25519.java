@@ -7,21 +7,21 @@ import java.security.Signature;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
 
-/** Signatures of RFC 8032 by keys as they are on the wire. */
+/** Ed25519 signature verification (RFC 8032) with raw 32-byte public keys. */
 final class Ed25519 {
     static final int KEY_BYTES = 32;
     static final int SIGNATURE_BYTES = 64;
 
-    /** What stands before the 32 bytes in the encoding that Java reads (RFC 8410). */
-    private static final byte[] HEADER = HexFormat.of().parseHex("302a300506032b6570032100");
+    /** The DER prefix that turns a raw key into an X.509 SubjectPublicKeyInfo (RFC 8410). */
+    private static final byte[] X509_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
 
     private Ed25519() {}
 
-    /** False for what is no key or no signature as well. */
+    /** Verifies a signature. Also returns {@code false} for a malformed key or signature. */
     static boolean verify(byte[] publicKey, byte[] message, byte[] signature) {
         try {
             Signature verifier = Signature.getInstance("Ed25519");
-            verifier.initVerify(key(publicKey));
+            verifier.initVerify(decodeKey(publicKey));
             verifier.update(message);
             return verifier.verify(signature);
         } catch (GeneralSecurityException e) {
@@ -29,10 +29,10 @@ final class Ed25519 {
         }
     }
 
-    private static PublicKey key(byte[] publicKey) throws GeneralSecurityException {
-        byte[] encoded = new byte[HEADER.length + KEY_BYTES];
-        System.arraycopy(HEADER, 0, encoded, 0, HEADER.length);
-        System.arraycopy(publicKey, 0, encoded, HEADER.length, KEY_BYTES);
+    private static PublicKey decodeKey(byte[] publicKey) throws GeneralSecurityException {
+        byte[] encoded = new byte[X509_PREFIX.length + KEY_BYTES];
+        System.arraycopy(X509_PREFIX, 0, encoded, 0, X509_PREFIX.length);
+        System.arraycopy(publicKey, 0, encoded, X509_PREFIX.length, KEY_BYTES);
         return KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(encoded));
     }
 }

@@ -2,9 +2,9 @@ package io.patchbay.auth.cryptosign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
-import io.patchbay.api.auth.Conversation;
 import io.patchbay.testkit.AuthMethodContract;
 import io.patchbay.testkit.TestPrincipal;
 import io.patchbay.wamp.Dict;
@@ -25,10 +25,10 @@ import java.util.Map;
 
 class CryptosignAuthTest extends AuthMethodContract {
     private static final HexFormat HEX = HexFormat.of();
-    private static final KeyPair KEYS = keys();
-    private static final byte[] PUBLIC = raw(KEYS);
+    private static final KeyPair KEYS = generateKeyPair();
+    private static final byte[] PUBLIC_KEY = rawPublicKey(KEYS);
 
-    private static KeyPair keys() {
+    private static KeyPair generateKeyPair() {
         try {
             return KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
         } catch (GeneralSecurityException e) {
@@ -36,7 +36,7 @@ class CryptosignAuthTest extends AuthMethodContract {
         }
     }
 
-    private static byte[] raw(KeyPair keys) {
+    private static byte[] rawPublicKey(KeyPair keys) {
         byte[] encoded = keys.getPublic().getEncoded();
         return Arrays.copyOfRange(encoded, encoded.length - 32, encoded.length);
     }
@@ -53,12 +53,12 @@ class CryptosignAuthTest extends AuthMethodContract {
 
     @Override
     protected TestPrincipal user() {
-        return TestPrincipal.named("joe").withKeys(raw(keys()), PUBLIC);
+        return TestPrincipal.named("joe").withKeys(rawPublicKey(generateKeyPair()), PUBLIC_KEY);
     }
 
     @Override
     protected Dict hello() {
-        return hello(Map.of("pubkey", HEX.formatHex(PUBLIC)));
+        return hello(Map.of("pubkey", HEX.formatHex(PUBLIC_KEY)));
     }
 
     private static Dict hello(Map<String, Object> extra) {
@@ -66,9 +66,9 @@ class CryptosignAuthTest extends AuthMethodContract {
     }
 
     @Override
-    protected Answer answer(Dict challenge) {
+    protected AuthResponse respond(Dict challenge) {
         byte[] message = HEX.parseHex(challenge.string("challenge", ""));
-        return new Answer(HEX.formatHex(sign(message)) + HEX.formatHex(message), Dict.EMPTY);
+        return new AuthResponse(HEX.formatHex(sign(message)) + HEX.formatHex(message), Dict.EMPTY);
     }
 
     private static byte[] sign(byte[] message) {
@@ -82,7 +82,7 @@ class CryptosignAuthTest extends AuthMethodContract {
         }
     }
 
-    /** Those of the specification; the public keys follow from the private ones that it gives. */
+    /** Test vectors from the specification, with public keys derived from its private keys. */
     @ParameterizedTest
     @CsvSource({
         "1adfc8bfe1d35616e64dffbd900096f23b066f914c8c2ffbb66f6075b96e116d,"
@@ -116,54 +116,55 @@ class CryptosignAuthTest extends AuthMethodContract {
                 + " ee3c7644fd8070532bc1fde3d70d742267da545d8c8f03e63bda63f1ad4214f4d2c4bfdb4eb9526def42deeb7e31602a"
                 + "6ff99eba893e0a4ad4d45892ca75e608d2b75e24a189a7f78ca776ba36fc53f6c3e31c32f251f2c524f0a44202f2902d"
     })
-    void verifiesTheSignaturesOfTheSpecification(
-            String publicKey, String challenge, String channel, String answer) {
+    void verifiesSpecificationTestVectors(
+            String publicKey, String challenge, String channel, String response) {
         byte[] signed =
                 channel == null
                         ? HEX.parseHex(challenge)
-                        : Exchange.either(HEX.parseHex(challenge), HEX.parseHex(channel));
+                        : CryptosignExchange.xor(HEX.parseHex(challenge), HEX.parseHex(channel));
 
-        assertThat(answer).endsWith(HEX.formatHex(signed));
-        byte[] signature = HEX.parseHex(answer, 0, 128);
+        assertThat(response).endsWith(HEX.formatHex(signed));
+        byte[] signature = HEX.parseHex(response, 0, 128);
         assertThat(Ed25519.verify(HEX.parseHex(publicKey), signed, signature)).isTrue();
         signature[5] ^= 1;
         assertThat(Ed25519.verify(HEX.parseHex(publicKey), signed, signature)).isFalse();
     }
 
     @Test
-    void theSignatureAloneIsEnough() {
-        Conversation conversation = begin(user());
-        byte[] message = HEX.parseHex(challenge(conversation).string("challenge", ""));
+    void acceptsSignatureWithoutAppendedMessage() {
+        AuthExchange authExchange = begin(user());
+        byte[] message = HEX.parseHex(challenge(authExchange).string("challenge", ""));
 
         AuthOutcome outcome =
-                outcome(conversation, new Answer(HEX.formatHex(sign(message)), Dict.EMPTY));
+                outcome(authExchange, new AuthResponse(HEX.formatHex(sign(message)), Dict.EMPTY));
 
         assertThat(outcome).isInstanceOf(AuthOutcome.Accepted.class);
     }
 
     @Test
-    void aSignatureOfSomethingElseProvesNothing() {
-        Conversation conversation = begin(user());
-        challenge(conversation);
+    void rejectsSignatureOfAnotherMessage() {
+        AuthExchange authExchange = begin(user());
+        challenge(authExchange);
         byte[] other = new byte[32];
 
         AuthOutcome outcome =
                 outcome(
-                        conversation,
-                        new Answer(HEX.formatHex(sign(other)) + HEX.formatHex(other), Dict.EMPTY));
+                        authExchange,
+                        new AuthResponse(
+                                HEX.formatHex(sign(other)) + HEX.formatHex(other), Dict.EMPTY));
 
-        assertThat(outcome).isEqualTo(new AuthOutcome.Unproven());
+        assertThat(outcome).isEqualTo(new AuthOutcome.Rejected());
     }
 
     @Test
-    void noChallengeIsLikeAnother() {
+    void generatesUniqueChallenges() {
         assertThat(challenge(begin(user())).string("challenge"))
                 .hasSize(64)
                 .isNotEqualTo(challenge(begin(user())).string("challenge"));
     }
 
     @Test
-    void aKeyThatIsNoneIsToldByNameAndValue() {
+    void reportsInvalidPublicKeyOption() {
         for (Object key : new Object[] {"", "abc", "x".repeat(64), 7L, "00".repeat(33)}) {
             assertInvalid(
                     hello(Map.of("pubkey", key)),
@@ -175,47 +176,56 @@ class CryptosignAuthTest extends AuthMethodContract {
     }
 
     @Test
-    void aChannelBindingThatTheConnectionDoesNotHaveIsRefused() {
+    void rejectsUnsupportedChannelBinding() {
         for (String binding : List.of("tls-unique", "", "tls-exporter")) {
             assertInvalid(
-                    hello(Map.of("pubkey", HEX.formatHex(PUBLIC), "channel_binding", binding)),
+                    hello(Map.of("pubkey", HEX.formatHex(PUBLIC_KEY), "channel_binding", binding)),
                     "option 'authextra.channel_binding' is \"" + binding + "\"");
         }
     }
 
     @Test
-    void whoSaysThatThereIsNoChannelBindingIsNotBound() {
+    void treatsNullChannelBindingAsNone() {
         var extra = new HashMap<String, Object>();
-        extra.put("pubkey", HEX.formatHex(PUBLIC));
+        extra.put("pubkey", HEX.formatHex(PUBLIC_KEY));
         extra.put("channel_binding", null);
 
         assertThat(challenge(begin(user(), hello(extra))).asMap()).containsOnlyKeys("challenge");
     }
 
     @Test
-    void whatIsSignedIsBoundToTheChannel() {
+    void acceptsSignatureBoundToChannel() {
         byte[] channel = new byte[32];
         Arrays.fill(channel, (byte) 0x5a);
-        Conversation conversation = overTls(channel);
-        Dict challenge = challenge(conversation);
-        byte[] message = Exchange.either(HEX.parseHex(challenge.string("challenge", "")), channel);
+        AuthExchange authExchange = overTls(channel);
+        Dict challenge = challenge(authExchange);
+        byte[] message =
+                CryptosignExchange.xor(HEX.parseHex(challenge.string("challenge", "")), channel);
 
         assertThat(challenge.string("channel_binding")).isEqualTo("tls-exporter");
-        assertThat(outcome(conversation, new Answer(HEX.formatHex(sign(message)), Dict.EMPTY)))
+        assertThat(
+                        outcome(
+                                authExchange,
+                                new AuthResponse(HEX.formatHex(sign(message)), Dict.EMPTY)))
                 .isInstanceOf(AuthOutcome.Accepted.class);
     }
 
     @Test
-    void whoSignsWithoutTheChannelProvesNothing() {
-        Conversation conversation = overTls(new byte[] {1});
+    void rejectsUnboundSignatureWhenBindingWasRequested() {
+        AuthExchange authExchange = overTls(new byte[] {1});
 
-        assertThat(outcome(conversation, answer(challenge(conversation))))
-                .isEqualTo(new AuthOutcome.Unproven());
+        assertThat(outcome(authExchange, respond(challenge(authExchange))))
+                .isEqualTo(new AuthOutcome.Rejected());
     }
 
-    private Conversation overTls(byte[] channel) {
+    private AuthExchange overTls(byte[] channel) {
         Dict details =
-                hello(Map.of("pubkey", HEX.formatHex(PUBLIC), "channel_binding", "tls-exporter"));
-        return overTls(details, "tls-exporter", Arrays.copyOf(channel, 32));
+                hello(
+                        Map.of(
+                                "pubkey",
+                                HEX.formatHex(PUBLIC_KEY),
+                                "channel_binding",
+                                "tls-exporter"));
+        return beginOverTls(details, "tls-exporter", Arrays.copyOf(channel, 32));
     }
 }

@@ -16,15 +16,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What an operator says of an issuer.
+ * The validated configuration of a JWT issuer.
  *
- * @param jwksUrl where its keys are; empty if it tells itself, by OpenID Connect Discovery
- * @param insecure whether that may be http beyond this machine
- * @param audiences one of which a token must be for
- * @param rolesClaim a path, its steps parted by points; empty for none
- * @param rolesMap roles by what the claim says; empty for the same
- * @param keysLifetimeS how long keys are kept
- * @param keysPauseS how long it is waited before they are fetched again
+ * @param jwksUrl the JWKS URL; empty to use OpenID Connect Discovery
+ * @param insecure whether plain HTTP is allowed for non-loopback hosts
+ * @param audiences the accepted audiences; a token must name at least one
+ * @param rolesClaim the dot-separated path of the roles claim; empty for none
+ * @param rolesMap roles by claim value; empty to use the claim values as roles
+ * @param jwksCacheTtlS the time to live of the JWKS cache, in seconds
+ * @param jwksRateLimitS the rate limit interval for JWKS fetches, in seconds
  */
 record IssuerSettings(
         String issuer,
@@ -37,109 +37,115 @@ record IssuerSettings(
         String rolesClaim,
         Map<String, String> rolesMap,
         int clockSkewS,
-        int keysLifetimeS,
-        int keysPauseS,
+        int jwksCacheTtlS,
+        int jwksRateLimitS,
         int fetchTimeoutMs) {
-    /** None with a shared secret: whoever could check such a token could also make one. */
-    private static final List<String> SIGNATURES =
+    /** Asymmetric algorithms only: with a shared secret, any verifier could also forge tokens. */
+    private static final List<String> SUPPORTED_ALGORITHMS =
             List.of(
                     "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512",
                     "EdDSA", "Ed25519");
 
-    private static final int LONGEST_S = 86_400;
-    private static final int LONGEST_MS = 60_000;
+    private static final int MAX_DURATION_S = 86_400;
+    private static final int MAX_TIMEOUT_MS = 60_000;
 
     /**
-     * Reads them.
+     * Parses and validates the settings.
      *
-     * @throws io.patchbay.api.config.InvalidSetting if something is not as expected
+     * @throws io.patchbay.api.config.InvalidSettingException if a value is invalid
      */
     static IssuerSettings of(Settings settings) {
         return new IssuerSettings(
-                given(settings, "issuer", "what its tokens have as iss"),
+                requiredString(settings, "issuer", "the value of the iss claim"),
                 url(settings),
-                settings.flag("jwks.insecure"),
-                several(settings, "audience", "what its tokens have as aud"),
+                settings.getBoolean("jwks.insecure"),
+                requiredSet(settings, "audience", "one or more values of the aud claim"),
                 realms(settings),
                 algorithms(settings),
-                given(settings, "authid.claim", "the name of a claim"),
-                settings.text("roles.claim"),
+                requiredString(settings, "authid.claim", "the name of a claim"),
+                settings.getString("roles.claim"),
                 rolesMap(settings),
-                settings.integer("clock.skew.s", 0, 600),
-                settings.integer("keys.lifetime.s", 1, LONGEST_S),
-                pause(settings),
-                settings.integer("fetch.timeout.ms", 1, LONGEST_MS));
+                settings.getInt("clock.skew.s", 0, 600),
+                settings.getInt("keys.lifetime.s", 1, MAX_DURATION_S),
+                rateLimitInterval(settings),
+                settings.getInt("fetch.timeout.ms", 1, MAX_TIMEOUT_MS));
     }
 
-    private static int pause(Settings settings) {
-        int pauseS = settings.integer("keys.pause.s", 1, LONGEST_S);
-        if (pauseS >= settings.integer("keys.lifetime.s", 1, LONGEST_S)) {
+    private static int rateLimitInterval(Settings settings) {
+        int intervalS = settings.getInt("keys.pause.s", 1, MAX_DURATION_S);
+        if (intervalS >= settings.getInt("keys.lifetime.s", 1, MAX_DURATION_S)) {
             throw settings.invalid("keys.pause.s", "less than keys.lifetime.s");
         }
-        return pauseS;
+        return intervalS;
     }
 
-    private static String given(Settings settings, String key, String expected) {
-        if (settings.text(key).isEmpty()) {
+    private static String requiredString(Settings settings, String key, String expected) {
+        if (settings.getString(key).isEmpty()) {
             throw settings.invalid(key, expected);
         }
-        return settings.text(key);
+        return settings.getString(key);
     }
 
-    private static Set<String> several(Settings settings, String key, String expected) {
-        var several = new LinkedHashSet<>(settings.list(key));
-        if (several.isEmpty()) {
+    private static Set<String> requiredSet(Settings settings, String key, String expected) {
+        var values = new LinkedHashSet<>(settings.getStringList(key));
+        if (values.isEmpty()) {
             throw settings.invalid(key, expected);
         }
-        return several;
+        return values;
     }
 
     private static Set<String> realms(Settings settings) {
-        return several(settings, "realms", "URIs of realms").stream()
+        return requiredSet(settings, "realms", "one or more realm URIs").stream()
                 .map(realm -> realm.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
     private static Set<String> algorithms(Settings settings) {
-        String expected = "some of " + String.join(", ", SIGNATURES);
-        Set<String> algorithms = several(settings, "algorithms", expected);
-        if (!SIGNATURES.containsAll(algorithms)) {
+        String expected = "one or more of " + String.join(", ", SUPPORTED_ALGORITHMS);
+        Set<String> algorithms = requiredSet(settings, "algorithms", expected);
+        if (!SUPPORTED_ALGORITHMS.containsAll(algorithms)) {
             throw settings.invalid("algorithms", expected);
         }
         return algorithms;
     }
 
-    /** Without one the issuer is asked, by a URL that follows from its name. */
+    /** Validates {@code jwks.url} or, if it is empty, the issuer URL used for discovery. */
     private static String url(Settings settings) {
-        String text = settings.text("jwks.url");
+        String text = settings.getString("jwks.url");
         String key = text.isEmpty() ? "issuer" : "jwks.url";
-        if (!isSafe(settings.text(key), settings.flag("jwks.insecure"))) {
+        if (!isAllowedUrl(settings.getString(key), settings.getBoolean("jwks.insecure"))) {
             throw settings.invalid(
                     key,
-                    "an https URL; http only on this machine, or with jwks.insecure = true"
-                            + (text.isEmpty() ? "; or jwks.url" : ""));
+                    "an https URL (http requires a loopback host or jwks.insecure = true)"
+                            + (text.isEmpty() ? ", unless jwks.url is set" : ""));
         }
         return text;
     }
 
-    private static boolean isSafe(String text, boolean insecure) {
+    private static boolean isAllowedUrl(String text, boolean insecure) {
         try {
             URL url = URI.create(text).toURL();
             return url.getProtocol().equals("https")
-                    || (url.getProtocol().equals("http") && (insecure || isHere(url)));
+                    || (url.getProtocol().equals("http") && (insecure || isLoopback(url)));
         } catch (IllegalArgumentException | MalformedURLException e) {
             return false;
         }
     }
 
-    /** Whether the issuer may say that its keys are there: not less safe than it is itself. */
-    boolean isSafe(String keysUrl) {
-        return isSafe(keysUrl, insecure)
-                && (keysUrl.startsWith("https:") || issuer.startsWith("http:"));
+    /**
+     * Returns whether a discovered JWKS URL is allowed. It must be at least as secure as the issuer
+     * URL.
+     */
+    boolean allowsJwksUrl(String discoveredUrl) {
+        return isAllowedUrl(discoveredUrl, insecure)
+                && (discoveredUrl.startsWith("https:") || issuer.startsWith("http:"));
     }
 
-    /** Only what is written as an address: who answers for a name may change. */
-    private static boolean isHere(URL url) {
+    /**
+     * Accepts only {@code localhost} and literal loopback addresses, because DNS results may
+     * change.
+     */
+    private static boolean isLoopback(URL url) {
         String host = url.getHost();
         if (host.equals("localhost")) {
             return true;
@@ -154,12 +160,12 @@ record IssuerSettings(
 
     private static Map<String, String> rolesMap(Settings settings) {
         var map = new HashMap<String, String>();
-        for (String pair : settings.list("roles.map")) {
-            int sign = pair.indexOf('=');
-            if (sign < 1 || sign == pair.length() - 1) {
+        for (String pair : settings.getStringList("roles.map")) {
+            int separator = pair.indexOf('=');
+            if (separator < 1 || separator == pair.length() - 1) {
                 throw settings.invalid("roles.map", "pairs such as admins=ops,users=staff");
             }
-            map.put(pair.substring(0, sign).trim(), pair.substring(sign + 1).trim());
+            map.put(pair.substring(0, separator).trim(), pair.substring(separator + 1).trim());
         }
         return Map.copyOf(map);
     }

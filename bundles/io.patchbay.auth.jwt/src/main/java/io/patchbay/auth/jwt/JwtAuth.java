@@ -1,10 +1,10 @@
 package io.patchbay.auth.jwt;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.auth.Conversation;
-import io.patchbay.api.auth.Question;
+import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.auth.WampAuthMethod;
 
 import org.osgi.service.component.annotations.Component;
@@ -18,50 +18,57 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The client sends a token that somebody else has given to it, whom the realm trusts. */
+/**
+ * The {@code jwt} authentication method, in which the client presents a token from an external
+ * issuer that the realm trusts.
+ */
 @Component(immediate = true)
 @WampAuthMethod(method = JwtAuth.NAME)
 public final class JwtAuth implements AuthMethod {
     static final String NAME = "jwt";
 
-    /** What is signed with keys of any sensible size is shorter. */
-    private static final int LONGEST = 16 << 10;
+    /** Sufficient for tokens signed with keys of any reasonable size. */
+    private static final int MAX_TOKEN_LENGTH = 16 << 10;
 
-    private final List<Issuer> issuers = new CopyOnWriteArrayList<>();
+    private final List<JwtIssuer> issuers = new CopyOnWriteArrayList<>();
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addIssuer(Issuer issuer) {
+    void addIssuer(JwtIssuer issuer) {
         issuers.add(issuer);
     }
 
-    void removeIssuer(Issuer issuer) {
+    void removeIssuer(JwtIssuer issuer) {
         issuers.remove(issuer);
     }
 
     @Override
-    public Conversation begin(AuthRequest request) {
-        return new Question(token -> judge(request, token));
+    public AuthExchange begin(AuthRequest request) {
+        return new PlainSecretExchange(token -> verify(request, token));
     }
 
-    private CompletionStage<AuthOutcome> judge(AuthRequest request, String token) {
-        return issuer(request, token)
-                .map(issuer -> issuer.holder(token))
+    private CompletionStage<AuthOutcome> verify(AuthRequest request, String token) {
+        return findIssuer(request, token)
+                .map(issuer -> issuer.verify(token))
                 .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()))
                 .thenApply(
-                        holder ->
+                        subject ->
                                 AuthOutcome.of(
-                                        holder.filter(found -> found.isWhoItSays(request))
-                                                .map(Holder::identity)));
+                                        subject.filter(found -> found.matchesAuthid(request))
+                                                .map(JwtSubject::identity)));
     }
 
-    /** The one that the token names, which is not proven by that. */
-    private Optional<Issuer> issuer(AuthRequest request, String token) {
-        List<Issuer> trusted =
+    /** Finds the trusted issuer named by the token's unverified {@code iss} claim. */
+    private Optional<JwtIssuer> findIssuer(AuthRequest request, String token) {
+        List<JwtIssuer> trusted =
                 issuers.stream().filter(issuer -> issuer.isTrustedBy(request.realm())).toList();
-        if (trusted.isEmpty() || token.length() > LONGEST) {
+        if (trusted.isEmpty() || token.length() > MAX_TOKEN_LENGTH) {
             return Optional.empty();
         }
-        return TokenVerifier.issuer(token)
-                .flatMap(name -> trusted.stream().filter(each -> each.isNamed(name)).findFirst());
+        return TokenVerifier.unverifiedIssuer(token)
+                .flatMap(
+                        name ->
+                                trusted.stream()
+                                        .filter(candidate -> candidate.isNamed(name))
+                                        .findFirst());
     }
 }

@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URL;
 
-/** Fetches keys from where the operator says, and from nowhere that answers from there point to. */
+/** An HTTP retriever for keys and discovery documents that does not follow redirects. */
 final class KeyRetriever extends DefaultResourceRetriever {
-    private static final int LARGEST_BYTES = 256 << 10;
+    private static final int MAX_RESPONSE_BYTES = 256 << 10;
 
     KeyRetriever(int timeoutMs) {
-        super(timeoutMs, timeoutMs, LARGEST_BYTES);
+        super(timeoutMs, timeoutMs, MAX_RESPONSE_BYTES);
     }
 
     @Override

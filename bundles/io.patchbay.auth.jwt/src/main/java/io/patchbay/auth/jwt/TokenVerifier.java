@@ -17,7 +17,7 @@ import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 
@@ -40,15 +40,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Verifies tokens of one issuer with the keys that it publishes. They are fetched when a token
- * comes that they are needed for, kept for a while, and fetched again for a key that is not among
- * them, but not more than twice in a while: clients choose what key they name. Any thread; blocks
- * while keys are fetched.
+ * Verifies the tokens of one issuer against its JWKS. Keys are fetched on demand, cached, and
+ * fetched again for an unknown key ID. Because clients choose the key ID, fetches are limited to
+ * two per interval. Thread-safe; blocks while fetching keys.
  */
 final class TokenVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(TokenVerifier.class);
-    private static final int LONGEST_AUTHID = 254;
-    private static final int MOST_ROLES = 100;
+    private static final int MAX_AUTHID_LENGTH = 254;
+    private static final int MAX_ROLES = 100;
 
     private final IssuerSettings settings;
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
@@ -60,8 +59,9 @@ final class TokenVerifier {
         processor.setJWSTypeVerifier(
                 new DefaultJOSEObjectTypeVerifier<>(
                         JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
-        processor.setJWSKeySelector(new VerificationKeys(algorithms, keys(settings)));
-        processor.setJWSVerifierFactory(EdwardsVerifier.factory());
+        processor.setJWSKeySelector(
+                new VerificationKeySelector(algorithms, cachingKeySource(settings)));
+        processor.setJWSVerifierFactory(Ed25519Verifier.factory());
         var claims =
                 new DefaultJWTClaimsVerifier<>(
                         settings.audiences(),
@@ -72,29 +72,29 @@ final class TokenVerifier {
         processor.setJWTClaimsSetVerifier(claims);
     }
 
-    private static JWKSource<SecurityContext> keys(IssuerSettings settings) {
-        return JWKSourceBuilder.create(published(settings))
+    private static JWKSource<SecurityContext> cachingKeySource(IssuerSettings settings) {
+        return JWKSourceBuilder.create(jwksSource(settings))
                 .cache(
-                        TimeUnit.SECONDS.toMillis(settings.keysLifetimeS()),
+                        TimeUnit.SECONDS.toMillis(settings.jwksCacheTtlS()),
                         settings.fetchTimeoutMs())
                 .refreshAheadCache(false)
-                .rateLimited(TimeUnit.SECONDS.toMillis(settings.keysPauseS()))
+                .rateLimited(TimeUnit.SECONDS.toMillis(settings.jwksRateLimitS()))
                 .build();
     }
 
-    private static JWKSetSource<SecurityContext> published(IssuerSettings settings) {
+    private static JWKSetSource<SecurityContext> jwksSource(IssuerSettings settings) {
         var retriever = new KeyRetriever(settings.fetchTimeoutMs());
         try {
             return settings.jwksUrl().isEmpty()
-                    ? new DiscoveredKeys(settings, retriever)
+                    ? new DiscoveryJwksSource(settings, retriever)
                     : new URLBasedJWKSetSource<>(URI.create(settings.jwksUrl()).toURL(), retriever);
         } catch (MalformedURLException e) {
-            throw new IllegalStateException(e); // it was read before
+            throw new IllegalStateException(e); // already validated
         }
     }
 
-    /** Who the token says has issued it. */
-    static Optional<String> issuer(String token) {
+    /** Returns the token's {@code iss} claim without verifying the token. */
+    static Optional<String> unverifiedIssuer(String token) {
         try {
             return Optional.ofNullable(SignedJWT.parse(token).getJWTClaimsSet().getIssuer());
         } catch (ParseException e) {
@@ -103,65 +103,69 @@ final class TokenVerifier {
     }
 
     /**
-     * Whom the token speaks of; empty if it proves nothing.
+     * Verifies a token and returns its subject, or empty if the token is invalid.
      *
-     * @throws WampFailure if the keys cannot be had
+     * @throws WampException if the keys cannot be fetched
      */
-    Optional<Holder> holder(String token) {
+    Optional<JwtSubject> verify(String token) {
         try {
-            return holder(processor.process(token, null));
+            return verify(processor.process(token, null));
         } catch (RateLimitReachedException e) {
-            return Optional
-                    .empty(); // no key of that name the last time, and it is too early to ask
+            return Optional.empty(); // unknown key ID; refetch is rate-limited
         } catch (KeySourceException e) {
-            LOG.warn("The keys of {} could not be fetched: {}", settings.issuer(), e.getMessage());
-            throw new WampFailure(WampError.UNAVAILABLE, Payload.EMPTY);
+            LOG.warn(
+                    "Failed to fetch the JWKS of issuer {}: {}", settings.issuer(), e.getMessage());
+            throw new WampException(WampError.UNAVAILABLE, Payload.EMPTY);
         } catch (ParseException | BadJOSEException | JOSEException e) {
-            LOG.debug("A token of {} is refused: {}", settings.issuer(), e.getMessage());
+            LOG.debug("Rejected a JWT from issuer {}: {}", settings.issuer(), e.getMessage());
             return Optional.empty();
         }
     }
 
-    private Optional<Holder> holder(JWTClaimsSet claims) {
+    private Optional<JwtSubject> verify(JWTClaimsSet claims) {
         if (!(claims.getClaim(settings.authidClaim()) instanceof String authid)
                 || authid.isEmpty()
-                || authid.length() > LONGEST_AUTHID) {
+                || authid.length() > MAX_AUTHID_LENGTH) {
             return Optional.empty();
         }
         if (settings.rolesClaim().isEmpty()) {
-            return Optional.of(new Holder(authid, List.of()));
+            return Optional.of(new JwtSubject(authid, List.of()));
         }
         List<String> roles = roles(claims);
-        return roles.isEmpty() ? Optional.empty() : Optional.of(new Holder(authid, roles));
+        return roles.isEmpty() ? Optional.empty() : Optional.of(new JwtSubject(authid, roles));
     }
 
     private List<String> roles(JWTClaimsSet claims) {
-        return listed(at(claims.getClaims(), settings.rolesClaim())).stream()
-                .map(said -> settings.rolesMap().isEmpty() ? said : settings.rolesMap().get(said))
+        return toStringList(claimAt(claims.getClaims(), settings.rolesClaim())).stream()
+                .map(
+                        value ->
+                                settings.rolesMap().isEmpty()
+                                        ? value
+                                        : settings.rolesMap().get(value))
                 .filter(Objects::nonNull)
                 .map(role -> role.toLowerCase(Locale.ROOT))
                 .distinct()
-                .limit(MOST_ROLES)
+                .limit(MAX_ROLES)
                 .toList();
     }
 
-    /** What is there under that name, or else step by step under the parts of it. */
-    private static @Nullable Object at(Map<?, ?> claims, String path) {
+    /** Looks up a claim by its literal name, falling back to a dot-separated path. */
+    private static @Nullable Object claimAt(Map<?, ?> claims, String path) {
         if (claims.containsKey(path)) {
             return claims.get(path);
         }
-        int point = path.indexOf('.');
-        return point > 0 && claims.get(path.substring(0, point)) instanceof Map<?, ?> inner
-                ? at(inner, path.substring(point + 1))
+        int dot = path.indexOf('.');
+        return dot > 0 && claims.get(path.substring(0, dot)) instanceof Map<?, ?> inner
+                ? claimAt(inner, path.substring(dot + 1))
                 : null;
     }
 
-    /** The strings of a list, or of a text that parts them by spaces. */
-    private static List<String> listed(@Nullable Object value) {
+    /** Returns the non-empty strings in a collection or a space-separated string. */
+    private static List<String> toStringList(@Nullable Object value) {
         return switch (value) {
             case String text -> Arrays.stream(text.split(" ")).filter(s -> !s.isEmpty()).toList();
-            case Collection<?> many ->
-                    many.stream()
+            case Collection<?> values ->
+                    values.stream()
                             .filter(String.class::isInstance)
                             .map(String.class::cast)
                             .filter(s -> !s.isEmpty())

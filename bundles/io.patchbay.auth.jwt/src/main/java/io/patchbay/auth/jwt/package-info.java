@@ -1,5 +1,5 @@
 /**
- * Tokens of other issuers.
+ * Authentication with JSON Web Tokens from external issuers.
  *
  * <p>Private to its bundle.
  */

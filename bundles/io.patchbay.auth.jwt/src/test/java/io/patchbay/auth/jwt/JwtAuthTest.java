@@ -21,12 +21,12 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.auth.Conversation;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.session.WampException;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testkit.TestPrincipal;
 import io.patchbay.wamp.Dict;
@@ -60,7 +60,7 @@ class JwtAuthTest {
     private static final ECKey EC = ec("e1");
 
     private final JwtAuth method = new JwtAuth();
-    private KeyServer server;
+    private JwksServer server;
 
     private static RSAKey rsa(String kid) {
         try {
@@ -80,7 +80,7 @@ class JwtAuthTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = new KeyServer();
+        server = new JwksServer();
         server.publish(RSA, EC);
     }
 
@@ -89,16 +89,16 @@ class JwtAuthTest {
         server.close();
     }
 
-    private Issuer issuer(String... more) {
+    private JwtIssuer addIssuer(String... overrides) {
         var properties = new HashMap<String, Object>();
         properties.put("issuer", "https://id.example.com");
         properties.put("jwks.url", server.url());
         properties.put("audience", "router, other");
         properties.put("realms", "realm1,Realm2");
-        for (int i = 0; i < more.length; i += 2) {
-            properties.put(more[i], more[i + 1]);
+        for (int i = 0; i < overrides.length; i += 2) {
+            properties.put(overrides[i], overrides[i + 1]);
         }
-        var issuer = new Issuer(properties);
+        var issuer = new JwtIssuer(properties);
         method.addIssuer(issuer);
         return issuer;
     }
@@ -143,11 +143,11 @@ class JwtAuthTest {
     }
 
     private AuthOutcome outcome(String token, String realm, Dict details) {
-        return answer(token, realm, details).join();
+        return authenticate(token, realm, details).join();
     }
 
-    private CompletableFuture<AuthOutcome> answer(String token, String realm, Dict details) {
-        Conversation conversation =
+    private CompletableFuture<AuthOutcome> authenticate(String token, String realm, Dict details) {
+        AuthExchange authExchange =
                 method.begin(
                         new AuthRequest(
                                 Uri.of(realm),
@@ -155,25 +155,25 @@ class JwtAuthTest {
                                 details,
                                 TestClient.local(),
                                 TestPrincipal.named("joe")));
-        AuthOutcome challenge = conversation.start().toCompletableFuture().join();
+        AuthOutcome challenge = authExchange.start().toCompletableFuture().join();
         assertThat(challenge).isEqualTo(new AuthOutcome.Challenge(Dict.EMPTY));
-        return conversation.answer(token, Dict.EMPTY).toCompletableFuture();
+        return authExchange.authenticate(token, Dict.EMPTY).toCompletableFuture();
     }
 
-    private Identity identity(AuthOutcome outcome) {
+    private Identity assertAccepted(AuthOutcome outcome) {
         assertThat(outcome).isInstanceOf(AuthOutcome.Accepted.class);
         return ((AuthOutcome.Accepted) outcome).identity();
     }
 
-    private void assertUnproven(String token) {
-        assertThat(outcome(token)).isEqualTo(new AuthOutcome.Unproven());
+    private void assertRejected(String token) {
+        assertThat(outcome(token)).isEqualTo(new AuthOutcome.Rejected());
     }
 
     @Test
-    void aTokenLetsInTheUserThatItSpeaksOf() {
-        issuer();
+    void acceptsTokenSubjectAsRealmUser() {
+        addIssuer();
 
-        Identity joe = identity(outcome(signed(claims())));
+        Identity joe = assertAccepted(outcome(signed(claims())));
 
         assertThat(joe.authid()).isEqualTo("joe");
         assertThat(joe.authmethod()).isEqualTo("jwt");
@@ -182,100 +182,101 @@ class JwtAuthTest {
     }
 
     @Test
-    void whoDoesNotSayWhoItIsIsWhomTheTokenSpeaksOf() {
-        issuer();
+    void usesTokenSubjectWhenAuthidIsMissing() {
+        addIssuer();
 
-        Identity kim = identity(outcome(signed(claims().subject("kim")), "realm2", Dict.EMPTY));
+        Identity kim =
+                assertAccepted(outcome(signed(claims().subject("kim")), "realm2", Dict.EMPTY));
 
         assertThat(kim.authid()).isEqualTo("kim");
     }
 
     @Test
-    void aTokenOfSomebodyElseProvesNothing() {
-        issuer();
+    void rejectsTokenOfAnotherSubject() {
+        addIssuer();
 
-        assertUnproven(signed(claims().subject("kim")));
+        assertRejected(signed(claims().subject("kim")));
     }
 
     @Test
-    void aRealmThatDoesNotTrustTheIssuerLetsNobodyIn() {
-        issuer();
+    void rejectsIssuerNotTrustedByRealm() {
+        addIssuer();
 
         assertThat(outcome(signed(claims()), "realm3", Dict.of("authid", "joe")))
-                .isEqualTo(new AuthOutcome.Unproven());
+                .isEqualTo(new AuthOutcome.Rejected());
     }
 
     @Test
-    void anIssuerThatIsGoneIsNotTrustedAnyMore() {
-        Issuer issuer = issuer();
+    void rejectsRemovedIssuer() {
+        JwtIssuer issuer = addIssuer();
 
         method.removeIssuer(issuer);
 
-        assertUnproven(signed(claims()));
+        assertRejected(signed(claims()));
     }
 
     @Test
-    void whatAnotherHasIssuedOrForSomebodyElseOrOutOfTimeProvesNothing() {
-        issuer("clock.skew.s", "30");
+    void rejectsInvalidIssuerAudienceLifetimeOrSubject() {
+        addIssuer("clock.skew.s", "30");
         Instant now = Instant.now();
 
-        assertUnproven(signed(claims().issuer("https://id.example.org")));
-        assertUnproven(signed(claims().issuer(null)));
-        assertUnproven(signed(claims().audience("another")));
-        assertUnproven(signed(claims().audience((String) null)));
-        assertUnproven(signed(claims().expirationTime(Date.from(now.minusSeconds(60)))));
-        assertUnproven(signed(claims().expirationTime(null)));
-        assertUnproven(signed(claims().notBeforeTime(Date.from(now.plusSeconds(120)))));
-        assertUnproven(signed(claims().subject(null)));
-        assertUnproven(signed(claims().subject("")));
-        assertUnproven(signed(claims().subject("x".repeat(255))));
+        assertRejected(signed(claims().issuer("https://id.example.org")));
+        assertRejected(signed(claims().issuer(null)));
+        assertRejected(signed(claims().audience("another")));
+        assertRejected(signed(claims().audience((String) null)));
+        assertRejected(signed(claims().expirationTime(Date.from(now.minusSeconds(60)))));
+        assertRejected(signed(claims().expirationTime(null)));
+        assertRejected(signed(claims().notBeforeTime(Date.from(now.plusSeconds(120)))));
+        assertRejected(signed(claims().subject(null)));
+        assertRejected(signed(claims().subject("")));
+        assertRejected(signed(claims().subject("x".repeat(255))));
     }
 
     @Test
-    void clocksMayDifferALittle() {
-        issuer("clock.skew.s", "300");
+    void toleratesConfiguredClockSkew() {
+        addIssuer("clock.skew.s", "300");
         Instant now = Instant.now();
 
-        identity(outcome(signed(claims().expirationTime(Date.from(now.minusSeconds(60))))));
-        identity(outcome(signed(claims().notBeforeTime(Date.from(now.plusSeconds(60))))));
+        assertAccepted(outcome(signed(claims().expirationTime(Date.from(now.minusSeconds(60))))));
+        assertAccepted(outcome(signed(claims().notBeforeTime(Date.from(now.plusSeconds(60))))));
     }
 
     @Test
-    void onlyTheAlgorithmsThatWereSaidAreTaken() throws JOSEException {
-        issuer("algorithms", "RS256");
+    void acceptsOnlyConfiguredAlgorithms() throws JOSEException {
+        addIssuer("algorithms", "RS256");
 
-        assertUnproven(signed(claims()));
-        assertUnproven(signed(claims(), JWSAlgorithm.RS512, "r1", new RSASSASigner(RSA)));
-        identity(outcome(signed(claims(), JWSAlgorithm.RS256, "r1", new RSASSASigner(RSA))));
+        assertRejected(signed(claims()));
+        assertRejected(signed(claims(), JWSAlgorithm.RS512, "r1", new RSASSASigner(RSA)));
+        assertAccepted(outcome(signed(claims(), JWSAlgorithm.RS256, "r1", new RSASSASigner(RSA))));
     }
 
     @Test
-    void aTokenWithoutASignatureOrByASharedSecretProvesNothing() throws JOSEException {
-        issuer();
-        byte[] known = RSA.toRSAPublicKey().getEncoded();
+    void rejectsUnsignedAndHmacTokens() throws JOSEException {
+        addIssuer();
+        byte[] publicKey = RSA.toRSAPublicKey().getEncoded();
 
-        assertUnproven(new PlainJWT(claims().build()).serialize());
-        assertUnproven(signed(claims(), JWSAlgorithm.HS256, "r1", new MACSigner(known)));
+        assertRejected(new PlainJWT(claims().build()).serialize());
+        assertRejected(signed(claims(), JWSAlgorithm.HS256, "r1", new MACSigner(publicKey)));
     }
 
     @Test
-    void aTokenByAnotherKeyOfTheSameNameProvesNothing() {
-        issuer();
+    void rejectsDifferentKeyWithSameKeyId() {
+        addIssuer();
 
-        assertUnproven(signed(claims(), JWSAlgorithm.ES256, "e1", signer(ec("e1"))));
+        assertRejected(signed(claims(), JWSAlgorithm.ES256, "e1", signer(ec("e1"))));
     }
 
     @Test
-    void aTokenOfAnotherKindProvesNothing() {
-        issuer();
+    void rejectsUnsupportedTokenType() {
+        addIssuer();
         var header = new JWSHeader.Builder(JWSAlgorithm.ES256).keyID("e1");
 
-        assertUnproven(
+        assertRejected(
                 signed(
                         claims(),
                         header.type(new JOSEObjectType("logout+jwt")).build(),
                         signer(EC)));
-        identity(
+        assertAccepted(
                 outcome(
                         signed(
                                 claims(),
@@ -286,26 +287,26 @@ class JwtAuthTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", ".", "..", "a.b.c", "e30.e30.", "eyJhbGciOiJFUzI1NiJ9.e30.AAAA", "ÿ"})
-    void whatIsNoTokenProvesNothing(String token) {
-        issuer();
+    void rejectsMalformedTokenWithoutFetchingKeys(String token) {
+        addIssuer();
 
-        assertUnproven(token);
+        assertRejected(token);
         assertThat(server.fetches()).isZero();
     }
 
     @Test
-    void aTokenThatIsFarTooLongIsNotLookedAt() {
-        issuer();
+    void rejectsOversizedToken() {
+        addIssuer();
 
-        assertUnproven(signed(claims().claim("much", "x".repeat(20_000))));
+        assertRejected(signed(claims().claim("much", "x".repeat(20_000))));
     }
 
     @Test
-    void rolesComeFromAClaimByTheirNamesHere() {
-        issuer("roles.claim", "realm_access.roles", "roles.map", "admins = Ops, users=staff");
+    void mapsNestedClaimToRoles() {
+        addIssuer("roles.claim", "realm_access.roles", "roles.map", "admins = Ops, users=staff");
 
         Identity joe =
-                identity(
+                assertAccepted(
                         outcome(
                                 signed(
                                         claims().claim(
@@ -322,31 +323,32 @@ class JwtAuthTest {
     }
 
     @Test
-    void rolesMayBePartedBySpaces() {
-        issuer("roles.claim", "https://example.com/scope");
+    void acceptsSpaceSeparatedRoles() {
+        addIssuer("roles.claim", "https://example.com/scope");
 
         Identity joe =
-                identity(outcome(signed(claims().claim("https://example.com/scope", "a  B"))));
+                assertAccepted(
+                        outcome(signed(claims().claim("https://example.com/scope", "a  B"))));
 
         assertThat(joe.roles()).containsExactly("a", "b");
     }
 
     @Test
-    void whoHasNoRoleThoughRolesAreAskedForDoesNotComeIn() {
-        issuer("roles.claim", "roles", "roles.map", "admins=ops");
+    void rejectsTokenWithoutRolesWhenRolesClaimIsConfigured() {
+        addIssuer("roles.claim", "roles", "roles.map", "admins=ops");
 
-        assertUnproven(signed(claims()));
-        assertUnproven(signed(claims().claim("roles", List.of())));
-        assertUnproven(signed(claims().claim("roles", List.of("users"))));
-        assertUnproven(signed(claims().claim("roles", 7)));
+        assertRejected(signed(claims()));
+        assertRejected(signed(claims().claim("roles", List.of())));
+        assertRejected(signed(claims().claim("roles", List.of("users"))));
+        assertRejected(signed(claims().claim("roles", 7)));
     }
 
     @Test
-    void theUserMayBeNamedByAnotherClaim() {
-        issuer("authid.claim", "preferred_username");
+    void readsAuthidFromConfiguredClaim() {
+        addIssuer("authid.claim", "preferred_username");
 
         assertThat(
-                        identity(
+                        assertAccepted(
                                         outcome(
                                                 signed(
                                                         claims().subject("4711")
@@ -358,74 +360,74 @@ class JwtAuthTest {
     }
 
     @Test
-    void keysAreFetchedWhenATokenComesAndThenKept() {
-        issuer();
+    void fetchesKeysLazilyAndCachesThem() {
+        addIssuer();
         assertThat(server.fetches()).isZero();
 
         for (int i = 0; i < 5; i++) {
-            identity(outcome(signed(claims())));
+            assertAccepted(outcome(signed(claims())));
         }
 
         assertThat(server.fetches()).isOne();
     }
 
     @Test
-    void aNewKeyIsFetchedWhenATokenNamesIt() {
-        issuer();
-        identity(outcome(signed(claims())));
+    void refetchesKeysForUnknownKeyId() {
+        addIssuer();
+        assertAccepted(outcome(signed(claims())));
         ECKey next = ec("e2");
 
         server.publish(EC, next);
 
-        identity(outcome(signed(claims(), JWSAlgorithm.ES256, "e2", signer(next))));
+        assertAccepted(outcome(signed(claims(), JWSAlgorithm.ES256, "e2", signer(next))));
         assertThat(server.fetches()).isEqualTo(2);
     }
 
     @Test
-    void keysThatNobodyHasAreNotLookedForAgainAndAgain() {
-        issuer("keys.pause.s", "3600", "keys.lifetime.s", "7200");
+    void rateLimitsFetchesForUnknownKeyIds() {
+        addIssuer("keys.pause.s", "3600", "keys.lifetime.s", "7200");
         for (int i = 0; i < 20; i++) {
-            assertUnproven(signed(claims(), JWSAlgorithm.ES256, "none" + i, signer(ec("x"))));
+            assertRejected(signed(claims(), JWSAlgorithm.ES256, "none" + i, signer(ec("x"))));
         }
 
         assertThat(server.fetches()).isLessThanOrEqualTo(2);
-        identity(outcome(signed(claims())));
+        assertAccepted(outcome(signed(claims())));
     }
 
     @Test
-    void nobodyComesInWhileTheKeysCannotBeHad() {
-        issuer();
+    void failsAsUnavailableWhenKeysCannotBeFetched() {
+        addIssuer();
         server.close();
 
-        CompletableFuture<AuthOutcome> answer =
-                answer(signed(claims()), "realm1", Dict.of("authid", "joe"));
+        CompletableFuture<AuthOutcome> result =
+                authenticate(signed(claims()), "realm1", Dict.of("authid", "joe"));
 
-        assertThat(answer)
+        assertThat(result)
                 .failsWithin(Duration.ofMinutes(1))
                 .withThrowableThat()
                 .havingRootCause()
                 .isInstanceOfSatisfying(
-                        WampFailure.class,
+                        WampException.class,
                         failure -> assertThat(failure.error()).isEqualTo(WampError.UNAVAILABLE));
     }
 
     @Test
-    void keysAreNotFetchedFromWhereTheIssuersServerPointsTo() {
-        issuer();
+    void doesNotFollowJwksRedirects() {
+        addIssuer();
         server.redirect();
 
-        CompletableFuture<AuthOutcome> answer =
-                answer(signed(claims()), "realm1", Dict.of("authid", "joe"));
+        CompletableFuture<AuthOutcome> result =
+                authenticate(signed(claims()), "realm1", Dict.of("authid", "joe"));
 
-        assertThat(answer.handle((outcome, failure) -> failure).join())
+        assertThat(result.handle((outcome, failure) -> failure).join())
                 .isInstanceOf(CompletionException.class);
         assertThat(server.fetches()).isOne();
     }
 
     @Test
-    void anotherConfigurationIsInForceAtOnce() {
-        Issuer issuer = issuer();
-        identity(outcome(signed(claims())));
+    void appliesConfigurationChangeImmediately() {
+        JwtIssuer issuer = addIssuer();
+        assertAccepted(outcome(signed(claims())));
 
         issuer.modified(
                 Map.of(
@@ -434,7 +436,7 @@ class JwtAuthTest {
                         "audience", "nobody",
                         "realms", "realm1"));
 
-        assertUnproven(signed(claims()));
+        assertRejected(signed(claims()));
     }
 
     @ParameterizedTest
@@ -458,8 +460,8 @@ class JwtAuthTest {
         "keys.pause.s, 300",
         "fetch.timeout.ms, x"
     })
-    void whatIsWrongLeavesTheFormerConfigurationInForce(String key, String value) {
-        Issuer issuer = issuer();
+    void keepsPreviousConfigurationWhenUpdateIsInvalid(String key, String value) {
+        JwtIssuer issuer = addIssuer();
         var properties = new HashMap<String, Object>();
         properties.put("issuer", "https://id.example.com");
         properties.put("jwks.url", server.url());
@@ -469,10 +471,10 @@ class JwtAuthTest {
 
         issuer.modified(properties);
 
-        identity(outcome(signed(claims())));
+        assertAccepted(outcome(signed(claims())));
     }
 
-    /** A token that is signed by a key of Ed25519, which the library cannot do alone. */
+    /** Signs a token with Ed25519, which Nimbus cannot do without an additional library. */
     private static String signed(JWTClaimsSet.Builder claims, JWSAlgorithm algorithm, KeyPair key)
             throws Exception {
         var header = new JWSHeader.Builder(algorithm).keyID("ed").build();
@@ -483,47 +485,47 @@ class JwtAuthTest {
         return text + "." + Base64URL.encode(signature.sign());
     }
 
-    private static KeyPair edwards() throws Exception {
+    private static KeyPair ed25519KeyPair() throws Exception {
         return KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
     }
 
-    private static OctetKeyPair published(KeyPair key) {
+    private static OctetKeyPair publicJwk(KeyPair key) {
         byte[] encoded = key.getPublic().getEncoded();
         byte[] x = Arrays.copyOfRange(encoded, encoded.length - 32, encoded.length);
         return new OctetKeyPair.Builder(Curve.Ed25519, Base64URL.encode(x)).keyID("ed").build();
     }
 
     @Test
-    void aTokenMayBeSignedByEd25519() throws Exception {
-        issuer("algorithms", "ES256,EdDSA,Ed25519");
-        KeyPair key = edwards();
-        server.publish(EC, published(key));
+    void acceptsEd25519Signatures() throws Exception {
+        addIssuer("algorithms", "ES256,EdDSA,Ed25519");
+        KeyPair key = ed25519KeyPair();
+        server.publish(EC, publicJwk(key));
 
-        identity(outcome(signed(claims(), JWSAlgorithm.EdDSA, key)));
-        identity(outcome(signed(claims(), JWSAlgorithm.Ed25519, key)));
-        identity(outcome(signed(claims())));
-        assertUnproven(signed(claims(), JWSAlgorithm.EdDSA, edwards()));
-        assertUnproven(signed(claims().audience("another"), JWSAlgorithm.EdDSA, key));
-        assertUnproven(signed(claims(), JWSAlgorithm.EdDSA, key) + "AA");
-        assertUnproven(signed(claims(), JWSAlgorithm.Ed448, key));
+        assertAccepted(outcome(signed(claims(), JWSAlgorithm.EdDSA, key)));
+        assertAccepted(outcome(signed(claims(), JWSAlgorithm.Ed25519, key)));
+        assertAccepted(outcome(signed(claims())));
+        assertRejected(signed(claims(), JWSAlgorithm.EdDSA, ed25519KeyPair()));
+        assertRejected(signed(claims().audience("another"), JWSAlgorithm.EdDSA, key));
+        assertRejected(signed(claims(), JWSAlgorithm.EdDSA, key) + "AA");
+        assertRejected(signed(claims(), JWSAlgorithm.Ed448, key));
     }
 
     @Test
-    void aTokenByEd25519ProvesNothingIfThatWasNotSaid() throws Exception {
-        issuer("algorithms", "ES256");
-        KeyPair key = edwards();
-        server.publish(EC, published(key));
+    void rejectsEd25519UnlessConfigured() throws Exception {
+        addIssuer("algorithms", "ES256");
+        KeyPair key = ed25519KeyPair();
+        server.publish(EC, publicJwk(key));
 
-        assertUnproven(signed(claims(), JWSAlgorithm.EdDSA, key));
+        assertRejected(signed(claims(), JWSAlgorithm.EdDSA, key));
     }
 
     @Test
-    void anIssuerTellsWhereItsKeysAre() {
-        issuer("issuer", server.root(), "jwks.url", "");
-        server.tell(server.root(), server.url());
+    void discoversJwksUrl() {
+        addIssuer("issuer", server.baseUrl(), "jwks.url", "");
+        server.setDiscoveryDocument(server.baseUrl(), server.url());
 
         for (int i = 0; i < 3; i++) {
-            identity(outcome(signed(claims().issuer(server.root()))));
+            assertAccepted(outcome(signed(claims().issuer(server.baseUrl()))));
         }
 
         assertThat(server.fetches()).isEqualTo(2);
@@ -540,56 +542,59 @@ class JwtAuthTest {
                 "{\"issuer\":\"ROOT\",\"jwks_uri\":\"file:///etc/passwd\"}",
                 "{\"issuer\":\"ROOT\",\"jwks_uri\":\"http://10.0.0.1/keys\"}"
             })
-    void anIssuerThatTellsNothingOfUseIsNotBelieved(String told) {
-        issuer("issuer", server.root(), "jwks.url", "");
-        server.tell(told.replace("ROOT", server.root()));
+    void rejectsInvalidDiscoveryDocument(String metadata) {
+        addIssuer("issuer", server.baseUrl(), "jwks.url", "");
+        server.setDiscoveryDocument(metadata.replace("ROOT", server.baseUrl()));
 
         assertUnavailable();
         assertThat(server.fetches()).isOne();
     }
 
     @Test
-    void whatAnIssuerTellsIsOfLimitedSizeAndNotElsewhere() {
-        issuer("issuer", server.root(), "jwks.url", "");
-        server.tell(server.root(), server.url() + "?" + "x".repeat(300_000));
+    void rejectsOversizedDiscoveryDocumentAndRedirectedJwks() {
+        addIssuer("issuer", server.baseUrl(), "jwks.url", "");
+        server.setDiscoveryDocument(server.baseUrl(), server.url() + "?" + "x".repeat(300_000));
         assertUnavailable();
 
-        server.tell(server.root(), server.url());
+        server.setDiscoveryDocument(server.baseUrl(), server.url());
         server.redirect();
         assertUnavailable();
     }
 
     private void assertUnavailable() {
-        CompletableFuture<AuthOutcome> answer =
-                answer(signed(claims().issuer(server.root())), "realm1", Dict.of("authid", "joe"));
-        assertThat(answer.handle((outcome, failure) -> failure).join())
+        CompletableFuture<AuthOutcome> result =
+                authenticate(
+                        signed(claims().issuer(server.baseUrl())),
+                        "realm1",
+                        Dict.of("authid", "joe"));
+        assertThat(result.handle((outcome, failure) -> failure).join())
                 .isInstanceOf(CompletionException.class);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"id.example.com", "http://id.example.com", "urn:example:issuer"})
-    void anIssuerThatIsNoSafeUrlNeedsOneOfItsKeys(String name) {
-        Issuer issuer = issuer();
+    void requiresJwksUrlWhenIssuerIsNotASecureUrl(String name) {
+        JwtIssuer issuer = addIssuer();
 
         issuer.modified(Map.of("issuer", name, "audience", "nobody", "realms", "realm1"));
 
-        identity(outcome(signed(claims())));
+        assertAccepted(outcome(signed(claims())));
     }
 
     @Test
-    void aSafeIssuerDoesNotPointToAnUnsafePlace() {
+    void rejectsHttpJwksUrlFromHttpsIssuer() {
         IssuerSettings settings =
                 IssuerSettings.of(
                         Settings.of(
-                                Issuer.PID,
-                                Issuer.Config.class,
+                                JwtIssuer.PID,
+                                JwtIssuer.Config.class,
                                 Map.of(
                                         "issuer", "https://id.example.com",
                                         "audience", "a",
                                         "realms", "realm1")));
 
-        assertThat(settings.isSafe("https://keys.example.com/")).isTrue();
-        assertThat(settings.isSafe("http://127.0.0.1:8080/keys")).isFalse();
-        assertThat(settings.isSafe("http://keys.example.com/")).isFalse();
+        assertThat(settings.allowsJwksUrl("https://keys.example.com/")).isTrue();
+        assertThat(settings.allowsJwksUrl("http://127.0.0.1:8080/keys")).isFalse();
+        assertThat(settings.allowsJwksUrl("http://keys.example.com/")).isFalse();
     }
 }

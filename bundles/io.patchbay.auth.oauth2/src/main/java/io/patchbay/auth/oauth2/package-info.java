@@ -1,5 +1,5 @@
 /**
- * OAuth 2.
+ * Authentication with OAuth 2 access tokens.
  *
  * <p>Private to its bundle.
  */

@@ -1,40 +1,43 @@
 package io.patchbay.auth.password;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.auth.Conversation;
-import io.patchbay.api.auth.Credential;
+import io.patchbay.api.auth.CredentialType;
+import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.auth.Principal;
-import io.patchbay.api.auth.Question;
 import io.patchbay.api.auth.WampAuthMethod;
 
 import org.osgi.service.component.annotations.Component;
 
 import java.util.Set;
 
-/** The client sends its password as it is; over TLS, one hopes. */
+/**
+ * The {@code password} authentication method. The client sends its password in clear text, so the
+ * connection should use TLS.
+ */
 @Component(immediate = true)
 @WampAuthMethod(method = "password")
 public final class PasswordAuth implements AuthMethod {
     @Override
-    public Set<Credential> needs() {
-        return Set.of(Credential.PASSWORD);
+    public Set<CredentialType> requiredCredentials() {
+        return Set.of(CredentialType.PASSWORD);
     }
 
     @Override
-    public Conversation begin(AuthRequest request) {
+    public AuthExchange begin(AuthRequest request) {
         Principal principal = request.principal();
-        return new Question(
+        return new PlainSecretExchange(
                 password ->
                         principal
                                 .verifyPassword(password)
                                 .thenApply(
-                                        right ->
+                                        valid ->
                                                 AuthOutcome.of(
-                                                        right,
+                                                        valid,
                                                         principal,
-                                                        Credential.PASSWORD,
+                                                        CredentialType.PASSWORD,
                                                         principal.identity("password"))));
     }
 }

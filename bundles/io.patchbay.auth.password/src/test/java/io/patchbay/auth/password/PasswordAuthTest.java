@@ -22,7 +22,7 @@ class PasswordAuthTest extends AuthMethodContract {
     }
 
     @Override
-    protected Answer answer(Dict challenge) {
-        return new Answer("secret", Dict.EMPTY);
+    protected AuthResponse respond(Dict challenge) {
+        return new AuthResponse("secret", Dict.EMPTY);
     }
 }

@@ -1,13 +1,13 @@
 package io.patchbay.auth.scram;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.auth.ChannelBinding;
-import io.patchbay.api.auth.Conversation;
-import io.patchbay.api.auth.Credential;
+import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.WampAuthMethod;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 
 import org.osgi.service.component.annotations.Component;
 
@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Client and router prove to each other that they know of the same password, and neither shows it.
- * Specification: "Salted Challenge Response Authentication".
+ * The {@code wamp-scram} authentication method, in which client and router authenticate each other
+ * without transmitting the password. Specification: "Salted Challenge Response Authentication".
  */
 @Component(immediate = true)
 @WampAuthMethod(method = ScramAuth.NAME)
@@ -27,30 +27,30 @@ public final class ScramAuth implements AuthMethod {
     private static final int NONCE_BYTES = 16;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** Base64; more than anybody needs. */
+    /** A Base64 client nonce, with a generous length limit. */
     private static final Pattern NONCE = Pattern.compile("[A-Za-z0-9+/]{4,256}={0,2}");
 
     @Override
-    public Set<Credential> needs() {
-        return Set.of(Credential.SCRAM);
+    public Set<CredentialType> requiredCredentials() {
+        return Set.of(CredentialType.SCRAM);
     }
 
     @Override
-    public Conversation begin(AuthRequest request) {
-        String nonce = nonce(request.details().dict("authextra")) + random();
-        return new Exchange(request, nonce, ChannelBinding.askedFor(request, id -> true));
+    public AuthExchange begin(AuthRequest request) {
+        String nonce = clientNonce(request.details().dict("authextra")) + serverNonce();
+        return new ScramExchange(request, nonce, ChannelBinding.fromRequest(request, id -> true));
     }
 
-    private static String nonce(Dict extra) {
+    private static String clientNonce(Dict extra) {
         Object nonce = extra.get("nonce");
         if (nonce instanceof String text && NONCE.matcher(text).matches()) {
             return text;
         }
-        throw new InvalidOption(
+        throw new InvalidOptionException(
                 "authextra.nonce", nonce, "random bytes in Base64, up to 256 characters");
     }
 
-    private static String random() {
+    private static String serverNonce() {
         byte[] nonce = new byte[NONCE_BYTES];
         RANDOM.nextBytes(nonce);
         return Base64.getEncoder().encodeToString(nonce);

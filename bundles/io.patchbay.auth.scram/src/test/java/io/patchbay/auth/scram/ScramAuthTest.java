@@ -2,10 +2,10 @@ package io.patchbay.auth.scram;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.ChannelBinding;
-import io.patchbay.api.auth.Conversation;
 import io.patchbay.api.auth.ScramKey;
 import io.patchbay.testkit.AuthMethodContract;
 import io.patchbay.testkit.TestPrincipal;
@@ -28,14 +28,14 @@ class ScramAuthTest extends AuthMethodContract {
     private static final String NONCE = "egVDf3DMJh0=";
     private static final byte[] SALT = Base64.getDecoder().decode("W22ZaJ0SNY7soEsUEjb6gQ==");
 
-    /** PBKDF2 of "pencil" with that salt, 4096 times. */
-    private static final byte[] SALTED =
+    /** PBKDF2 of "pencil" with {@code SALT} and 4096 iterations. */
+    private static final byte[] SALTED_PASSWORD =
             HexFormat.of()
                     .parseHex("c4a49510323ab4f952cac1fa99441939e78ea74d6be81ddf7096e87513dc615d");
 
-    private static final byte[] CLIENT_KEY = Proof.hmac(SALTED, "Client Key");
+    private static final byte[] CLIENT_KEY = ScramProof.hmac(SALTED_PASSWORD, "Client Key");
     private static final byte[] STORED_KEY = sha256(CLIENT_KEY);
-    private static final byte[] SERVER_KEY = Proof.hmac(SALTED, "Server Key");
+    private static final byte[] SERVER_KEY = ScramProof.hmac(SALTED_PASSWORD, "Server Key");
 
     private static byte[] sha256(byte[] bytes) {
         try {
@@ -71,13 +71,13 @@ class ScramAuthTest extends AuthMethodContract {
     }
 
     @Override
-    protected Answer answer(Dict challenge) {
+    protected AuthResponse respond(Dict challenge) {
         return answer(challenge, "n,,", null, null);
     }
 
-    private static Answer answer(
+    private static AuthResponse answer(
             Dict challenge, String flag, @Nullable String binding, byte @Nullable [] data) {
-        byte[] signature = Proof.hmac(STORED_KEY, exchanged(challenge, flag, data));
+        byte[] signature = ScramProof.hmac(STORED_KEY, authMessage(challenge, flag, data));
         for (int i = 0; i < signature.length; i++) {
             signature[i] ^= CLIENT_KEY[i];
         }
@@ -85,10 +85,10 @@ class ScramAuthTest extends AuthMethodContract {
         extra.put("nonce", challenge.string("nonce"));
         extra.put("channel_binding", binding);
         extra.put("cbind_data", data == null ? null : BASE64.encodeToString(data));
-        return new Answer(BASE64.encodeToString(signature), Dict.of(extra));
+        return new AuthResponse(BASE64.encodeToString(signature), Dict.of(extra));
     }
 
-    private static String exchanged(Dict challenge, String flag, byte @Nullable [] data) {
+    private static String authMessage(Dict challenge, String flag, byte @Nullable [] data) {
         byte[] channel =
                 (flag + (data == null ? "" : new String(data, StandardCharsets.ISO_8859_1)))
                         .getBytes(StandardCharsets.ISO_8859_1);
@@ -104,34 +104,37 @@ class ScramAuthTest extends AuthMethodContract {
 
     /** The exchange of RFC 7677, section 3. */
     @Test
-    void provesAsTheSpecificationSays() {
+    void verifiesRfc7677TestVector() {
         String nonce = "rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0";
-        String exchanged =
+        String authMessage =
                 "n=user,r=rOprNGfwEbeRWgbNEkqO,r=%s,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096,c=biws,r=%s"
                         .formatted(nonce, nonce);
         byte[] proof = Base64.getDecoder().decode("dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=");
 
-        assertThat(Proof.isOf(STORED_KEY, exchanged, proof)).isTrue();
-        assertThat(BASE64.encodeToString(Proof.hmac(SERVER_KEY, exchanged)))
+        assertThat(ScramProof.verify(STORED_KEY, authMessage, proof)).isTrue();
+        assertThat(BASE64.encodeToString(ScramProof.hmac(SERVER_KEY, authMessage)))
                 .isEqualTo("6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=");
-        assertThat(BASE64.encodeToString(Proof.channel(new ChannelBinding(null, new byte[0]))))
+        assertThat(
+                        BASE64.encodeToString(
+                                ScramProof.channelBindingInput(
+                                        new ChannelBinding(null, new byte[0]))))
                 .isEqualTo("biws");
     }
 
     @Test
-    void theRouterProvesItselfToo() {
-        Conversation conversation = begin(user());
-        Dict challenge = challenge(conversation);
+    void returnsServerSignature() {
+        AuthExchange authExchange = begin(user());
+        Dict challenge = challenge(authExchange);
 
-        var accepted = (AuthOutcome.Accepted) outcome(conversation, answer(challenge));
+        var accepted = (AuthOutcome.Accepted) outcome(authExchange, respond(challenge));
 
-        byte[] signature = Proof.hmac(SERVER_KEY, exchanged(challenge, "n,,", null));
+        byte[] signature = ScramProof.hmac(SERVER_KEY, authMessage(challenge, "n,,", null));
         assertThat(accepted.identity().authextra().asMap())
                 .isEqualTo(Map.of("verifier", "v=" + BASE64.encodeToString(signature)));
     }
 
     @Test
-    void tellsHowTheKeysFollowFromThePassword() {
+    void challengeContainsKdfParameters() {
         Dict pbkdf2 = challenge(begin(user()));
         Dict argon2 =
                 challenge(
@@ -157,26 +160,26 @@ class ScramAuthTest extends AuthMethodContract {
     }
 
     @Test
-    void theNonceBeginsWithThatOfTheClientAndIsNewEachTime() {
-        String one = challenge(begin(user())).string("nonce", "");
+    void appendsUniqueServerNonceToClientNonce() {
+        String first = challenge(begin(user())).string("nonce", "");
         String other = challenge(begin(user())).string("nonce", "");
 
-        assertThat(one).startsWith(NONCE).hasSizeGreaterThan(NONCE.length() + 16);
-        assertThat(one).isNotEqualTo(other);
+        assertThat(first).startsWith(NONCE).hasSizeGreaterThan(NONCE.length() + 16);
+        assertThat(first).isNotEqualTo(other);
     }
 
     @Test
-    void theProofOfAnotherExchangeProvesNothing() {
-        Conversation before = begin(user());
-        Conversation conversation = begin(user());
-        challenge(conversation);
+    void rejectsProofFromAnotherExchange() {
+        AuthExchange previous = begin(user());
+        AuthExchange authExchange = begin(user());
+        challenge(authExchange);
 
-        assertThat(outcome(conversation, answer(challenge(before))))
-                .isEqualTo(new AuthOutcome.Unproven());
+        assertThat(outcome(authExchange, respond(challenge(previous))))
+                .isEqualTo(new AuthOutcome.Rejected());
     }
 
     @Test
-    void aNonceThatIsNoneIsToldByNameAndValue() {
+    void reportsInvalidNonceOption() {
         for (Object nonce : new Object[] {"", "a,b,c,d", "r=r=r=r=", 7L, "A".repeat(300)}) {
             assertInvalid(
                     hello(Map.of("nonce", nonce)),
@@ -187,27 +190,27 @@ class ScramAuthTest extends AuthMethodContract {
     }
 
     @Test
-    void aChannelBindingThatTheConnectionDoesNotHaveIsRefused() {
+    void rejectsUnsupportedChannelBinding() {
         assertInvalid(
                 hello(Map.of("nonce", NONCE, "channel_binding", "tls-unique")),
                 "option 'authextra.channel_binding' is \"tls-unique\"");
     }
 
     @Test
-    void aProofMayBeBoundToTheChannel() {
+    void acceptsProofBoundToChannel() {
         byte[] channel = {1, 2, -3};
-        Conversation conversation = overTls("tls-exporter", channel);
-        Dict challenge = challenge(conversation);
+        AuthExchange authExchange = overTls("tls-exporter", channel);
+        Dict challenge = challenge(authExchange);
 
         assertThat(
                         outcome(
-                                conversation,
+                                authExchange,
                                 answer(challenge, "p=tls-exporter,,", "tls-exporter", channel)))
                 .isInstanceOf(AuthOutcome.Accepted.class);
     }
 
     @Test
-    void aProofThatIsBoundToAnotherChannelOrToNoneProvesNothing() {
+    void rejectsProofWithWrongOrMissingChannelBinding() {
         byte[] channel = {1, 2, -3};
         byte[] other = {1, 2, 3};
         for (var wrong :
@@ -217,18 +220,18 @@ class ScramAuthTest extends AuthMethodContract {
                         new Binding("n,,", null, null),
                         new Binding("p=tls-unique,,", "tls-unique", channel),
                         new Binding("p=tls-exporter,,", "tls-exporter", null))) {
-            Conversation conversation = overTls("tls-exporter", channel);
-            Dict challenge = challenge(conversation);
+            AuthExchange authExchange = overTls("tls-exporter", channel);
+            Dict challenge = challenge(authExchange);
 
-            assertThat(outcome(conversation, answer(challenge, wrong.flag, wrong.type, wrong.data)))
-                    .isEqualTo(new AuthOutcome.Unproven());
+            assertThat(outcome(authExchange, answer(challenge, wrong.flag, wrong.type, wrong.data)))
+                    .isEqualTo(new AuthOutcome.Rejected());
         }
     }
 
     private record Binding(String flag, @Nullable String type, byte @Nullable [] data) {}
 
-    private Conversation overTls(String binding, byte[] channel) {
+    private AuthExchange overTls(String binding, byte[] channel) {
         Dict details = hello(Map.of("nonce", NONCE, "channel_binding", binding));
-        return overTls(details, binding, channel);
+        return beginOverTls(details, binding, channel);
     }
 }

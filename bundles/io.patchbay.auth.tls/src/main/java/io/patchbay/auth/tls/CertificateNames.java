@@ -11,14 +11,14 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
-/** Whom a certificate names. */
+/** Extracts the subject names from an X.509 certificate. */
 final class CertificateNames {
-    /** E-mail address, host name and URI, as RFC 5280 numbers them. */
-    private static final Set<Integer> KINDS = Set.of(1, 2, 6);
+    /** The subject alternative name types rfc822Name, dNSName and URI (RFC 5280). */
+    private static final Set<Integer> SAN_TYPES = Set.of(1, 2, 6);
 
     private CertificateNames() {}
 
-    /** The common name of its subject, and then its alternative names. */
+    /** Returns the subject's common names, followed by its alternative names. */
     static List<String> of(X509Certificate certificate) {
         var names = new ArrayList<String>();
         addCommonNames(certificate, names);
@@ -29,14 +29,13 @@ final class CertificateNames {
     private static void addCommonNames(X509Certificate certificate, List<String> names) {
         try {
             var subject = new LdapName(certificate.getSubjectX500Principal().getName());
-            for (Rdn part : subject.getRdns()) {
-                if (part.getType().equalsIgnoreCase("CN")
-                        && part.getValue() instanceof String name) {
+            for (Rdn rdn : subject.getRdns()) {
+                if (rdn.getType().equalsIgnoreCase("CN") && rdn.getValue() instanceof String name) {
                     names.add(name);
                 }
             }
         } catch (InvalidNameException e) {
-            throw new IllegalStateException(e); // what that class writes, this one reads
+            throw new IllegalStateException(e); // LdapName can parse any X500Principal name
         }
     }
 
@@ -45,13 +44,13 @@ final class CertificateNames {
         try {
             alternatives = certificate.getSubjectAlternativeNames();
         } catch (CertificateParsingException e) {
-            return; // it names nobody that way
+            return; // treat as having no alternative names
         }
         if (alternatives != null) {
-            for (List<?> one : alternatives) {
-                if (one.get(0) instanceof Integer kind
-                        && KINDS.contains(kind)
-                        && one.get(1) instanceof String name) {
+            for (List<?> entry : alternatives) {
+                if (entry.get(0) instanceof Integer type
+                        && SAN_TYPES.contains(type)
+                        && entry.get(1) instanceof String name) {
                     names.add(name);
                 }
             }

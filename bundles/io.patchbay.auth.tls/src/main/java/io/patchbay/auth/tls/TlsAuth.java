@@ -1,9 +1,9 @@
 package io.patchbay.auth.tls;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.auth.Conversation;
 import io.patchbay.api.auth.WampAuthMethod;
 import io.patchbay.api.session.Identity;
 
@@ -14,29 +14,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Believes the certificate that the client's TLS connection was made with. Which ones are good, the
- * listener decides ({@code tls.client.ca.file}).
+ * The {@code tls} authentication method, which identifies the user by the TLS client certificate.
+ * The listener validates the certificate ({@code tls.client.ca.file}).
  */
 @Component(immediate = true)
 @WampAuthMethod(method = "tls")
 public final class TlsAuth implements AuthMethod {
     @Override
-    public Conversation begin(AuthRequest request) {
-        return Conversation.over(outcome(request));
+    public AuthExchange begin(AuthRequest request) {
+        return AuthExchange.completed(outcome(request));
     }
 
     private static AuthOutcome outcome(AuthRequest request) {
         List<X509Certificate> chain = request.connection().peerCertificates();
         if (chain.isEmpty()) {
-            return new AuthOutcome.Unproven();
+            return new AuthOutcome.Rejected();
         }
-        return user(CertificateNames.of(chain.get(0)), request)
+        return selectUsername(CertificateNames.of(chain.get(0)), request)
                 .<AuthOutcome>map(name -> new AuthOutcome.Accepted(Identity.ofUser(name, "tls")))
-                .orElseGet(AuthOutcome.Unproven::new);
+                .orElseGet(AuthOutcome.Rejected::new);
     }
 
-    /** Who says nothing is whom the certificate names first. */
-    private static Optional<String> user(List<String> names, AuthRequest request) {
+    /**
+     * Returns the requested username if the certificate contains it, or the certificate's first
+     * name if HELLO has no authid.
+     */
+    private static Optional<String> selectUsername(List<String> names, AuthRequest request) {
         if (!request.details().has("authid")) {
             return names.stream().findFirst();
         }

@@ -1,5 +1,5 @@
 /**
- * Client certificates.
+ * Authentication with TLS client certificates.
  *
  * <p>Private to its bundle.
  */

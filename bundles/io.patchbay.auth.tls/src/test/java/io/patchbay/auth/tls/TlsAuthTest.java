@@ -6,7 +6,7 @@ import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.testkit.TestIdentity;
+import io.patchbay.testkit.TestCertificate;
 import io.patchbay.testkit.TestPrincipal;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
@@ -21,43 +21,43 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 class TlsAuthTest {
-    private static final AuthOutcome UNPROVEN = new AuthOutcome.Unproven();
+    private static final AuthOutcome REJECTED = new AuthOutcome.Rejected();
 
-    @TempDir static Path folder;
+    @TempDir static Path tempDir;
     private static X509Certificate alice;
 
     @BeforeAll
     static void createIdentity() throws Exception {
         alice =
                 (X509Certificate)
-                        TestIdentity.create(folder, "alice").store().getCertificate("alice");
+                        TestCertificate.create(tempDir, "alice").store().getCertificate("alice");
     }
 
     @Test
-    void namesAreThoseOfTheSubjectAndThenTheAlternativeOnes() {
+    void listsCommonNameBeforeAlternativeNames() {
         assertThat(CertificateNames.of(alice)).containsExactly("alice", "localhost");
     }
 
     @Test
-    void whoSaysNothingIsTheSubject() {
+    void usesCommonNameWhenAuthidIsMissing() {
         assertAccepted(outcome(Dict.EMPTY, "", alice), "alice");
     }
 
     @Test
-    void whoSaysOneOfTheNamesIsThat() {
+    void acceptsAnyNameInCertificate() {
         assertAccepted(outcome(Dict.of("authid", "Alice"), "alice", alice), "alice");
         assertAccepted(outcome(Dict.of("authid", "localhost"), "localhost", alice), "localhost");
     }
 
     @Test
-    void whoSaysAnotherNameProvesNothing() {
-        assertThat(outcome(Dict.of("authid", "bob"), "bob", alice)).isEqualTo(UNPROVEN);
+    void rejectsAuthidNotInCertificate() {
+        assertThat(outcome(Dict.of("authid", "bob"), "bob", alice)).isEqualTo(REJECTED);
     }
 
     @Test
-    void whoHasNoCertificateProvesNothing() {
-        assertThat(outcome(Dict.of("authid", "alice"), "alice")).isEqualTo(UNPROVEN);
-        assertThat(outcome(Dict.EMPTY, "")).isEqualTo(UNPROVEN);
+    void rejectsClientWithoutCertificate() {
+        assertThat(outcome(Dict.of("authid", "alice"), "alice")).isEqualTo(REJECTED);
+        assertThat(outcome(Dict.EMPTY, "")).isEqualTo(REJECTED);
     }
 
     private static void assertAccepted(AuthOutcome outcome, String username) {

@@ -1,25 +1,28 @@
 package io.patchbay.auth.trust;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.auth.Conversation;
 import io.patchbay.api.auth.WampAuthMethod;
 import io.patchbay.api.session.Identity;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 
 import org.osgi.service.component.annotations.Component;
 
-/** Takes the client's word for who it is. From where, the realm's sources decide. */
+/**
+ * The {@code trust} authentication method, which accepts the client's authid without credentials.
+ * The realm's sources restrict the client addresses.
+ */
 @Component(immediate = true)
 @WampAuthMethod(method = "trust")
 public final class TrustAuth implements AuthMethod {
     @Override
-    public Conversation begin(AuthRequest request) {
+    public AuthExchange begin(AuthRequest request) {
         if (!request.details().has("authid")) {
-            throw new InvalidOption("authid", null, "the name of a user");
+            throw new InvalidOptionException("authid", null, "a username");
         }
         String username = request.principal().username();
-        return Conversation.over(new AuthOutcome.Accepted(Identity.ofUser(username, "trust")));
+        return AuthExchange.completed(new AuthOutcome.Accepted(Identity.ofUser(username, "trust")));
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Trust.
+ * Trust authentication, which requires no credentials.
  *
  * <p>Private to its bundle.
  */

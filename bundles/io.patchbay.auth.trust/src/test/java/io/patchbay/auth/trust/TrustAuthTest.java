@@ -9,14 +9,14 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testkit.TestPrincipal;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
 
 class TrustAuthTest {
     @Test
-    void theClientIsWhoItSays() {
+    void acceptsClaimedUser() {
         assertThat(outcome(Dict.of("authid", "josef")))
                 .isInstanceOfSatisfying(
                         AuthOutcome.Accepted.class,
@@ -29,10 +29,10 @@ class TrustAuthTest {
     }
 
     @Test
-    void whoSaysNothingIsToldToSayIt() {
+    void rejectsMissingAuthid() {
         assertThatThrownBy(() -> outcome(Dict.EMPTY))
-                .isInstanceOf(InvalidOption.class)
-                .hasMessage("option 'authid' is missing, expected the name of a user");
+                .isInstanceOf(InvalidOptionException.class)
+                .hasMessage("option 'authid' is missing, expected a username");
     }
 
     private static AuthOutcome outcome(Dict details) {

@@ -1,11 +1,11 @@
 package io.patchbay.auth.wampcra;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.auth.Conversation;
 import io.patchbay.api.auth.CraKey;
-import io.patchbay.api.auth.Credential;
+import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.WampAuthMethod;
 import io.patchbay.wamp.Dict;
@@ -21,7 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Challenge and response by a shared secret. Specification: "Challenge Response Authentication".
+ * The {@code wampcra} authentication method, in which the client signs a challenge with a shared
+ * secret. Specification: "Challenge Response Authentication".
  */
 @Component(immediate = true)
 @WampAuthMethod(method = CraAuth.NAME)
@@ -29,16 +30,16 @@ public final class CraAuth implements AuthMethod {
     static final String NAME = "wampcra";
 
     @Override
-    public Set<Credential> needs() {
-        return Set.of(Credential.CRA);
+    public Set<CredentialType> requiredCredentials() {
+        return Set.of(CredentialType.CRA);
     }
 
     @Override
-    public Conversation begin(AuthRequest request) {
-        return new Exchange(request, Challenge.of(request));
+    public AuthExchange begin(AuthRequest request) {
+        return new CraExchange(request, CraChallenge.of(request));
     }
 
-    private record Exchange(AuthRequest request, String challenge) implements Conversation {
+    private record CraExchange(AuthRequest request, String challenge) implements AuthExchange {
         @Override
         public CompletionStage<AuthOutcome> start() {
             CraKey key = request.principal().cra();
@@ -51,13 +52,13 @@ public final class CraAuth implements AuthMethod {
         }
 
         @Override
-        public CompletionStage<AuthOutcome> answer(String signature, Dict extra) {
-            byte[] expected = Challenge.sign(request.principal().cra().secret(), challenge);
-            byte[] given = signature.getBytes(StandardCharsets.UTF_8);
-            boolean right = MessageDigest.isEqual(Base64.getEncoder().encode(expected), given);
+        public CompletionStage<AuthOutcome> authenticate(String signature, Dict extra) {
+            byte[] expected = CraChallenge.sign(request.principal().cra().secret(), challenge);
+            byte[] actual = signature.getBytes(StandardCharsets.UTF_8);
+            boolean valid = MessageDigest.isEqual(Base64.getEncoder().encode(expected), actual);
             Principal user = request.principal();
             return CompletableFuture.completedStage(
-                    AuthOutcome.of(right, user, Credential.CRA, user.identity(NAME)));
+                    AuthOutcome.of(valid, user, CredentialType.CRA, user.identity(NAME)));
         }
     }
 }

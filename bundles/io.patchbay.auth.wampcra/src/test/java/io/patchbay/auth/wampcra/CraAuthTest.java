@@ -41,24 +41,24 @@ class CraAuthTest extends AuthMethodContract {
     }
 
     @Override
-    protected Answer answer(Dict challenge) {
-        byte[] signature = Challenge.sign(SECRET, challenge.string("challenge", ""));
-        return new Answer(Base64.getEncoder().encodeToString(signature), Dict.EMPTY);
+    protected AuthResponse respond(Dict challenge) {
+        byte[] signature = CraChallenge.sign(SECRET, challenge.string("challenge", ""));
+        return new AuthResponse(Base64.getEncoder().encodeToString(signature), Dict.EMPTY);
     }
 
     /** RFC 4231, test case 2. */
     @Test
-    void signsByHmacWithSha256() {
+    void signsWithHmacSha256() {
         byte[] secret = "Jefe".getBytes(StandardCharsets.UTF_8);
 
-        assertThat(Challenge.sign(secret, "what do ya want for nothing?"))
+        assertThat(CraChallenge.sign(secret, "what do ya want for nothing?"))
                 .asHexString()
                 .isEqualToIgnoringCase(
                         "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843");
     }
 
     @Test
-    void tellsHowTheSecretFollowsFromThePassword() {
+    void challengeContainsKdfParameters() {
         assertThat(challenge(begin(user())).asMap())
                 .containsEntry("salt", "salt123")
                 .containsEntry("iterations", 1000L)
@@ -66,11 +66,11 @@ class CraAuthTest extends AuthMethodContract {
     }
 
     @Test
-    void theChallengeSaysWhatItIsSignedFor() throws Exception {
+    void challengeContainsSessionDetails() throws Exception {
         Dict details = Dict.of("authid", "joe \"\\\n").with("authrole", "ops");
 
         Map<String, Object> signed =
-                json(challenge(begin(user(), details)).string("challenge", ""));
+                parseJson(challenge(begin(user(), details)).string("challenge", ""));
 
         assertThat(signed)
                 .containsEntry("authid", "joe \"\\\n")
@@ -91,22 +91,22 @@ class CraAuthTest extends AuthMethodContract {
     }
 
     @Test
-    void noChallengeIsLikeAnother() {
+    void generatesUniqueChallenges() {
         assertThat(challenge(begin(user())).string("challenge"))
                 .isNotEqualTo(challenge(begin(user())).string("challenge"));
     }
 
-    private static Map<String, Object> json(String text) throws IOException {
-        var members = new HashMap<String, Object>();
+    private static Map<String, Object> parseJson(String text) throws IOException {
+        var fields = new HashMap<String, Object>();
         try (JsonParser parser = new JsonFactory().createParser(text)) {
             parser.nextToken();
             for (String name = parser.nextFieldName();
                     name != null;
                     name = parser.nextFieldName()) {
                 boolean isNumber = parser.nextToken() == JsonToken.VALUE_NUMBER_INT;
-                members.put(name, isNumber ? (Object) parser.getLongValue() : parser.getText());
+                fields.put(name, isNumber ? (Object) parser.getLongValue() : parser.getText());
             }
         }
-        return members;
+        return fields;
     }
 }

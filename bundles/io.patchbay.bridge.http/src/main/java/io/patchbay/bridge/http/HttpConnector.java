@@ -3,12 +3,12 @@ package io.patchbay.bridge.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeConnector;
-import io.patchbay.api.bridge.Delivery;
-import io.patchbay.api.bridge.Link;
-import io.patchbay.api.bridge.Options;
-import io.patchbay.api.bridge.Parcel;
-import io.patchbay.api.bridge.Sender;
-import io.patchbay.api.http.Percent;
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.http.PercentEncoding;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.service.component.annotations.Component;
@@ -32,88 +32,90 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Posts events to a web server, as webhooks. A receiver recognises repetitions by {@code
- * x-event-id}, and the sender by {@code x-signature}: {@code sha256=} and the HMAC of timestamp,
- * dot and body in hexadecimal.
+ * Webhook connector that sends events as HTTP POST requests.
+ *
+ * <p>A receiver can deduplicate requests by {@code x-event-id} and authenticate them by {@code
+ * x-signature}, which is {@code sha256=} followed by the hex-encoded HMAC-SHA256 of {@code
+ * timestamp + "." + body}.
  */
 @Component(property = BridgeConnector.NAME + "=http")
 public final class HttpConnector implements BridgeConnector {
-    private static final Delivery LATE = Delivery.retry("the server did not answer in time");
+    private static final SendResult TIMED_OUT = SendResult.retry("the webhook request timed out");
 
     @Override
-    public Link open(String name, Options settings) {
-        String url = settings.text("url");
+    public BrokerConnection open(String name, ConfigReader settings) {
+        String url = settings.getString("url");
         if (!url.startsWith("http://") && !url.startsWith("https://")) {
-            throw settings.invalid("url", "an address that begins with http:// or https://");
+            throw settings.invalid("url", "a URL that starts with http:// or https://");
         }
-        Duration timeout = settings.duration("timeout", Duration.ofSeconds(10));
-        return new Web(
+        Duration timeout = settings.getDuration("timeout", Duration.ofSeconds(10));
+        return new WebhookConnection(
                 url.endsWith("/") ? url : url + "/",
-                settings.text("secret", ""),
+                settings.getString("secret", ""),
                 timeout,
-                new Semaphore(settings.integer("connections", 16, 1, 1000)),
+                new Semaphore(settings.getInt("connections", 16, 1, 1000)),
                 HttpClient.newBuilder().connectTimeout(timeout).build());
     }
 
-    /** Posts to what is below one URL; as many requests at a time as there are permits. */
-    private record Web(
+    /** Posts to paths under a base URL. The semaphore limits the number of concurrent requests. */
+    private record WebhookConnection(
             String url, String secret, Duration timeout, Semaphore permits, HttpClient client)
-            implements Link {
+            implements BrokerConnection {
         @Override
-        public Sender sender(String mapping, Options options) {
+        public Sink sink(String mapping, ConfigReader options) {
             return this::post;
         }
 
-        /** The path for a topic that a mapping does not name itself. */
+        /** Returns the URL path segment used when the mapping does not specify a topic. */
         @Override
         public String topicOf(Uri uri) {
-            return Percent.encode(uri.toString());
+            return PercentEncoding.encode(uri.toString());
         }
 
-        private CompletionStage<Delivery> post(Parcel parcel) {
+        private CompletionStage<SendResult> post(BridgeRecord record) {
             HttpRequest request;
             try {
-                request = request(parcel);
+                request = buildRequest(record);
             } catch (IllegalArgumentException e) {
-                return CompletableFuture.completedStage(Delivery.refused("no request: " + e));
+                return CompletableFuture.completedStage(
+                        SendResult.rejected("cannot build the webhook request: " + e));
             }
             permits.acquireUninterruptibly();
             CompletableFuture<HttpResponse<Void>> exchange =
                     client.sendAsync(request, BodyHandlers.discarding());
-            return exchange.thenApply(HttpConnector::delivery)
-                    .completeOnTimeout(LATE, timeout.toNanos(), TimeUnit.NANOSECONDS)
+            return exchange.thenApply(HttpConnector::classifyResponse)
+                    .completeOnTimeout(TIMED_OUT, timeout.toNanos(), TimeUnit.NANOSECONDS)
                     .whenComplete(
-                            (delivery, failure) -> {
+                            (result, failure) -> {
                                 exchange.cancel(true);
                                 permits.release();
                             });
         }
 
-        private HttpRequest request(Parcel parcel) {
-            String timestamp = Long.toString(parcel.timestamp());
+        private HttpRequest buildRequest(BridgeRecord record) {
+            String timestamp = Long.toString(record.timestamp());
             var request =
-                    HttpRequest.newBuilder(URI.create(url + parcel.topic()))
-                            .POST(BodyPublishers.ofByteArray(parcel.payload()));
-            parcel.headers().forEach(request::setHeader);
-            Optional.ofNullable(parcel.contentType())
+                    HttpRequest.newBuilder(URI.create(url + record.topic()))
+                            .POST(BodyPublishers.ofByteArray(record.payload()));
+            record.headers().forEach(request::setHeader);
+            Optional.ofNullable(record.contentType())
                     .ifPresent(type -> request.setHeader("content-type", type));
-            request.setHeader("x-event-id", parcel.id());
+            request.setHeader("x-event-id", record.id());
             request.setHeader("x-event-timestamp", timestamp);
             if (!secret.isEmpty()) {
-                request.setHeader(
-                        "x-signature", "sha256=" + signature(timestamp, parcel.payload()));
+                request.setHeader("x-signature", "sha256=" + sign(timestamp, record.payload()));
             }
             return request.build();
         }
 
-        private String signature(String timestamp, byte[] body) {
+        private String sign(String timestamp, byte[] body) {
             try {
                 Mac mac = Mac.getInstance("HmacSHA256");
                 mac.init(new SecretKeySpec(secret.getBytes(UTF_8), "HmacSHA256"));
                 mac.update((timestamp + ".").getBytes(UTF_8));
                 return HexFormat.of().formatHex(mac.doFinal(body));
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException(e); // every Java has it
+                throw new IllegalStateException(e); // every JVM supports HmacSHA256
             }
         }
 
@@ -123,17 +125,20 @@ public final class HttpConnector implements BridgeConnector {
         }
     }
 
-    /** What the client is to blame for stays wrong, but for a few things that pass. */
-    private static Delivery delivery(HttpResponse<Void> response) {
+    /**
+     * Accepts 2xx, retries 408, 425, 429 and 5xx, and treats any other status as a permanent
+     * rejection.
+     */
+    private static SendResult classifyResponse(HttpResponse<Void> response) {
         int status = response.statusCode();
-        String cause = "the server answered " + status;
+        String cause = "the server returned HTTP status " + status;
         return switch (status / 100) {
-            case 2 -> Delivery.ACCEPTED;
-            case 5 -> Delivery.retry(cause);
+            case 2 -> SendResult.ACCEPTED;
+            case 5 -> SendResult.retry(cause);
             default ->
                     status == 408 || status == 425 || status == 429
-                            ? Delivery.retry(cause)
-                            : Delivery.refused(cause);
+                            ? SendResult.retry(cause)
+                            : SendResult.rejected(cause);
         };
     }
 }

@@ -1,4 +1,4 @@
-/** Webhooks: a connector that posts events to web servers. Private to its bundle. */
+/** Webhook connector for the bridge. Private to this bundle. */
 @NullMarked
 package io.patchbay.bridge.http;
 

@@ -8,11 +8,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
-import io.patchbay.api.bridge.Delivery;
-import io.patchbay.api.bridge.Link;
-import io.patchbay.api.bridge.Options;
-import io.patchbay.api.bridge.Parcel;
-import io.patchbay.api.bridge.Sender;
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.Sink;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
@@ -32,11 +32,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 
 class HttpConnectorTest {
-    private final List<Received> received = new CopyOnWriteArrayList<>();
+    private final List<ReceivedRequest> received = new CopyOnWriteArrayList<>();
     private HttpServer server;
     private volatile int status = 200;
 
-    private record Received(String path, Map<String, List<String>> headers, String body) {
+    private record ReceivedRequest(String path, Map<String, List<String>> headers, String body) {
         String header(String name) {
             return headers.entrySet().stream()
                     .filter(header -> header.getKey().equalsIgnoreCase(name))
@@ -47,21 +47,21 @@ class HttpConnectorTest {
     }
 
     @BeforeEach
-    void serve() throws IOException {
+    void startServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", this::answer);
+        server.createContext("/", this::handleRequest);
         server.start();
     }
 
     @AfterEach
-    void stop() {
+    void stopServer() {
         server.stop(0);
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    private void handleRequest(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
         received.add(
-                new Received(
+                new ReceivedRequest(
                         exchange.getRequestURI().getPath(),
                         Map.copyOf(exchange.getRequestHeaders()),
                         body));
@@ -69,18 +69,19 @@ class HttpConnectorTest {
         exchange.close();
     }
 
-    private Delivery send(Parcel parcel) throws Exception {
+    private SendResult send(BridgeRecord record) throws Exception {
         String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/hooks";
-        Options settings = Options.of(Map.of("url", url, "secret", "s3cret", "timeout", "30s"));
-        try (Link link = new HttpConnector().open("shop", settings);
-                Sender sender = link.sender("test", Options.of(Map.of()))) {
-            assertThat(settings.unread()).isEmpty();
-            return sender.send(parcel).toCompletableFuture().get();
+        ConfigReader settings =
+                ConfigReader.of(Map.of("url", url, "secret", "s3cret", "timeout", "30s"));
+        try (BrokerConnection connection = new HttpConnector().open("shop", settings);
+                Sink sink = connection.sink("test", ConfigReader.of(Map.of()))) {
+            assertThat(settings.unusedKeys()).isEmpty();
+            return sink.send(record).toCompletableFuture().get();
         }
     }
 
-    private static Parcel parcel(String topic) {
-        return new Parcel(
+    private static BridgeRecord record(String topic) {
+        return new BridgeRecord(
                 "q-1",
                 topic,
                 "7",
@@ -92,10 +93,10 @@ class HttpConnectorTest {
     }
 
     @Test
-    void aParcelIsPostedWithItsSignature() throws Exception {
-        assertThat(send(parcel("orders"))).isEqualTo(Delivery.ACCEPTED);
+    void postsRecordWithSignature() throws Exception {
+        assertThat(send(record("orders"))).isEqualTo(SendResult.ACCEPTED);
 
-        Received request = received.getFirst();
+        ReceivedRequest request = received.getFirst();
         assertThat(request.path()).isEqualTo("/hooks/orders");
         assertThat(request.body()).isEqualTo("{\"paid\":true}");
         assertThat(request.header("content-type")).isEqualTo("application/json");
@@ -110,43 +111,44 @@ class HttpConnectorTest {
     @ParameterizedTest
     @CsvSource({
         "204, Accepted",
-        "302, Refused",
-        "400, Refused",
-        "404, Refused",
+        "302, Rejected",
+        "400, Rejected",
+        "404, Rejected",
         "408, Retry",
         "429, Retry",
         "503, Retry"
     })
-    void theStatusTellsWhatBecomesOfAParcel(int answered, String expected) throws Exception {
-        status = answered;
+    void mapsHttpStatusToSendResult(int responseStatus, String expected) throws Exception {
+        status = responseStatus;
 
-        assertThat(send(parcel("orders")).getClass().getSimpleName()).isEqualTo(expected);
+        assertThat(send(record("orders")).getClass().getSimpleName()).isEqualTo(expected);
     }
 
     @Test
-    void anyTopicOfTheRouterIsOnePartOfThePath() throws Exception {
-        try (Link link =
-                new HttpConnector().open("shop", Options.of(Map.of("url", "http://localhost")))) {
-            assertThat(send(parcel(link.topicOf(Uri.of("com.shop.a?b=1/[c]")))))
-                    .isEqualTo(Delivery.ACCEPTED);
+    void encodesTopicAsSinglePathSegment() throws Exception {
+        try (BrokerConnection connection =
+                new HttpConnector()
+                        .open("shop", ConfigReader.of(Map.of("url", "http://localhost")))) {
+            assertThat(send(record(connection.topicOf(Uri.of("com.shop.a?b=1/[c]")))))
+                    .isEqualTo(SendResult.ACCEPTED);
         }
 
         assertThat(received.getFirst().path()).isEqualTo("/hooks/com.shop.a?b=1/[c]");
     }
 
     @Test
-    void aServerThatIsAwayFailsTheStage() {
+    void failsWhenServerIsUnreachable() {
         server.stop(0);
 
-        assertThatThrownBy(() -> send(parcel("orders")))
+        assertThatThrownBy(() -> send(record("orders")))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(IOException.class);
     }
 
-    /** As one that loses its power then. */
+    /** Simulates a server that loses power in the middle of a response. */
     @Test
     @Timeout(30)
-    void aServerThatStallsAfterItsHeadersHoldsUpNobody() throws Exception {
+    void timesOutWhenServerStallsAfterHeaders() throws Exception {
         server.removeContext("/");
         server.createContext(
                 "/",
@@ -156,27 +158,30 @@ class HttpConnectorTest {
                     exchange.getResponseBody().flush();
                 });
         String url = "http://127.0.0.1:" + server.getAddress().getPort();
-        Options settings = Options.of(Map.of("url", url, "timeout", "100ms", "connections", 1));
-        try (Link link = new HttpConnector().open("shop", settings);
-                Sender sender = link.sender("test", Options.of(Map.of()))) {
+        ConfigReader settings =
+                ConfigReader.of(Map.of("url", url, "timeout", "100ms", "connections", 1));
+        try (BrokerConnection connection = new HttpConnector().open("shop", settings);
+                Sink sink = connection.sink("test", ConfigReader.of(Map.of()))) {
             for (int i = 0; i < 3; i++) {
-                assertThat(sender.send(parcel("orders")).toCompletableFuture().get())
-                        .isInstanceOf(Delivery.Retry.class);
+                assertThat(sink.send(record("orders")).toCompletableFuture().get())
+                        .isInstanceOf(SendResult.Retry.class);
             }
         }
     }
 
     @Test
-    void aTopicThatMakesNoAddressIsRefused() throws Exception {
-        assertThat(send(parcel("no address"))).isInstanceOf(Delivery.Refused.class);
+    void rejectsTopicThatFormsInvalidUrl() throws Exception {
+        assertThat(send(record("no address"))).isInstanceOf(SendResult.Rejected.class);
     }
 
     @Test
-    void anAddressMustBeOne() {
+    void rejectsUrlWithoutScheme() {
         assertThatThrownBy(
                         () ->
                                 new HttpConnector()
-                                        .open("shop", Options.of(Map.of("url", "example.com"))))
+                                        .open(
+                                                "shop",
+                                                ConfigReader.of(Map.of("url", "example.com"))))
                 .hasMessageContaining("option 'url' is \"example.com\"");
     }
 }

@@ -1,6 +1,6 @@
 package io.patchbay.bridge.kafka;
 
-import io.patchbay.api.bridge.Options;
+import io.patchbay.api.bridge.ConfigReader;
 
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.SaslConfigs;
@@ -23,137 +23,147 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What all of Kafka's clients have in common, in Kafka's terms: where, how secured, and as whom.
+ * Builds the Kafka configuration shared by producers, consumers and admin clients: bootstrap
+ * servers, TLS and SASL.
  */
 final class ClientSettings {
-    /** Whoever tries forever tries seldom. */
-    private static final int RECONNECT_MAX_MS = 5000;
+    /** Clients reconnect indefinitely, so a long backoff limits the load. */
+    private static final int RECONNECT_BACKOFF_MAX_MS = 5000;
 
     private static final Pattern ENDPOINT = Pattern.compile("\\S+:[0-9]{1,5}");
 
-    /** As in {@code [{"127.0.0.1", 9092}]}. */
-    private static final Pattern OF_BONDY =
+    /** Matches an endpoint in Bondy's syntax, for example {@code [{"127.0.0.1", 9092}]}. */
+    private static final Pattern BONDY_ENDPOINT =
             Pattern.compile("\\{\\s*\"([^\"]+)\"\\s*,\\s*([0-9]{1,5})\\s*}");
 
     private ClientSettings() {}
 
-    static Map<String, Object> of(String name, Options settings) {
-        var client = new HashMap<String, Object>();
-        client.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, endpoints(settings));
-        client.put(CommonClientConfigs.CLIENT_ID_CONFIG, "patchbay-" + name);
-        client.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, RECONNECT_MAX_MS);
-        boolean tls = tls(settings, client);
-        boolean sasl = sasl(settings, client);
-        client.put(
+    static Map<String, Object> of(String name, ConfigReader settings) {
+        var config = new HashMap<String, Object>();
+        config.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, endpoints(settings));
+        config.put(CommonClientConfigs.CLIENT_ID_CONFIG, "patchbay-" + name);
+        config.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, RECONNECT_BACKOFF_MAX_MS);
+        boolean tls = configureTls(settings, config);
+        boolean sasl = configureSasl(settings, config);
+        config.put(
                 CommonClientConfigs.SECURITY_PROTOCOL_CONFIG,
                 (sasl ? "SASL_" : "") + (tls ? "SSL" : "PLAINTEXT"));
-        client.putAll(settings.options("properties").asMap());
-        return Map.copyOf(client);
+        config.putAll(settings.getSection("properties").asMap());
+        return Map.copyOf(config);
     }
 
-    private static List<String> endpoints(Options settings) {
+    private static List<String> endpoints(ConfigReader settings) {
         List<String> endpoints =
                 settings.value("endpoints") instanceof String text && text.startsWith("[")
-                        ? OF_BONDY.matcher(text)
+                        ? BONDY_ENDPOINT
+                                .matcher(text)
                                 .results()
-                                .map(one -> one.group(1) + ":" + one.group(2))
+                                .map(endpoint -> endpoint.group(1) + ":" + endpoint.group(2))
                                 .toList()
-                        : settings.texts("endpoints");
+                        : settings.getStringList("endpoints");
         if (endpoints.isEmpty()
-                || !endpoints.stream().allMatch(one -> ENDPOINT.matcher(one).matches())) {
-            throw settings.invalid("endpoints", "brokers like kafka.example.com:9092");
+                || !endpoints.stream().allMatch(endpoint -> ENDPOINT.matcher(endpoint).matches())) {
+            throw settings.invalid("endpoints", "broker addresses such as kafka.example.com:9092");
         }
         return endpoints;
     }
 
-    private static boolean tls(Options settings, Map<String, Object> client) {
-        Optional<String> authority = pem(settings, "tls_ca_file");
-        Optional<String> certificate = pem(settings, "tls_certificate_file");
-        Optional<String> key = pem(settings, "tls_key_file");
-        authority.ifPresent(
+    private static boolean configureTls(ConfigReader settings, Map<String, Object> config) {
+        Optional<String> caCertificate = readPem(settings, "tls_ca_file");
+        Optional<String> certificate = readPem(settings, "tls_certificate_file");
+        Optional<String> key = readPem(settings, "tls_key_file");
+        caCertificate.ifPresent(
                 pem -> {
-                    client.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, "PEM");
-                    client.put(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, pem);
+                    config.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, "PEM");
+                    config.put(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, pem);
                 });
         if (certificate.isPresent() != key.isPresent()) {
-            throw settings.invalid("tls_key_file", "a certificate and its key, or neither");
+            throw settings.invalid(
+                    "tls_key_file", "both tls_certificate_file and tls_key_file, or neither");
         }
         if (certificate.isPresent()) {
-            client.put(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, "PEM");
-            client.put(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG, certificate.get());
-            client.put(SslConfigs.SSL_KEYSTORE_KEY_CONFIG, key.orElseThrow());
+            config.put(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, "PEM");
+            config.put(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG, certificate.get());
+            config.put(SslConfigs.SSL_KEYSTORE_KEY_CONFIG, key.orElseThrow());
         }
-        return settings.flag("tls", authority.isPresent() || certificate.isPresent());
+        return settings.getBoolean("tls", caCertificate.isPresent() || certificate.isPresent());
     }
 
-    private static Optional<String> pem(Options settings, String key) {
-        return settings.find(key)
+    private static Optional<String> readPem(ConfigReader settings, String key) {
+        return settings.findString(key)
                 .map(
                         file -> {
                             try {
                                 return Files.readString(Path.of(file));
                             } catch (IOException e) {
-                                throw settings.invalid(key, "a PEM file that can be read");
+                                throw settings.invalid(key, "a readable PEM file");
                             }
                         });
     }
 
-    private static boolean sasl(Options settings, Map<String, Object> client) {
+    private static boolean configureSasl(ConfigReader settings, Map<String, Object> config) {
         String mechanism =
-                settings.choice(
+                settings.getChoice(
                         "sasl", "none", "plain", "scram-sha-256", "scram-sha-512", "oauthbearer");
-        String login =
+        String jaasConfig =
                 switch (mechanism) {
                     case "none" -> "";
-                    case "plain" -> login(PlainLoginModule.class, settings);
-                    case "oauthbearer" -> tokens(settings, client);
-                    default -> login(ScramLoginModule.class, settings);
+                    case "plain" -> passwordJaasConfig(PlainLoginModule.class, settings);
+                    case "oauthbearer" -> configureOAuthBearer(settings, config);
+                    default -> passwordJaasConfig(ScramLoginModule.class, settings);
                 };
-        if (login.isEmpty()) {
+        if (jaasConfig.isEmpty()) {
             return false;
         }
-        client.put(SaslConfigs.SASL_MECHANISM, mechanism.toUpperCase(Locale.ROOT));
-        client.put(SaslConfigs.SASL_JAAS_CONFIG, login);
+        config.put(SaslConfigs.SASL_MECHANISM, mechanism.toUpperCase(Locale.ROOT));
+        config.put(SaslConfigs.SASL_JAAS_CONFIG, jaasConfig);
         return true;
     }
 
-    private static String login(Class<?> module, Options settings) {
+    private static String passwordJaasConfig(Class<?> module, ConfigReader settings) {
         return "%s required username=%s password=%s;"
                 .formatted(
                         module.getName(),
-                        quoted(settings.text("username")),
-                        quoted(settings.text("password")));
+                        quote(settings.getString("username")),
+                        quote(settings.getString("password")));
     }
 
-    /** With a token that a server gives for the client's secret. */
-    private static String tokens(Options settings, Map<String, Object> client) {
-        var login = new StringBuilder(OAuthBearerLoginModule.class.getName()).append(" required");
-        Optional<String> server = settings.find("token_url");
-        if (server.isPresent()) {
-            client.put(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL, server.get());
-            allow(server.get());
-            // The usual one wants to check signatures, which is for brokers, with a library for
-            // that.
-            client.put(
+    /**
+     * Configures OAUTHBEARER, with the client credentials grant if a token URL is set, and returns
+     * the JAAS configuration.
+     */
+    private static String configureOAuthBearer(ConfigReader settings, Map<String, Object> config) {
+        var jaasConfig =
+                new StringBuilder(OAuthBearerLoginModule.class.getName()).append(" required");
+        Optional<String> tokenUrl = settings.findString("token_url");
+        if (tokenUrl.isPresent()) {
+            config.put(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL, tokenUrl.get());
+            allowTokenUrl(tokenUrl.get());
+            // The default validator verifies signatures, which is the broker's task and requires
+            // an additional library.
+            config.put(
                     SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS,
                     ClientJwtValidator.class.getName());
-            client.put(
+            config.put(
                     SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS,
                     "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler");
-            login.append(" clientId=").append(quoted(settings.text("username")));
-            login.append(" clientSecret=").append(quoted(settings.text("password")));
-            settings.find("scope")
-                    .ifPresent(scope -> login.append(" scope=").append(quoted(scope)));
+            jaasConfig.append(" clientId=").append(quote(settings.getString("username")));
+            jaasConfig.append(" clientSecret=").append(quote(settings.getString("password")));
+            settings.findString("scope")
+                    .ifPresent(scope -> jaasConfig.append(" scope=").append(quote(scope)));
         } else {
-            // A token that nobody signed: for brokers that trust their network.
-            login.append(" unsecuredLoginStringClaim_sub=")
-                    .append(quoted(settings.text("username")));
+            // Use an unsigned token, for brokers on a trusted network.
+            jaasConfig
+                    .append(" unsecuredLoginStringClaim_sub=")
+                    .append(quote(settings.getString("username")));
         }
-        return login.append(';').toString();
+        return jaasConfig.append(';').toString();
     }
 
-    /** Kafka's clients go to no URL that a property of the whole process does not name. */
-    private static synchronized void allow(String url) {
+    /**
+     * Adds the URL to the JVM-wide allow list. Kafka clients reject token URLs that are not on it.
+     */
+    private static synchronized void allowTokenUrl(String url) {
         String property = BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_URLS_CONFIG;
         var allowed = new LinkedHashSet<>(List.of(System.getProperty(property, "").split(",", -1)));
         allowed.add(url);
@@ -161,7 +171,7 @@ final class ClientSettings {
         System.setProperty(property, String.join(",", allowed));
     }
 
-    private static String quoted(String text) {
+    private static String quote(String text) {
         return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 }

@@ -1,6 +1,6 @@
 package io.patchbay.bridge.kafka;
 
-import io.patchbay.api.bridge.Options;
+import io.patchbay.api.bridge.ConfigReader;
 
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -12,53 +12,53 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a mapping asks of its consumer.
+ * The Kafka consumer settings of an inbound mapping.
  *
- * @param name the mapping's
- * @param skipsDamage whether what nobody can read is a dead letter, and not waited for
- * @param consumer in Kafka's terms
+ * @param name the mapping name
+ * @param skipCorruptRecords whether a corrupt record is dead-lettered instead of blocking its
+ *     partition
+ * @param config the Kafka consumer configuration
  */
 record ConsumerSettings(
-        String name, List<String> topics, boolean skipsDamage, Map<String, Object> consumer) {
+        String name, List<String> topics, boolean skipCorruptRecords, Map<String, Object> config) {
     private static final String TOPICS = "topics";
 
-    /** As many as the intake may get after it has asked for a pause. */
-    private static final int RECORDS_MAX = 500;
+    /** Also bounds the number of records that the handler receives after it requests a pause. */
+    private static final int MAX_POLL_RECORDS = 500;
 
-    /** After so long without a sign of life others receive what was for this one. */
-    private static final int DEATH_MS = 10_000;
+    /** Time without a heartbeat after which the group reassigns this consumer's partitions. */
+    private static final int SESSION_TIMEOUT_MS = 10_000;
 
     static ConsumerSettings of(
-            String mapping, int shard, Options options, Map<String, Object> client) {
-        List<String> topics = options.texts(TOPICS);
+            String mapping, int shard, ConfigReader options, Map<String, Object> clientConfig) {
+        List<String> topics = options.getStringList(TOPICS);
         if (topics.isEmpty()) {
             throw options.invalid(TOPICS, "one or more topics");
         }
-        var consumer = new HashMap<String, Object>();
-        consumer.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, RECORDS_MAX);
-        consumer.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
-        consumer.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, DEATH_MS);
-        consumer.putAll(client);
-        consumer.put(
+        var config = new HashMap<String, Object>();
+        config.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, MAX_POLL_RECORDS);
+        config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+        config.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, SESSION_TIMEOUT_MS);
+        config.putAll(clientConfig);
+        config.put(
                 ConsumerConfig.CLIENT_ID_CONFIG,
-                client.get("client.id") + "-" + mapping + "-" + shard);
-        consumer.put(ConsumerConfig.GROUP_ID_CONFIG, options.text("group", "patchbay-" + mapping));
-        consumer.put(
+                clientConfig.get("client.id") + "-" + mapping + "-" + shard);
+        config.put(
+                ConsumerConfig.GROUP_ID_CONFIG, options.getString("group", "patchbay-" + mapping));
+        config.put(
                 ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
-                options.choice("begin", "earliest", "latest"));
-        consumer.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
-        consumer.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
-        boolean skipsDamage =
-                options.choice("damaged", "dead_letter", "wait").equals("dead_letter");
-        return new ConsumerSettings(mapping, topics, skipsDamage, consumer);
+                options.getChoice("begin", "earliest", "latest"));
+        config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+        config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
+        boolean skipCorruptRecords =
+                options.getChoice("damaged", "dead_letter", "wait").equals("dead_letter");
+        return new ConsumerSettings(mapping, topics, skipCorruptRecords, config);
     }
 
     Consumer<byte[], byte[]> open() {
-        return Clients.create(
+        return KafkaClientFactory.create(
                 () ->
                         new KafkaConsumer<>(
-                                consumer,
-                                new ByteArrayDeserializer(),
-                                new ByteArrayDeserializer()));
+                                config, new ByteArrayDeserializer(), new ByteArrayDeserializer()));
     }
 }

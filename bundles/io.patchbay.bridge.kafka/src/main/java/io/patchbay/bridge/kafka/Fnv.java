@@ -2,7 +2,7 @@ package io.patchbay.bridge.kafka;
 
 import java.math.BigInteger;
 
-/** The hashes of Fowler, Noll and Vo by their usual names; unsigned. */
+/** The Fowler-Noll-Vo (FNV) hash functions. Results are unsigned. */
 final class Fnv {
     private static final long MASK_32 = 0xffff_ffffL;
     private static final BigInteger MASK_128 =
@@ -13,12 +13,12 @@ final class Fnv {
 
     private Fnv() {}
 
-    /** The remainder of a hash by a number of partitions. */
+    /** Returns the hash modulo the number of partitions. */
     static int partition(String algorithm, byte[] bytes, int partitions) {
         return switch (algorithm) {
             case "fnv32" -> (int) (hash32(bytes, false) % partitions);
             case "fnv32a" -> (int) (hash32(bytes, true) % partitions);
-            case "fnv32m" -> (int) (mixed((int) hash32(bytes, true)) % partitions);
+            case "fnv32m" -> (int) (avalanche((int) hash32(bytes, true)) % partitions);
             case "fnv64" -> (int) Long.remainderUnsigned(hash64(bytes, false), partitions);
             case "fnv64a" -> (int) Long.remainderUnsigned(hash64(bytes, true), partitions);
             case "fnv128" -> remainder(hash128(bytes, false), partitions);
@@ -32,12 +32,14 @@ final class Fnv {
     }
 
     /**
-     * @param xorFirst the variant with an a
+     * Computes the 32-bit hash.
+     *
+     * @param xorFirst {@code true} for FNV-1a, {@code false} for FNV-1
      */
     static long hash32(byte[] bytes, boolean xorFirst) {
         long hash = 0x811c_9dc5L;
-        for (byte one : bytes) {
-            int octet = one & 0xff;
+        for (byte b : bytes) {
+            int octet = b & 0xff;
             hash = xorFirst ? (hash ^ octet) * 0x0100_0193L : hash * 0x0100_0193L ^ octet;
             hash &= MASK_32;
         }
@@ -46,8 +48,8 @@ final class Fnv {
 
     static long hash64(byte[] bytes, boolean xorFirst) {
         long hash = 0xcbf2_9ce4_8422_2325L;
-        for (byte one : bytes) {
-            int octet = one & 0xff;
+        for (byte b : bytes) {
+            int octet = b & 0xff;
             hash = xorFirst ? (hash ^ octet) * 0x100_0000_01b3L : hash * 0x100_0000_01b3L ^ octet;
         }
         return hash;
@@ -55,16 +57,16 @@ final class Fnv {
 
     static BigInteger hash128(byte[] bytes, boolean xorFirst) {
         BigInteger hash = BASIS_128;
-        for (byte one : bytes) {
-            BigInteger octet = BigInteger.valueOf(one & 0xff);
+        for (byte b : bytes) {
+            BigInteger octet = BigInteger.valueOf(b & 0xff);
             hash = xorFirst ? hash.xor(octet).multiply(PRIME_128) : hash.multiply(PRIME_128);
             hash = (xorFirst ? hash : hash.xor(octet)).and(MASK_128);
         }
         return hash;
     }
 
-    /** Spreads the bits once more, for numbers of partitions that are powers of two. */
-    private static long mixed(int hash) {
+    /** Mixes the bits to improve the distribution when the partition count is a power of two. */
+    private static long avalanche(int hash) {
         int mixed = hash + (hash << 13);
         mixed ^= mixed >>> 7;
         mixed += mixed << 3;

@@ -1,37 +1,38 @@
 package io.patchbay.bridge.kafka;
 
 import io.patchbay.api.bridge.BridgeConnector;
-import io.patchbay.api.bridge.Link;
-import io.patchbay.api.bridge.Options;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.ConfigReader;
 
 import org.osgi.service.component.annotations.Component;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Speaks to Apache Kafka, by Kafka's own client. */
+/** Bridge connector for Apache Kafka, based on the official Java client. */
 @Component(property = BridgeConnector.NAME + "=kafka")
 public final class KafkaConnector implements BridgeConnector {
     private static final String CLIENTS = "clients";
 
     @Override
-    public Link open(String name, Options settings) {
-        var clusters = new LinkedHashMap<String, Cluster>();
-        Map<String, Object> topics = settings.options("topics").asMap();
+    public BrokerConnection open(String name, ConfigReader settings) {
+        var clusters = new LinkedHashMap<String, KafkaCluster>();
+        Map<String, Object> topics = settings.getSection("topics").asMap();
         try {
             if (settings.has(CLIENTS)) {
-                Options clients = settings.options(CLIENTS);
+                ConfigReader clients = settings.getSection(CLIENTS);
                 for (String client : Map.copyOf(clients.asMap()).keySet()) {
                     String id = name + "-" + client;
-                    clusters.put(client, new Cluster(id, clients.options(client)));
+                    clusters.put(client, new KafkaCluster(id, clients.getSection(client)));
                 }
             } else {
-                clusters.put(KafkaLink.USUAL, new Cluster(name, settings));
+                clusters.put(
+                        KafkaBrokerConnection.DEFAULT_CLIENT_ID, new KafkaCluster(name, settings));
             }
         } catch (RuntimeException e) {
-            clusters.values().forEach(Cluster::close);
+            clusters.values().forEach(KafkaCluster::close);
             throw e;
         }
-        return new KafkaLink(clusters, topics);
+        return new KafkaBrokerConnection(clusters, topics);
     }
 }

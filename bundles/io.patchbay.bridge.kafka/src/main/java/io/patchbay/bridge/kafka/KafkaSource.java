@@ -2,8 +2,8 @@ package io.patchbay.bridge.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.bridge.Intake;
-import io.patchbay.api.bridge.Parcel;
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.wamp.Dict;
 
@@ -31,44 +31,48 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Receives for one mapping, as a member of a consumer group, on a thread of its own. Offsets are
- * committed behind what the intake has taken: at least once a second, before partitions go to
- * another member, and at the end.
+ * Consumes records for one mapping as a member of a consumer group, on a dedicated thread. Only
+ * offsets of records that the handler has accepted are committed: every second, before partitions
+ * are revoked, and on close.
  */
 final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaSource.class);
-    private static final Duration POLL = Duration.ofMillis(100);
-    private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
-    private static final long COMMIT_EVERY_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long SETTLE_MAX_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final int AFTER_TROUBLE_MS = 1000;
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+    private static final long COMMIT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final int ERROR_BACKOFF_MS = 1000;
 
     private final String name;
     private final Consumer<byte[], byte[]> consumer;
-    private final Intake intake;
-    private final Map<TopicPartition, Progress> progress = new HashMap<>();
+    private final RecordHandler handler;
+    private final Map<TopicPartition, OffsetTracker> offsetTrackers = new HashMap<>();
     private final Thread thread;
     private long nextCommit;
-    private final boolean skipsDamage;
+    private final boolean skipCorruptRecords;
     private boolean isPaused;
     private volatile long lag;
-    private volatile String trouble = "";
-    private volatile boolean shallPause;
+    private volatile String currentError = "";
+    private volatile boolean isPauseRequested;
     private volatile boolean isClosed;
 
     private KafkaSource(
-            String name, Consumer<byte[], byte[]> consumer, boolean skipsDamage, Intake intake) {
+            String name,
+            Consumer<byte[], byte[]> consumer,
+            boolean skipCorruptRecords,
+            RecordHandler handler) {
         this.name = name;
         this.consumer = consumer;
-        this.skipsDamage = skipsDamage;
-        this.intake = intake;
+        this.skipCorruptRecords = skipCorruptRecords;
+        this.handler = handler;
         this.thread = Thread.ofPlatform().daemon().name("kafka-" + name).unstarted(this);
         thread.setContextClassLoader(KafkaSource.class.getClassLoader());
     }
 
-    static KafkaSource start(ConsumerSettings settings, Intake intake) {
+    static KafkaSource start(ConsumerSettings settings, RecordHandler handler) {
         var source =
-                new KafkaSource(settings.name(), settings.open(), settings.skipsDamage(), intake);
+                new KafkaSource(
+                        settings.name(), settings.open(), settings.skipCorruptRecords(), handler);
         source.consumer.subscribe(settings.topics(), source);
         source.thread.start();
         return source;
@@ -76,59 +80,61 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
 
     @Override
     public void pause() {
-        shallPause = true;
+        isPauseRequested = true;
     }
 
     @Override
     public void resume() {
-        shallPause = false;
+        isPauseRequested = false;
     }
 
     @Override
     public void run() {
         try {
             while (!isClosed) {
-                turn();
+                pollOnce();
             }
-            settle(progress.keySet());
+            drainAndCommit(offsetTrackers.keySet());
         } finally {
-            consumer.close(CloseOptions.timeout(CLOSE_MAX));
+            consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT));
         }
     }
 
-    private void turn() {
+    private void pollOnce() {
         try {
             applyPause();
-            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-                take(record, intake::take);
+            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL_TIMEOUT)) {
+                dispatch(record, handler::accept);
             }
             if (System.nanoTime() - nextCommit >= 0) {
-                commit(progress.keySet());
-                lag = measuredLag();
+                commit(offsetTrackers.keySet());
+                lag = measureLag();
             }
-            trouble = "";
+            currentError = "";
         } catch (RuntimeException e) {
-            if (skipsDamage && e instanceof KafkaException failure && skipDamage(failure)) {
+            if (skipCorruptRecords
+                    && e instanceof KafkaException failure
+                    && skipCorruptRecord(failure)) {
                 return;
             }
-            String cause = "it does not receive: " + Failures.words(e);
-            if (!cause.equals(trouble)) {
-                LOG.warn("{}: {}", name, cause);
+            String cause = "failed to consume from Kafka: " + KafkaErrorClassifier.describe(e);
+            if (!cause.equals(currentError)) {
+                LOG.warn("Mapping {}: {}; retrying", name, cause);
             }
-            trouble = cause;
-            rest();
+            currentError = cause;
+            backOff();
         }
     }
 
-    private long measuredLag() {
+    private long measureLag() {
         return consumer.assignment().stream()
                 .mapToLong(partition -> consumer.currentLag(partition).orElse(0))
                 .sum();
     }
 
     @Override
-    public Optional<String> trouble() {
-        return trouble.isEmpty() ? Optional.empty() : Optional.of(trouble);
+    public Optional<String> currentError() {
+        return currentError.isEmpty() ? Optional.empty() : Optional.of(currentError);
     }
 
     @Override
@@ -137,21 +143,21 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
     }
 
     /**
-     * Goes on behind a record that the broker has but nobody can read, which is a dead letter then.
-     * Kafka names the partition only in words.
+     * Dead-letters a corrupt record and seeks past it. Kafka identifies the partition only in the
+     * exception message.
      *
-     * @return whether that is the trouble
+     * @return whether the failure was caused by a corrupt record
      */
-    private boolean skipDamage(KafkaException failure) {
-        String words = String.valueOf(failure.getMessage());
+    private boolean skipCorruptRecord(KafkaException failure) {
+        String message = String.valueOf(failure.getMessage());
         for (TopicPartition partition : consumer.assignment()) {
-            if (words.contains("fetching the next record from " + partition + ". ")) {
+            if (message.contains("fetching the next record from " + partition + ". ")) {
                 long offset = consumer.position(partition);
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-                take(
+                dispatch(
                         new ConsumerRecord<>(
                                 partition.topic(), partition.partition(), offset, null, null),
-                        parcel -> intake.bury(parcel, String.valueOf(cause.getMessage())));
+                        record -> handler.deadLetter(record, String.valueOf(cause.getMessage())));
                 consumer.seek(partition, offset + 1);
                 return true;
             }
@@ -159,18 +165,18 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         return false;
     }
 
-    private void rest() {
+    private void backOff() {
         try {
-            Thread.sleep(AFTER_TROUBLE_MS);
+            Thread.sleep(ERROR_BACKOFF_MS);
         } catch (InterruptedException e) {
             isClosed = true;
         }
     }
 
-    /** Partitions that come later are as the others are. */
+    /** Applies a requested pause or resume. Partitions assigned later get the same state. */
     private void applyPause() {
-        if (shallPause != isPaused) {
-            isPaused = shallPause;
+        if (isPauseRequested != isPaused) {
+            isPaused = isPauseRequested;
             if (isPaused) {
                 consumer.pause(consumer.assignment());
             } else {
@@ -179,33 +185,41 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
         }
     }
 
-    private void take(
-            ConsumerRecord<byte[], byte[]> record, Function<Parcel, CompletionStage<Void>> taker) {
+    private void dispatch(
+            ConsumerRecord<byte[], byte[]> record,
+            Function<BridgeRecord, CompletionStage<Void>> action) {
         var partition = new TopicPartition(record.topic(), record.partition());
         CompletableFuture<Void> done;
         try {
-            done = taker.apply(parcel(record)).toCompletableFuture();
+            done = action.apply(toBridgeRecord(record)).toCompletableFuture();
         } catch (RuntimeException e) {
-            LOG.error("{}: offset {} of {} is not taken", name, record.offset(), partition, e);
+            LOG.error(
+                    "Mapping {}: failed to process offset {} of partition {}; the"
+                            + " offset will not be committed",
+                    name,
+                    record.offset(),
+                    partition,
+                    e);
             done = CompletableFuture.failedFuture(e);
         }
-        progress.computeIfAbsent(partition, fresh -> new Progress(record.offset()))
+        offsetTrackers
+                .computeIfAbsent(partition, key -> new OffsetTracker(record.offset()))
                 .add(record.offset(), done);
     }
 
-    private static Parcel parcel(ConsumerRecord<byte[], byte[]> record) {
+    private static BridgeRecord toBridgeRecord(ConsumerRecord<byte[], byte[]> record) {
         var headers = new LinkedHashMap<String, String>();
         for (Header header : record.headers()) {
-            headers.put(header.key(), text(header.value()));
+            headers.put(header.key(), decodeUtf8(header.value()));
         }
         byte[] value = record.value();
-        return new Parcel(
+        return new BridgeRecord(
                 record.topic() + "-" + record.partition() + "-" + record.offset(),
                 record.topic(),
-                record.key() == null ? null : text(record.key()),
+                record.key() == null ? null : decodeUtf8(record.key()),
                 headers,
                 value == null ? new byte[0] : value,
-                headers.get(Attempt.CONTENT_TYPE),
+                headers.get(ProducerSession.CONTENT_TYPE),
                 record.timestamp(),
                 Dict.of(
                         Map.of(
@@ -217,47 +231,51 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
                                 value == null)));
     }
 
-    private static String text(byte @Nullable [] bytes) {
+    private static String decodeUtf8(byte @Nullable [] bytes) {
         return bytes == null ? "" : new String(bytes, UTF_8);
     }
 
     private void commit(Collection<TopicPartition> partitions) {
-        nextCommit = System.nanoTime() + COMMIT_EVERY_NS;
+        nextCommit = System.nanoTime() + COMMIT_INTERVAL_NS;
         var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
         for (TopicPartition partition : partitions) {
-            Progress one = progress.get(partition);
-            if (one != null && one.hasNews()) {
-                offsets.put(partition, new OffsetAndMetadata(one.safe()));
+            OffsetTracker tracker = offsetTrackers.get(partition);
+            if (tracker != null && tracker.needsCommit()) {
+                offsets.put(partition, new OffsetAndMetadata(tracker.committableOffset()));
             }
         }
         if (!offsets.isEmpty()) {
-            consumer.commitSync(offsets, CLOSE_MAX);
+            consumer.commitSync(offsets, CLOSE_TIMEOUT);
             offsets.forEach(
                     (partition, offset) ->
-                            progress.computeIfPresent(
-                                    partition, (same, one) -> one.committed(offset.offset())));
+                            offsetTrackers.computeIfPresent(
+                                    partition,
+                                    (key, tracker) -> tracker.markCommitted(offset.offset())));
         }
     }
 
-    /** Waits for what the intake is taking, so that nobody has to take it again. */
-    private void settle(Collection<TopicPartition> partitions) {
-        long patience = System.nanoTime() + SETTLE_MAX_NS;
+    /** Waits for in-flight records and commits their offsets, to avoid redelivery. */
+    private void drainAndCommit(Collection<TopicPartition> partitions) {
+        long deadline = System.nanoTime() + DRAIN_TIMEOUT_NS;
         try {
-            while (partitions.stream().anyMatch(this::isWaiting)
-                    && System.nanoTime() - patience < 0) {
+            while (partitions.stream().anyMatch(this::hasPendingRecord)
+                    && System.nanoTime() - deadline < 0) {
                 Thread.sleep(1);
             }
             commit(partitions);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (KafkaException e) {
-            LOG.warn("{} cannot commit: {}", name, Failures.cause(e).getMessage());
+            LOG.warn(
+                    "Mapping {}: failed to commit Kafka offsets: {}; records may be redelivered",
+                    name,
+                    KafkaErrorClassifier.unwrap(e).getMessage());
         }
     }
 
-    private boolean isWaiting(TopicPartition partition) {
-        Progress one = progress.get(partition);
-        return one != null && one.isWaiting();
+    private boolean hasPendingRecord(TopicPartition partition) {
+        OffsetTracker tracker = offsetTrackers.get(partition);
+        return tracker != null && tracker.hasPendingRecord();
     }
 
     @Override
@@ -269,20 +287,20 @@ final class KafkaSource implements Source, Runnable, ConsumerRebalanceListener {
 
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-        settle(partitions);
+        drainAndCommit(partitions);
         onPartitionsLost(partitions);
     }
 
     @Override
     public void onPartitionsLost(Collection<TopicPartition> partitions) {
-        partitions.forEach(progress::remove);
+        partitions.forEach(offsetTrackers::remove);
     }
 
     @Override
     public void close() {
         isClosed = true;
         try {
-            thread.join(SETTLE_MAX_NS / 1_000_000 + 2 * CLOSE_MAX.toMillis());
+            thread.join(DRAIN_TIMEOUT_NS / 1_000_000 + 2 * CLOSE_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,6 +1,6 @@
 package io.patchbay.bridge.kafka;
 
-import io.patchbay.api.bridge.Options;
+import io.patchbay.api.bridge.ConfigReader;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -11,95 +11,99 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What the options of a mapping ask of its producer, in Kafka's terms. */
+/** Translates the options of a mapping to a Kafka producer configuration. */
 final class ProducerSettings {
-    /** How long sending may hold up the mapping while Kafka does not answer. */
-    private static final int BLOCK_MAX_MS = 10_000;
+    /** Maximum time that a send blocks the mapping while Kafka is unresponsive. */
+    private static final int MAX_BLOCK_MS = 10_000;
 
-    /** Within this the broker keeps the order of what is on the way. */
-    private static final int ON_WIRE_MAX = 5;
+    /** The highest number of in-flight requests for which the broker preserves order. */
+    private static final int MAX_IN_FLIGHT_REQUESTS = 5;
 
     private static final int BATCH_BYTES = 128 * 1024;
     private static final int BUFFER_BYTES = 32 * 1024 * 1024;
 
-    private final Map<String, Object> producer;
+    private final Map<String, Object> config;
 
-    ProducerSettings(String mapping, Options options, Map<String, Object> client) {
-        producer = new HashMap<>();
+    ProducerSettings(String mapping, ConfigReader options, Map<String, Object> clientConfig) {
+        config = new HashMap<>();
         String acks = acks(options);
-        producer.put(ProducerConfig.ACKS_CONFIG, acks);
-        producer.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, acks.equals("all"));
-        producer.put(
+        config.put(ProducerConfig.ACKS_CONFIG, acks);
+        config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, acks.equals("all"));
+        config.put(
                 ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION,
                 acks.equals("all")
-                        ? options.integer("partition_onwire_limit", ON_WIRE_MAX, 1, ON_WIRE_MAX)
+                        ? options.getInt(
+                                "partition_onwire_limit",
+                                MAX_IN_FLIGHT_REQUESTS,
+                                1,
+                                MAX_IN_FLIGHT_REQUESTS)
                         : 1);
-        producer.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, compression(options));
-        producer.put(
+        config.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, compression(options));
+        config.put(
                 ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG,
                 millis(options, "ack_timeout", Duration.ofSeconds(10)));
-        producer.put(
+        config.put(
                 ProducerConfig.RETRY_BACKOFF_MS_CONFIG,
                 (long) millis(options, "retry_backoff_ms", Duration.ofMillis(100)));
-        producer.put(
+        config.put(
                 ProducerConfig.LINGER_MS_CONFIG,
                 (long) millis(options, "max_linger_ms", Duration.ofMillis(2)));
-        producer.put(
+        config.put(
                 ProducerConfig.BATCH_SIZE_CONFIG,
-                options.integer("max_batch_size", BATCH_BYTES, 0, BUFFER_BYTES));
-        producer.put(ProducerConfig.BUFFER_MEMORY_CONFIG, (long) BUFFER_BYTES);
-        producer.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) BLOCK_MAX_MS);
-        producer.putAll(client);
-        producer.put(ProducerConfig.CLIENT_ID_CONFIG, client.get("client.id") + "-" + mapping);
-        if (options.flag("transactions", false)) {
+                options.getInt("max_batch_size", BATCH_BYTES, 0, BUFFER_BYTES));
+        config.put(ProducerConfig.BUFFER_MEMORY_CONFIG, (long) BUFFER_BYTES);
+        config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) MAX_BLOCK_MS);
+        config.putAll(clientConfig);
+        config.put(ProducerConfig.CLIENT_ID_CONFIG, clientConfig.get("client.id") + "-" + mapping);
+        if (options.getBoolean("transactions", false)) {
             if (!acks.equals("all")) {
-                throw options.invalid("required_acks", "all, as transactions need");
+                throw options.invalid("required_acks", "all when transactions are enabled");
             }
-            producer.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, "patchbay-" + mapping);
+            config.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, "patchbay-" + mapping);
         }
-        // Without a meaning here: the bridge gives up nothing after so many times, and holds back
-        // the publisher.
-        options.find("max_retries");
-        options.find("max_linger_count");
-        options.find("partition_buffer_limit");
-        options.find("acknowledge");
+        // Accepted but ignored: the bridge handles retries and back-pressure itself.
+        options.findString("max_retries");
+        options.findString("max_linger_count");
+        options.findString("partition_buffer_limit");
+        options.findString("acknowledge");
     }
 
-    private static String acks(Options options) {
-        return switch (options.choice("required_acks", "all", "leader", "none", "-1", "1", "0")) {
+    private static String acks(ConfigReader options) {
+        return switch (options.getChoice(
+                "required_acks", "all", "leader", "none", "-1", "1", "0")) {
             case "leader", "1" -> "1";
             case "none", "0" -> "0";
             default -> "all";
         };
     }
 
-    private static String compression(Options options) {
+    private static String compression(ConfigReader options) {
         String name =
-                options.choice(
+                options.getChoice(
                         "compression", "none", "no_compression", "gzip", "snappy", "lz4", "zstd");
         return name.equals("no_compression") ? "none" : name;
     }
 
-    private static int millis(Options options, String key, Duration absent) {
-        return Math.toIntExact(options.duration(key, absent).toMillis());
+    private static int millis(ConfigReader options, String key, Duration defaultValue) {
+        return Math.toIntExact(options.getDuration(key, defaultValue).toMillis());
     }
 
-    /** A producer that may send; with transactions this waits for the broker. */
-    Attempt open() {
-        Producer<byte[], byte[]> opened =
-                Clients.create(
+    /** Creates a producer session. Blocks on the broker if transactions are enabled. */
+    ProducerSession open() {
+        Producer<byte[], byte[]> kafkaProducer =
+                KafkaClientFactory.create(
                         () ->
                                 new KafkaProducer<>(
-                                        producer,
+                                        config,
                                         new ByteArraySerializer(),
                                         new ByteArraySerializer()));
-        if (!producer.containsKey(ProducerConfig.TRANSACTIONAL_ID_CONFIG)) {
-            return new Attempt(opened);
+        if (!config.containsKey(ProducerConfig.TRANSACTIONAL_ID_CONFIG)) {
+            return new ProducerSession(kafkaProducer);
         }
         try {
-            return new TransactionalAttempt(opened);
+            return new TransactionalProducerSession(kafkaProducer);
         } catch (RuntimeException e) {
-            opened.close(Duration.ZERO);
+            kafkaProducer.close(Duration.ZERO);
             throw e;
         }
     }

@@ -1,4 +1,4 @@
-/** Bridges events to and from Apache Kafka. A plug-in; nobody else uses it. */
+/** Apache Kafka connector for the bridge. Private to this bundle. */
 @NullMarked
 package io.patchbay.bridge.kafka;
 

@@ -12,7 +12,7 @@ class FnvTest {
     private static final byte[] FOOBAR = "foobar".getBytes(UTF_8);
 
     @Test
-    void hashesAsItsInventorsPublished() {
+    void matchesPublishedTestVectors() {
         assertThat(Fnv.hash32(FOOBAR, false)).isEqualTo(0x31f0b262L);
         assertThat(Fnv.hash32(FOOBAR, true)).isEqualTo(0xbf9cf968L);
         assertThat(Fnv.hash64(FOOBAR, false)).isEqualTo(0x340d8765a4dda9c2L);

@@ -6,18 +6,18 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.bridge.Delivery;
-import io.patchbay.api.bridge.Intake;
-import io.patchbay.api.bridge.Link;
-import io.patchbay.api.bridge.Options;
-import io.patchbay.api.bridge.Parcel;
-import io.patchbay.api.bridge.Sender;
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.bridge.RecordHandler;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.itests.brokers.TokenServer;
-import io.patchbay.testkit.RecordingIntake;
+import io.patchbay.testkit.RecordingRecordHandler;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,53 +35,55 @@ import java.util.concurrent.TimeUnit;
 
 class KafkaConnectorTest {
     @Test
-    void whatIsSentIsReceivedAsItWas() throws Exception {
-        String topic = Kafka.topic(1);
-        var intake = new RecordingIntake(true);
-        Parcel parcel = Kafka.parcel(topic, "key", "hello");
-        try (Link link = Kafka.link();
-                Sender sender = link.sender("out", options())) {
-            assertThat(send(sender, parcel)).isEqualTo(Delivery.ACCEPTED);
+    void roundTripsRecord() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        var handler = new RecordingRecordHandler(true);
+        BridgeRecord record = KafkaFixture.record(topic, "key", "hello");
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options())) {
+            assertThat(send(sink, record)).isEqualTo(SendResult.ACCEPTED);
 
-            try (Source ignored = link.source("in-" + topic, 0, options("topics", topic), intake)) {
-                intake.awaitParcels(1);
+            try (Source ignored =
+                    connection.source("in-" + topic, 0, options("topics", topic), handler)) {
+                handler.awaitRecords(1);
             }
         }
 
-        Parcel received = intake.parcels.getFirst();
+        BridgeRecord received = handler.records.getFirst();
         assertThat(received.id()).isEqualTo(topic + "-0-0");
         assertThat(received.topic()).isEqualTo(topic);
         assertThat(received.key()).isEqualTo("key");
-        assertThat(received.payload()).isEqualTo(parcel.payload());
+        assertThat(received.payload()).isEqualTo(record.payload());
         assertThat(received.headers()).containsEntry("x-bridge-path", "here");
         assertThat(received.contentType()).isEqualTo("text/plain");
-        assertThat(received.timestamp()).isEqualTo(parcel.timestamp());
+        assertThat(received.timestamp()).isEqualTo(record.timestamp());
         assertThat(received.options().integer("partition", -1)).isZero();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "scram-sha-256", "scram-sha-512", "oauthbearer"})
-    void provesWhoItIs(String mechanism) throws Exception {
+    void authenticatesWithSasl(String mechanism) throws Exception {
         Map<String, Object> settings = credentials(mechanism, KafkaBroker.PASSWORD);
 
-        assertThat(sendTo(settings, Kafka.topic(1))).isEqualTo(Delivery.ACCEPTED);
+        assertThat(sendTo(settings, KafkaFixture.createTopic(1))).isEqualTo(SendResult.ACCEPTED);
     }
 
     @Test
-    void getsItsTokenFromAServer() throws Exception {
-        assertThat(sendTo(tokens(TokenServer.SECRET), Kafka.topic(1))).isEqualTo(Delivery.ACCEPTED);
-        assertThatThrownBy(() -> sendTo(tokens("wrong"), Kafka.topic(1)))
+    void fetchesOAuthTokenFromEndpoint() throws Exception {
+        assertThat(sendTo(oauthSettings(TokenServer.SECRET), KafkaFixture.createTopic(1)))
+                .isEqualTo(SendResult.ACCEPTED);
+        assertThatThrownBy(() -> sendTo(oauthSettings("wrong"), KafkaFixture.createTopic(1)))
                 .hasStackTraceContaining("invalid_client");
     }
 
-    private static Map<String, Object> tokens(String secret) {
+    private static Map<String, Object> oauthSettings(String secret) {
         return Map.of(
                 "endpoints",
-                Kafka.BROKER.token(),
+                KafkaFixture.BROKER.oauthEndpoint(),
                 "sasl",
                 "oauthbearer",
                 "token_url",
-                Kafka.BROKER.tokens().tokenUrl(),
+                KafkaFixture.BROKER.tokenServer().tokenUrl(),
                 "username",
                 TokenServer.CLIENT,
                 "password",
@@ -89,85 +91,101 @@ class KafkaConnectorTest {
     }
 
     @Test
-    void speaksTlsWithACertificateOfItsOwn() throws Exception {
+    void authenticatesWithTlsClientCertificate() throws Exception {
         Map<String, Object> settings =
                 Map.of(
-                        "endpoints", Kafka.BROKER.tls(),
-                        "tls_ca_file", Kafka.IDENTITY.certificate().toString(),
-                        "tls_certificate_file", Kafka.IDENTITY.certificate().toString(),
-                        "tls_key_file", Kafka.IDENTITY.key().toString());
+                        "endpoints", KafkaFixture.BROKER.tlsEndpoint(),
+                        "tls_ca_file", KafkaFixture.IDENTITY.certificate().toString(),
+                        "tls_certificate_file", KafkaFixture.IDENTITY.certificate().toString(),
+                        "tls_key_file", KafkaFixture.IDENTITY.key().toString());
 
-        assertThat(sendTo(settings, Kafka.topic(1))).isEqualTo(Delivery.ACCEPTED);
+        assertThat(sendTo(settings, KafkaFixture.createTopic(1))).isEqualTo(SendResult.ACCEPTED);
     }
 
     @Test
-    void aWrongPasswordIsTold() throws Exception {
+    void reportsWrongPassword() throws Exception {
         Map<String, Object> settings = credentials("plain", "wrong");
 
-        try (Link link = Kafka.link(settings);
-                Sender sender = link.sender("out", options())) {
-            assertThat(sendOnce(sender, Kafka.parcel(Kafka.topic(1), "k", "x")))
+        try (BrokerConnection connection = KafkaFixture.connect(settings);
+                Sink sink = connection.sink("out", options())) {
+            assertThat(sendOnce(sink, KafkaFixture.record(KafkaFixture.createTopic(1), "k", "x")))
                     .isInstanceOfSatisfying(
-                            Delivery.Retry.class,
+                            SendResult.Retry.class,
                             retry -> assertThat(retry.cause()).contains("Authentication failed"));
             await().atMost(Duration.ofSeconds(60))
                     .until(
                             () ->
-                                    link.trouble()
-                                            .filter(told -> told.contains("Authentication failed"))
+                                    connection
+                                            .currentError()
+                                            .filter(
+                                                    error ->
+                                                            error.contains("Authentication failed"))
                                             .isPresent());
         }
     }
 
     @Test
-    void whatCanNeverBeSentIsRefusedAndAllElseGoesOn() throws Exception {
-        String topic = Kafka.topic(2);
-        try (Link link = Kafka.link();
-                Sender sender = link.sender("out", options())) {
-            assertThat(cause(send(sender, Kafka.parcel("nowhere", "k", "x"))))
-                    .isEqualTo("there is no topic nowhere");
-            assertThat(cause(send(sender, Kafka.parcel(topic, "k", "x".repeat(2_000_000)))))
+    void rejectsInvalidRecordsAndContinues() throws Exception {
+        String topic = KafkaFixture.createTopic(2);
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options())) {
+            assertThat(rejectionCause(send(sink, KafkaFixture.record("nowhere", "k", "x"))))
+                    .isEqualTo("topic nowhere does not exist");
+            assertThat(
+                            rejectionCause(
+                                    send(
+                                            sink,
+                                            KafkaFixture.record(
+                                                    topic, "k", "x".repeat(2_000_000)))))
                     .contains("RecordTooLarge");
-            assertThat(cause(send(sender, Kafka.parcel(topic, "k", "x", Dict.of("partition", 7L)))))
-                    .contains("has no partition 7, but 0 to 1");
+            assertThat(
+                            rejectionCause(
+                                    send(
+                                            sink,
+                                            KafkaFixture.record(
+                                                    topic, "k", "x", Dict.of("partition", 7L)))))
+                    .contains("has no partition 7, expected 0 to 1");
 
-            assertThat(send(sender, Kafka.parcel(topic, "k", "x"))).isEqualTo(Delivery.ACCEPTED);
+            assertThat(send(sink, KafkaFixture.record(topic, "k", "x")))
+                    .isEqualTo(SendResult.ACCEPTED);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"gzip", "snappy", "lz4", "zstd"})
-    void compresses(String codec) throws Exception {
-        String topic = Kafka.topic(1);
-        var intake = new RecordingIntake(true);
-        try (Link link = Kafka.link();
-                Sender sender = link.sender("out", options("compression", codec));
-                Source ignored = link.source("in-" + topic, 0, options("topics", topic), intake)) {
-            send(sender, Kafka.parcel(topic, "k", "x".repeat(1000)));
+    void roundTripsCompressedRecord(String codec) throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        var handler = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options("compression", codec));
+                Source ignored =
+                        connection.source("in-" + topic, 0, options("topics", topic), handler)) {
+            send(sink, KafkaFixture.record(topic, "k", "x".repeat(1000)));
 
-            assertThat(intake.awaitParcels(1).texts()).containsExactly("x".repeat(1000));
+            assertThat(handler.awaitRecords(1).payloads()).containsExactly("x".repeat(1000));
         }
     }
 
     @Test
-    void aHashOfAValueChoosesThePartition() throws Exception {
-        String topic = Kafka.topic(5);
-        var intake = new RecordingIntake(true);
+    void selectsPartitionByHash() throws Exception {
+        String topic = KafkaFixture.createTopic(5);
+        var handler = new RecordingRecordHandler(true);
         Map<String, Object> partitioner = Map.of("algorithm", "fnv32a");
-        try (Link link = Kafka.link();
-                Sender sender = link.sender("out", options("partitioner", partitioner));
-                Source ignored = link.source("in-" + topic, 0, options("topics", topic), intake)) {
-            send(sender, Kafka.parcel(topic, "foobar", "by key"));
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options("partitioner", partitioner));
+                Source ignored =
+                        connection.source("in-" + topic, 0, options("topics", topic), handler)) {
+            send(sink, KafkaFixture.record(topic, "foobar", "by key"));
             Dict evaluated = Dict.of("partitioner", Map.of("algorithm", "fnv32a", "value", "a"));
-            send(sender, Kafka.parcel(topic, "foobar", "by value", evaluated));
-            intake.awaitParcels(2);
+            send(sink, KafkaFixture.record(topic, "foobar", "by value", evaluated));
+            handler.awaitRecords(2);
         }
 
         var partitions = new HashMap<String, Long>();
         for (int i = 0; i < 2; i++) {
             partitions.put(
-                    intake.texts().get(i),
-                    intake.parcels.get(i).options().integer("partition", -1));
+                    handler.payloads().get(i),
+                    handler.records.get(i).options().integer("partition", -1));
         }
         assertThat(partitions)
                 .containsEntry("by key", 0xbf9cf968L % 5)
@@ -175,245 +193,256 @@ class KafkaConnectorTest {
     }
 
     @Test
-    void aTransactionIsSeenAsAWhole() throws Exception {
-        String topic = Kafka.topic(1);
-        var intake = new RecordingIntake(true);
-        try (Link link = Kafka.link();
-                Sender sender = link.sender("out-" + topic, options("transactions", true));
-                Source ignored = link.source("in-" + topic, 0, options("topics", topic), intake)) {
-            var first = sender.send(Kafka.parcel(topic, "k", "one")).toCompletableFuture();
-            var second = sender.send(Kafka.parcel(topic, "k", "two")).toCompletableFuture();
+    void commitsTransactionOnFlush() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        var handler = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out-" + topic, options("transactions", true));
+                Source ignored =
+                        connection.source("in-" + topic, 0, options("topics", topic), handler)) {
+            var first = sink.send(KafkaFixture.record(topic, "k", "one")).toCompletableFuture();
+            var second = sink.send(KafkaFixture.record(topic, "k", "two")).toCompletableFuture();
             assertThat(first).isNotDone();
 
-            sender.flush();
+            sink.flush();
 
-            assertThat(first.get(1, TimeUnit.MINUTES)).isEqualTo(Delivery.ACCEPTED);
-            assertThat(second.get(1, TimeUnit.MINUTES)).isEqualTo(Delivery.ACCEPTED);
-            assertThat(intake.awaitParcels(2).texts()).containsExactly("one", "two");
+            assertThat(first.get(1, TimeUnit.MINUTES)).isEqualTo(SendResult.ACCEPTED);
+            assertThat(second.get(1, TimeUnit.MINUTES)).isEqualTo(SendResult.ACCEPTED);
+            assertThat(handler.awaitRecords(2).payloads()).containsExactly("one", "two");
         }
     }
 
     @Test
-    void oneOfATransactionThatCanNeverBeSentTakesNoOtherWithIt() throws Exception {
-        String topic = Kafka.topic(1);
-        try (Link link = Kafka.link();
-                Sender sender = link.sender("out-" + topic, options("transactions", true))) {
-            var waiting = new ArrayList<Parcel>();
+    void rejectsOnlyInvalidRecordOfTransaction() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out-" + topic, options("transactions", true))) {
+            var pending = new ArrayList<BridgeRecord>();
             for (int i = 0; i < 20; i++) {
-                waiting.add(
-                        Kafka.parcel(topic, "k", i == 5 ? "x".repeat(2_000_000) : "event " + i));
+                pending.add(
+                        KafkaFixture.record(
+                                topic, "k", i == 5 ? "x".repeat(2_000_000) : "event " + i));
             }
-            int refused = 0;
-            for (int round = 0; round < 50 && !waiting.isEmpty(); round++) {
-                var answers = new ArrayList<CompletionStage<Delivery>>();
-                waiting.forEach(parcel -> answers.add(sender.send(parcel)));
-                sender.flush();
-                for (int i = answers.size() - 1; i >= 0; i--) {
-                    Delivery answer = answers.get(i).toCompletableFuture().get(1, TimeUnit.MINUTES);
-                    if (!(answer instanceof Delivery.Retry)) {
-                        waiting.remove(i);
-                        refused += answer instanceof Delivery.Refused ? 1 : 0;
+            int rejected = 0;
+            for (int round = 0; round < 50 && !pending.isEmpty(); round++) {
+                var results = new ArrayList<CompletionStage<SendResult>>();
+                pending.forEach(record -> results.add(sink.send(record)));
+                sink.flush();
+                for (int i = results.size() - 1; i >= 0; i--) {
+                    SendResult result =
+                            results.get(i).toCompletableFuture().get(1, TimeUnit.MINUTES);
+                    if (!(result instanceof SendResult.Retry)) {
+                        pending.remove(i);
+                        rejected += result instanceof SendResult.Rejected ? 1 : 0;
                     }
                 }
             }
 
-            assertThat(waiting).isEmpty();
-            assertThat(refused).isEqualTo(1);
+            assertThat(pending).isEmpty();
+            assertThat(rejected).isEqualTo(1);
         }
     }
 
     @Test
-    void anIntakeThatFailsEndsNothing() throws Exception {
-        String topic = Kafka.topic(1);
-        var taken = new RecordingIntake(true);
+    void continuesConsumingAfterHandlerThrows() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        var delegate = new RecordingRecordHandler(true);
         var failing =
-                new Intake() {
+                new RecordHandler() {
                     @Override
-                    public CompletionStage<Void> take(Parcel parcel) {
-                        if (new String(parcel.payload(), UTF_8).equals("bad")) {
+                    public CompletionStage<Void> accept(BridgeRecord record) {
+                        if (new String(record.payload(), UTF_8).equals("bad")) {
                             throw new IllegalStateException("a fault");
                         }
-                        return taken.take(parcel);
+                        return delegate.accept(record);
                     }
 
                     @Override
-                    public CompletionStage<Void> bury(Parcel parcel, String cause) {
-                        return taken.bury(parcel, cause);
+                    public CompletionStage<Void> deadLetter(BridgeRecord record, String cause) {
+                        return delegate.deadLetter(record, cause);
                     }
                 };
-        try (Link link = Kafka.link();
-                Sender sender = link.sender("out", options());
-                Source ignored = link.source("in-" + topic, 0, options("topics", topic), failing)) {
-            send(sender, Kafka.parcel(topic, "k", "bad"));
-            send(sender, Kafka.parcel(topic, "k", "good"));
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options());
+                Source ignored =
+                        connection.source("in-" + topic, 0, options("topics", topic), failing)) {
+            send(sink, KafkaFixture.record(topic, "k", "bad"));
+            send(sink, KafkaFixture.record(topic, "k", "good"));
 
-            assertThat(taken.awaitParcels(1).texts()).containsExactly("good");
+            assertThat(delegate.awaitRecords(1).payloads()).containsExactly("good");
         }
     }
 
     @Test
-    void offsetsAreCommittedBehindWhatIsSafe() throws Exception {
-        String topic = Kafka.topic(1);
-        var first = new RecordingIntake(false);
-        var second = new RecordingIntake(true);
-        var third = new RecordingIntake(true);
-        try (Link link = Kafka.link();
-                Sender sender = link.sender("out", options())) {
+    void commitsOnlyContiguousProcessedOffsets() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        var first = new RecordingRecordHandler(false);
+        var second = new RecordingRecordHandler(true);
+        var third = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options())) {
             for (String text : List.of("one", "two", "three")) {
-                send(sender, Kafka.parcel(topic, "k", text));
+                send(sink, KafkaFixture.record(topic, "k", text));
             }
-            try (Source ignored = link.source("in-" + topic, 0, options("topics", topic), first)) {
-                first.awaitParcels(3);
-                first.answers.get(0).complete(null);
-                first.answers.get(2).complete(null);
-                first.answers.get(1).completeExceptionally(new IllegalStateException("stops"));
+            try (Source ignored =
+                    connection.source("in-" + topic, 0, options("topics", topic), first)) {
+                first.awaitRecords(3);
+                first.acks.get(0).complete(null);
+                first.acks.get(2).complete(null);
+                first.acks.get(1).completeExceptionally(new IllegalStateException("stops"));
             }
-            try (Source ignored = link.source("in-" + topic, 0, options("topics", topic), second)) {
-                second.awaitParcels(2);
+            try (Source ignored =
+                    connection.source("in-" + topic, 0, options("topics", topic), second)) {
+                second.awaitRecords(2);
             }
-            send(sender, Kafka.parcel(topic, "k", "four"));
-            try (Source ignored = link.source("in-" + topic, 0, options("topics", topic), third)) {
-                third.awaitParcels(1);
+            send(sink, KafkaFixture.record(topic, "k", "four"));
+            try (Source ignored =
+                    connection.source("in-" + topic, 0, options("topics", topic), third)) {
+                third.awaitRecords(1);
             }
         }
 
-        assertThat(second.texts()).containsExactly("two", "three");
-        assertThat(third.texts()).containsExactly("four");
+        assertThat(second.payloads()).containsExactly("two", "three");
+        assertThat(third.payloads()).containsExactly("four");
     }
 
     @Test
-    void whatNobodyCanReadIsBuriedAndAllElseGoesOn() throws Exception {
-        String topic = Kafka.topic(1);
-        var intake = new RecordingIntake(true);
-        try (Link link = Kafka.link();
-                Sender sender = link.sender("out", options())) {
+    void deadLettersCorruptRecordAndContinues() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
+        var handler = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options())) {
             for (String text : List.of("one", "two", "three")) {
-                send(sender, Kafka.parcel(topic, "k", text));
+                send(sink, KafkaFixture.record(topic, "k", text));
             }
-            Kafka.BROKER.damage(topic, "two");
+            KafkaFixture.BROKER.corruptRecord(topic, "two");
 
-            try (Source source = link.source("in-" + topic, 0, options("topics", topic), intake)) {
-                intake.awaitParcels(2);
+            try (Source source =
+                    connection.source("in-" + topic, 0, options("topics", topic), handler)) {
+                handler.awaitRecords(2);
                 await().atMost(Duration.ofMinutes(1)).until(() -> source.lag() == 0);
             }
         }
 
-        assertThat(intake.texts()).containsExactly("one", "three");
-        assertThat(intake.buried).singleElement().asString().contains("is invalid");
+        assertThat(handler.payloads()).containsExactly("one", "three");
+        assertThat(handler.deadLetterCauses).singleElement().asString().contains("is invalid");
     }
 
     @Test
-    void receivesNothingFromATopicThatIsNotThere() throws Exception {
-        try (Link link = Kafka.link()) {
+    void rejectsSourceForMissingTopic() throws Exception {
+        try (BrokerConnection connection = KafkaFixture.connect()) {
             assertThatThrownBy(
                             () ->
-                                    link.source(
+                                    connection.source(
                                             "in",
                                             0,
                                             options("topics", "nowhere"),
-                                            new RecordingIntake(true)))
+                                            new RecordingRecordHandler(true)))
                     .hasMessageContaining("no such topic");
         }
     }
 
     @Test
-    void understandsTheSettingsOfBondy() throws Exception {
-        String[] endpoint = Kafka.BROKER.plain().split(":");
+    void acceptsBondySettings() throws Exception {
+        String[] endpoint = KafkaFixture.BROKER.plainEndpoint().split(":");
         String endpoints = "[{\"%s\", %s}]".formatted(endpoint[0], endpoint[1]);
-        Options settings =
-                Options.of(
+        ConfigReader settings =
+                ConfigReader.of(
                         Map.of(
                                 "clients", Map.of("default", Map.of("endpoints", endpoints)),
                                 "topics", Map.of("wamp_events", "events")));
-        try (Link link = new KafkaConnector().open("kafka", settings);
-                Sender sender =
-                        link.sender("out", options("client_id", "default", "partition", null))) {
-            assertThat(link.context())
+        try (BrokerConnection connection = new KafkaConnector().open("kafka", settings);
+                Sink sink =
+                        connection.sink(
+                                "out", options("client_id", "default", "partition", null))) {
+            assertThat(connection.context())
                     .isEqualTo(Map.of("kafka", Map.of("topics", Map.of("wamp_events", "events"))));
-            assertThat(send(sender, Kafka.parcel(Kafka.topic(1), "k", "x")))
-                    .isEqualTo(Delivery.ACCEPTED);
-            assertThatThrownBy(() -> link.sender("out", options("client_id", "other")))
+            assertThat(send(sink, KafkaFixture.record(KafkaFixture.createTopic(1), "k", "x")))
+                    .isEqualTo(SendResult.ACCEPTED);
+            assertThatThrownBy(() -> connection.sink("out", options("client_id", "other")))
                     .hasMessageContaining("client_id");
         }
-        assertThat(settings.unread()).isEmpty();
+        assertThat(settings.unusedKeys()).isEmpty();
     }
 
     @Test
-    void settingsThatMakeNoSenseAreNamed() {
-        assertThatThrownBy(() -> Kafka.link(Map.of("endpoints", "localhost")))
-                .isInstanceOf(InvalidOption.class)
+    void identifiesInvalidOption() {
+        assertThatThrownBy(() -> KafkaFixture.connect(Map.of("endpoints", "localhost")))
+                .isInstanceOf(InvalidOptionException.class)
                 .hasMessageContaining("endpoints");
-        try (Link link = Kafka.link()) {
-            assertThatThrownBy(() -> link.sender("out", options("required_acks", "some")))
-                    .isInstanceOf(InvalidOption.class)
+        try (BrokerConnection connection = KafkaFixture.connect()) {
+            assertThatThrownBy(() -> connection.sink("out", options("required_acks", "some")))
+                    .isInstanceOf(InvalidOptionException.class)
                     .hasMessageContaining("required_acks");
         }
     }
 
     @Test
-    void nothingIsLostOrOvertakenWhileTheBrokerIsAway() throws Exception {
-        String topic = Kafka.topic(1);
+    void deliversAllRecordsInOrderAcrossBrokerRestart() throws Exception {
+        String topic = KafkaFixture.createTopic(1);
         var sent = new ArrayList<String>();
-        var answers = new ArrayList<CompletionStage<Delivery>>();
-        var intake = new RecordingIntake(true);
-        try (Link link = Kafka.link();
-                Sender sender = link.sender("out", options());
-                Source ignored = link.source("in-" + topic, 0, options("topics", topic), intake)) {
-            send(sender, Kafka.parcel(topic, "k", "before"));
-            Kafka.BROKER.kill();
+        var results = new ArrayList<CompletionStage<SendResult>>();
+        var handler = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = KafkaFixture.connect();
+                Sink sink = connection.sink("out", options());
+                Source ignored =
+                        connection.source("in-" + topic, 0, options("topics", topic), handler)) {
+            send(sink, KafkaFixture.record(topic, "k", "before"));
+            KafkaFixture.BROKER.kill();
             try {
                 for (int i = 0; i < 100; i++) {
                     sent.add("during " + i);
-                    answers.add(sender.send(Kafka.parcel(topic, "k", "during " + i)));
+                    results.add(sink.send(KafkaFixture.record(topic, "k", "during " + i)));
                 }
             } finally {
-                Kafka.BROKER.restart();
+                KafkaFixture.BROKER.restart();
             }
 
-            for (int i = 0; i < answers.size(); i++) {
-                Delivery answer = answers.get(i).toCompletableFuture().get(1, TimeUnit.MINUTES);
-                if (!answer.equals(Delivery.ACCEPTED)) { // it may have arrived all the same
-                    send(sender, Kafka.parcel(topic, "k", sent.get(i)));
+            for (int i = 0; i < results.size(); i++) {
+                SendResult result = results.get(i).toCompletableFuture().get(1, TimeUnit.MINUTES);
+                // the first attempt may have succeeded, so duplicates are possible
+                if (!result.equals(SendResult.ACCEPTED)) {
+                    send(sink, KafkaFixture.record(topic, "k", sent.get(i)));
                 }
             }
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> new HashSet<>(intake.texts()).size() > sent.size());
+                    .until(() -> new HashSet<>(handler.payloads()).size() > sent.size());
         }
 
-        assertThat(intake.texts().stream().distinct().filter(text -> !text.equals("before")))
+        assertThat(handler.payloads().stream().distinct().filter(text -> !text.equals("before")))
                 .containsExactlyElementsOf(sent);
     }
 
-    private static Delivery sendTo(Map<String, Object> settings, String topic) throws Exception {
-        try (Link link = Kafka.link(settings);
-                Sender sender = link.sender("out", options())) {
-            return send(sender, Kafka.parcel(topic, "k", "x"));
+    private static SendResult sendTo(Map<String, Object> settings, String topic) throws Exception {
+        try (BrokerConnection connection = KafkaFixture.connect(settings);
+                Sink sink = connection.sink("out", options())) {
+            return send(sink, KafkaFixture.record(topic, "k", "x"));
         }
     }
 
-    /** Again and again, as the bridge does, if it comes back. */
-    private static Delivery send(Sender sender, Parcel parcel) {
+    /** Sends a record and retries it, as the bridge does, until it is accepted or rejected. */
+    private static SendResult send(Sink sink, BridgeRecord record) {
         return await().atMost(Duration.ofMinutes(1))
                 .until(
-                        () -> sendOnce(sender, parcel),
-                        delivery -> !(delivery instanceof Delivery.Retry));
+                        () -> sendOnce(sink, record),
+                        result -> !(result instanceof SendResult.Retry));
     }
 
-    private static Delivery sendOnce(Sender sender, Parcel parcel) throws Exception {
-        CompletableFuture<Delivery> answer = sender.send(parcel).toCompletableFuture();
-        sender.flush();
-        return answer.get(1, TimeUnit.MINUTES);
+    private static SendResult sendOnce(Sink sink, BridgeRecord record) throws Exception {
+        CompletableFuture<SendResult> result = sink.send(record).toCompletableFuture();
+        sink.flush();
+        return result.get(1, TimeUnit.MINUTES);
     }
 
-    private static String cause(Delivery delivery) {
-        assertThat(delivery).isInstanceOf(Delivery.Refused.class);
-        return ((Delivery.Refused) delivery).cause();
+    private static String rejectionCause(SendResult result) {
+        assertThat(result).isInstanceOf(SendResult.Rejected.class);
+        return ((SendResult.Rejected) result).cause();
     }
 
     private static Map<String, Object> credentials(String mechanism, String password) {
         return Map.of(
                 "endpoints",
-                Kafka.BROKER.sasl(),
+                KafkaFixture.BROKER.saslEndpoint(),
                 "sasl",
                 mechanism,
                 "username",
@@ -422,11 +451,11 @@ class KafkaConnectorTest {
                 password);
     }
 
-    private static Options options(Object... entries) {
+    private static ConfigReader options(Object... entries) {
         var options = new HashMap<String, Object>();
         for (int i = 0; i < entries.length; i += 2) {
             options.put((String) entries[i], entries[i + 1]);
         }
-        return Options.of(options);
+        return ConfigReader.of(options);
     }
 }

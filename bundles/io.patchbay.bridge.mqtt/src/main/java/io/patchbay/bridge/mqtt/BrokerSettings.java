@@ -2,8 +2,8 @@ package io.patchbay.bridge.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.bridge.Options;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.wamp.InvalidOptionException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,36 +19,36 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Where the broker is, how the connection is secured, and as whom.
+ * The address, TLS settings and credentials for an MQTT broker.
  *
- * @param clientIds what client ids begin with
- * @param is5 whether to speak version 5 and not 3.1.1
+ * @param clientIdPrefix the prefix of all client IDs
+ * @param isMqtt5 whether to use MQTT 5 instead of 3.1.1
  */
 record BrokerSettings(
-        String clientIds,
-        boolean is5,
+        String clientIdPrefix,
+        boolean isMqtt5,
         String endpoint,
         @Nullable SSLSocketFactory tls,
         @Nullable String username,
         byte[] password,
-        int keepAliveS) {
+        int keepAliveSeconds) {
 
-    static BrokerSettings of(String name, Options settings) throws IOException {
-        String endpoint = settings.text("endpoint");
-        if (!isAddress(endpoint)) {
-            throw settings.invalid("endpoint", "a broker like mqtt.example.com:1883");
+    static BrokerSettings of(String name, ConfigReader settings) throws IOException {
+        String endpoint = settings.getString("endpoint");
+        if (!isHostAndPort(endpoint)) {
+            throw settings.invalid("endpoint", "a broker address such as mqtt.example.com:1883");
         }
         return new BrokerSettings(
-                settings.text("client_id", "patchbay-" + name),
-                settings.choice("version", "5", "3.1.1").equals("5"),
+                settings.getString("client_id", "patchbay-" + name),
+                settings.getChoice("version", "5", "3.1.1").equals("5"),
                 endpoint,
-                tls(settings),
-                settings.find("username").orElse(null),
-                settings.text("password", "").getBytes(UTF_8),
-                (int) settings.duration("keep_alive", Duration.ofSeconds(30)).toSeconds());
+                createSocketFactory(settings),
+                settings.findString("username").orElse(null),
+                settings.getString("password", "").getBytes(UTF_8),
+                (int) settings.getDuration("keep_alive", Duration.ofSeconds(30)).toSeconds());
     }
 
-    private static boolean isAddress(String endpoint) {
+    private static boolean isHostAndPort(String endpoint) {
         try {
             var uri = new URI("tcp://" + endpoint);
             return uri.getHost() != null
@@ -59,31 +59,31 @@ record BrokerSettings(
         }
     }
 
-    private static @Nullable SSLSocketFactory tls(Options settings) {
+    private static @Nullable SSLSocketFactory createSocketFactory(ConfigReader settings) {
         var files = PemFiles.of(settings);
-        if (!settings.flag("tls", files.areGiven())) {
+        if (!settings.getBoolean("tls", files.isConfigured())) {
             return null;
         }
         try {
-            KeyManagerFactory identity = files.identity();
-            TrustManagerFactory trust = files.trust();
+            KeyManagerFactory keyManagers = files.keyManagerFactory();
+            TrustManagerFactory trustManagers = files.trustManagerFactory();
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    identity == null ? null : identity.getKeyManagers(),
-                    trust == null ? null : trust.getTrustManagers(),
+                    keyManagers == null ? null : keyManagers.getKeyManagers(),
+                    trustManagers == null ? null : trustManagers.getTrustManagers(),
                     null);
             return context.getSocketFactory();
         } catch (GeneralSecurityException | IOException e) {
-            throw new InvalidOption("tls", e.getMessage(), "PEM files that can be used");
+            throw new InvalidOptionException("tls", e.getMessage(), "valid PEM files");
         }
     }
 
-    /** The broker as Paho calls it. */
+    /** Returns the server URI in the format that Paho expects. */
     String uri() {
         return (tls == null ? "tcp://" : "ssl://") + endpoint;
     }
 
     String clientId(String mapping) {
-        return clientIds + "-" + mapping;
+        return clientIdPrefix + "-" + mapping;
     }
 }

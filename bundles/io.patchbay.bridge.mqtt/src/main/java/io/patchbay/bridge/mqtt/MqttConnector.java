@@ -3,31 +3,35 @@ package io.patchbay.bridge.mqtt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeConnector;
-import io.patchbay.api.bridge.Link;
-import io.patchbay.api.bridge.Options;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.ConfigReader;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Component;
 
-/** Speaks MQTT, versions 5 and 3.1.1. */
+/** Bridge connector for MQTT 5 and MQTT 3.1.1. */
 @Component(property = BridgeConnector.NAME + "=mqtt")
 public final class MqttConnector implements BridgeConnector {
-    private final Subscriptions subscriptions = new Subscriptions();
+    private final SubscriptionTracker subscriptions = new SubscriptionTracker();
 
     @Override
-    public Link open(String name, Options settings) throws Exception {
-        return new MqttLink(
-                BrokerSettings.of(name, settings), will(settings.options("will")), subscriptions);
+    public BrokerConnection open(String name, ConfigReader settings) throws Exception {
+        return new MqttBrokerConnection(
+                BrokerSettings.of(name, settings),
+                readWill(settings.getSection("will")),
+                subscriptions);
     }
 
-    /** What the broker publishes when the router is gone without a word. */
-    private static Connection.@Nullable Will will(Options will) {
+    /**
+     * Reads the will message, which the broker publishes if the router disconnects unexpectedly.
+     */
+    private static MqttConnection.@Nullable Will readWill(ConfigReader will) {
         return will.has("topic")
-                ? new Connection.Will(
-                        will.text("topic"),
-                        will.text("payload", "").getBytes(UTF_8),
-                        will.integer("qos", 1, 0, 2),
-                        will.flag("retain", false))
+                ? new MqttConnection.Will(
+                        will.getString("topic"),
+                        will.getString("payload", "").getBytes(UTF_8),
+                        will.getInt("qos", 1, 0, 2),
+                        will.getBoolean("retain", false))
                 : null;
     }
 }

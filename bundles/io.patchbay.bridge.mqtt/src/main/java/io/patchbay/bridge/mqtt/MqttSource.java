@@ -1,8 +1,8 @@
 package io.patchbay.bridge.mqtt;
 
-import io.patchbay.api.bridge.Intake;
-import io.patchbay.api.bridge.Options;
-import io.patchbay.api.bridge.Parcel;
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.wamp.Dict;
 
@@ -17,112 +17,129 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Receives for one mapping, in a session that the broker keeps while the router is away. A message
- * is acknowledged once the intake has it, so that the broker holds back when the router does.
+ * Consumes messages for one mapping in a persistent MQTT session. A message is acknowledged only
+ * after the handler has accepted it, which propagates back-pressure to the broker.
  */
-final class MqttSource implements Source, Connection.Listener {
+final class MqttSource implements Source, MqttConnection.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(MqttSource.class);
-    private static final int ANSWER_MAX_S = 25;
-    private static final String SHARED = "$share/";
+    private static final int RESPONSE_TIMEOUT_S = 25;
+    private static final String SHARED_SUBSCRIPTION_PREFIX = "$share/";
 
     private final String mapping;
-    private final Intake intake;
+    private final RecordHandler handler;
     private final List<String> filters;
 
-    /** What the topics of messages look like that come by these. */
-    private final List<String> unshared;
+    /** The filters without the shared subscription prefix, for matching incoming topics. */
+    private final List<String> topicFilters;
 
     private final int qos;
-    private final long expiryS;
-    private final @Nullable Echoes echoes;
-    private final Unfinished unfinished = new Unfinished();
-    private final AtomicLong arrivals = new AtomicLong();
+    private final long expirySeconds;
+    private final @Nullable LoopbackHeaderCache headerCache;
+    private final InFlightCounter inFlight = new InFlightCounter();
+    private final AtomicLong receivedCount = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
     private final String id = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
-    private @Nullable Connection connection;
+    private @Nullable MqttConnection connection;
     private volatile boolean isEstablished;
     private volatile boolean isPaused;
     private volatile boolean isClosed;
 
     /**
-     * @param echoes null where messages carry headers
+     * Creates a source.
+     *
+     * @param headerCache the header cache for MQTT 3.1.1, or {@code null} for MQTT 5
      */
-    MqttSource(String mapping, int shard, Options options, Intake intake, @Nullable Echoes echoes) {
+    MqttSource(
+            String mapping,
+            int shard,
+            ConfigReader options,
+            RecordHandler handler,
+            @Nullable LoopbackHeaderCache headerCache) {
         this.mapping = mapping;
-        this.intake = intake;
-        this.echoes = echoes;
-        List<String> topics = options.texts("topics");
+        this.handler = handler;
+        this.headerCache = headerCache;
+        List<String> topics = options.getStringList("topics");
         if (topics.isEmpty()) {
-            throw options.invalid("topics", "one or more filters like sensors/#");
+            throw options.invalid("topics", "one or more topic filters such as sensors/#");
         }
-        String group = options.text("group", "");
+        String group = options.getString("group", "");
         if (shard > 0 && group.isEmpty()) {
-            throw options.invalid("group", "a name, by which the shards share what comes");
+            throw options.invalid(
+                    "group", "a shared subscription name when the mapping has multiple shards");
         }
         this.filters =
                 group.isEmpty()
                         ? topics
-                        : topics.stream().map(topic -> SHARED + group + "/" + topic).toList();
-        this.unshared = topics.stream().map(MqttSource::unshared).toList();
-        this.qos = options.integer("qos", 1, 0, 2);
-        this.expiryS = options.duration("session_expiry", Duration.ofDays(1)).toSeconds();
-        if (echoes != null) {
-            topics.forEach(echoes::expect);
+                        : topics.stream()
+                                .map(topic -> SHARED_SUBSCRIPTION_PREFIX + group + "/" + topic)
+                                .toList();
+        this.topicFilters = topics.stream().map(MqttSource::stripSharePrefix).toList();
+        this.qos = options.getInt("qos", 1, 0, 2);
+        this.expirySeconds = options.getDuration("session_expiry", Duration.ofDays(1)).toSeconds();
+        if (headerCache != null) {
+            topics.forEach(headerCache::addFilter);
         }
     }
 
     /**
-     * Returns once the broker has agreed.
+     * Connects and subscribes, blocking until the broker has acknowledged both.
      *
-     * @param session its name among the subscriptions
+     * @param sessionKey the key under which the session's filters are tracked
      */
-    void start(Connection fresh, Subscriptions subscriptions, String session) throws Exception {
-        connection = fresh;
+    void start(MqttConnection newConnection, SubscriptionTracker subscriptions, String sessionKey)
+            throws Exception {
+        connection = newConnection;
         try {
-            Failures.await(fresh.connect(new Connection.Session(expiryS, null)), ANSWER_MAX_S);
+            MqttErrorClassifier.await(
+                    newConnection.connect(new MqttConnection.SessionOptions(expirySeconds, null)),
+                    RESPONSE_TIMEOUT_S);
             isEstablished = true;
-            Failures.await(fresh.subscribe(filters, qos), ANSWER_MAX_S);
-            List<String> outdated = subscriptions.replace(session, filters);
-            if (!outdated.isEmpty()) {
-                Failures.await(fresh.unsubscribe(outdated), ANSWER_MAX_S);
+            MqttErrorClassifier.await(newConnection.subscribe(filters, qos), RESPONSE_TIMEOUT_S);
+            List<String> obsoleteFilters = subscriptions.replace(sessionKey, filters);
+            if (!obsoleteFilters.isEmpty()) {
+                MqttErrorClassifier.await(
+                        newConnection.unsubscribe(obsoleteFilters), RESPONSE_TIMEOUT_S);
             }
         } catch (Exception e) {
             isClosed = true;
-            fresh.disconnect();
+            newConnection.disconnect();
             throw e;
         }
     }
 
     @Override
-    public void arrived(Connection.Arrival arrival) {
+    public void onMessage(MqttConnection.InboundMessage message) {
         if (isClosed) {
             return;
         }
-        if (isOutdated(arrival.topic())) {
-            arrival.acknowledge().run();
+        if (isFromObsoleteFilter(message.topic())) {
+            message.acknowledge().run();
             return;
         }
-        if (isPaused && arrival.qos() == 0) {
+        if (isPaused && message.qos() == 0) {
             dropped.incrementAndGet();
             return;
         }
-        unfinished.begin();
-        intake.take(parcel(arrival))
+        inFlight.increment();
+        handler.accept(toRecord(message))
                 .whenComplete(
-                        (taken, failure) -> {
+                        (ignored, failure) -> {
                             if (failure == null) {
-                                arrival.acknowledge().run();
-                            } else if (arrival.qos() == 0) {
+                                message.acknowledge().run();
+                            } else if (message.qos() == 0) {
                                 dropped.incrementAndGet();
                             }
-                            unfinished.done();
+                            inFlight.decrement();
                         });
     }
 
-    /** Whether the broker still has it for what the mapping asked for before it was changed. */
-    private boolean isOutdated(String topic) {
-        for (String filter : unshared) {
-            // Some brokers have filters of their own, like $queue/…
+    /**
+     * Returns whether the topic matches no current filter, which means that it belongs to a
+     * subscription from before a mapping update.
+     */
+    private boolean isFromObsoleteFilter(String topic) {
+        for (String filter : topicFilters) {
+            // Broker-specific filters such as $queue/... cannot be matched locally.
             if (filter.startsWith("$") || MqttTopic.isMatched(filter, topic)) {
                 return false;
             }
@@ -130,39 +147,42 @@ final class MqttSource implements Source, Connection.Listener {
         return true;
     }
 
-    private static String unshared(String filter) {
-        return filter.startsWith(SHARED)
-                ? filter.substring(filter.indexOf('/', SHARED.length()) + 1)
+    private static String stripSharePrefix(String filter) {
+        return filter.startsWith(SHARED_SUBSCRIPTION_PREFIX)
+                ? filter.substring(filter.indexOf('/', SHARED_SUBSCRIPTION_PREFIX.length()) + 1)
                 : filter;
     }
 
-    private Parcel parcel(Connection.Arrival arrival) {
+    private BridgeRecord toRecord(MqttConnection.InboundMessage message) {
         Map<String, String> headers =
-                echoes == null
-                        ? arrival.properties()
-                        : echoes.headers(arrival.topic(), arrival.payload());
-        return new Parcel(
-                mapping + "-" + id + "-" + arrivals.incrementAndGet(),
-                arrival.topic(),
+                headerCache == null
+                        ? message.properties()
+                        : headerCache.takeHeaders(message.topic(), message.payload());
+        return new BridgeRecord(
+                mapping + "-" + id + "-" + receivedCount.incrementAndGet(),
+                message.topic(),
                 null,
                 headers,
-                arrival.payload(),
-                arrival.contentType(),
+                message.payload(),
+                message.contentType(),
                 System.currentTimeMillis(),
-                Dict.of(Map.of("retain", arrival.retain(), "qos", (long) arrival.qos())));
+                Dict.of(Map.of("retain", message.retain(), "qos", (long) message.qos())));
     }
 
     @Override
-    public void connected() {
+    public void onConnected() {
         if (isEstablished) {
-            LOG.info("{} receives from its broker again", mapping);
+            LOG.info("Mapping {}: reconnected to the MQTT broker", mapping);
         }
     }
 
     @Override
-    public boolean lost(Throwable cause) {
+    public boolean onConnectionLost(Throwable cause) {
         if (isEstablished && !isClosed) {
-            LOG.warn("{} has lost its broker: {}", mapping, Failures.words(cause));
+            LOG.warn(
+                    "Mapping {}: lost the connection to the MQTT broker: {}; reconnecting",
+                    mapping,
+                    MqttErrorClassifier.describe(cause));
         }
         return isEstablished && !isClosed;
     }
@@ -179,16 +199,19 @@ final class MqttSource implements Source, Connection.Listener {
     }
 
     private void logDropped() {
-        long lost = dropped.getAndSet(0);
-        if (lost > 0) {
-            LOG.warn("{} dropped {} messages of QoS 0 while the router was busy", mapping, lost);
+        long droppedCount = dropped.getAndSet(0);
+        if (droppedCount > 0) {
+            LOG.warn(
+                    "Mapping {}: dropped {} QoS 0 messages while paused by back-pressure",
+                    mapping,
+                    droppedCount);
         }
     }
 
     @Override
     public void close() {
         isClosed = true;
-        unfinished.settle();
+        inFlight.awaitIdle();
         logDropped();
         if (connection != null) {
             connection.disconnect().toCompletableFuture().join();

@@ -14,163 +14,177 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * One connection by a client of Paho's; subclasses know the version. It is used once, and does not
- * come back: an acknowledgement that is late must not reach the next connection, where its number
- * may be that of another message.
+ * Base class for version-specific connections backed by a Paho client.
+ *
+ * <p>An instance never reconnects: a late acknowledgement must not be sent on a new connection,
+ * where its packet identifier may belong to a different message.
  */
-abstract class PahoConnection implements Connection {
-    /** How many messages may be on the way before the first is acknowledged, each way. */
-    static final int ON_THE_WAY_MAX = 1000;
+abstract class PahoConnection implements MqttConnection {
+    /** Maximum number of unacknowledged messages in each direction. */
+    static final int MAX_IN_FLIGHT = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(PahoConnection.class);
-    private static final int ANSWER_MAX_S = 20;
-    private static final int GOODBYE_MAX_MS = 3000;
-    private static final int CLOSE_MAX_S = 5;
+    private static final int RESPONSE_TIMEOUT_S = 20;
+    private static final int DISCONNECT_TIMEOUT_MS = 3000;
+    private static final int CLOSE_TIMEOUT_S = 5;
 
-    final Line line;
+    final SocketNetworkModule networkModule;
     private final Listener listener;
-    private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
-    private final Semaphore room = new Semaphore(0);
-    private volatile CompletableFuture<Boolean> opening = CompletableFuture.completedFuture(false);
-    private volatile int roomMax;
-    private volatile @Nullable Throwable end;
+    private final Set<CompletableFuture<?>> pendingRequests = ConcurrentHashMap.newKeySet();
+    private final Semaphore sendWindow = new Semaphore(0);
+    private volatile CompletableFuture<Boolean> connectFuture =
+            CompletableFuture.completedFuture(false);
+    private volatile int sendWindowSize;
+    private volatile @Nullable Throwable closeCause;
 
-    /** Asks the client for something; the client completes the answer, or fails it. */
+    /** An asynchronous Paho operation that reports its outcome through a future. */
     @FunctionalInterface
     interface Request<T> {
-        void begin(CompletableFuture<T> answer) throws Exception;
+        void start(CompletableFuture<T> future) throws Exception;
     }
 
     PahoConnection(BrokerSettings broker, Listener listener) {
-        this.line = new Line(broker);
+        this.networkModule = new SocketNetworkModule(broker);
         this.listener = listener;
     }
 
-    /** Says goodbye to the broker, after all that is to be sent. */
-    abstract void leave(long patienceMs) throws Exception;
+    /** Sends DISCONNECT after all queued packets. */
+    abstract void sendDisconnect(long timeoutMs) throws Exception;
 
-    /** The client itself would wait for a silent broker for ever. */
+    /**
+     * Runs the connect request with a timeout, because Paho would wait indefinitely for an
+     * unresponsive broker.
+     */
     final CompletionStage<Boolean> open(Request<Boolean> request) {
-        CompletableFuture<Boolean> answer = ask(request).orTimeout(ANSWER_MAX_S, TimeUnit.SECONDS);
-        opening = answer;
-        return answer.whenComplete(
-                (kept, failure) -> {
+        CompletableFuture<Boolean> future =
+                submit(request).orTimeout(RESPONSE_TIMEOUT_S, TimeUnit.SECONDS);
+        connectFuture = future;
+        return future.whenComplete(
+                (sessionPresent, failure) -> {
                     if (failure == null) {
-                        listener.connected();
+                        listener.onConnected();
                     } else {
                         disconnect();
-                        listener.lost(failure);
+                        listener.onConnectionLost(failure);
                     }
                 });
     }
 
-    /** From now on so many messages may be on the way to the broker. */
-    final void allow(int messages) {
-        roomMax = messages;
-        room.release(messages);
+    /** Sets the number of outbound messages that may be in flight. */
+    final void openSendWindow(int messages) {
+        sendWindowSize = messages;
+        sendWindow.release(messages);
     }
 
     /**
-     * Publishes. Waits while too much is on the way, as the client would only fail.
+     * Publishes a message. Blocks while the send window is full, because Paho would fail instead of
+     * waiting.
      *
-     * @param isAlone whether nothing else may be on the way at the same time
+     * @param isExclusive whether this must be the only message in flight
      */
-    final CompletionStage<Void> send(boolean isAlone, Request<Void> request) {
-        int share = isAlone ? roomMax : 1;
+    final CompletionStage<Void> send(boolean isExclusive, Request<Void> request) {
+        int permits = isExclusive ? sendWindowSize : 1;
         try {
-            if (!room.tryAcquire(share)) {
+            if (!sendWindow.tryAcquire(permits)) {
                 flush();
-                if (!room.tryAcquire(share, ANSWER_MAX_S, TimeUnit.SECONDS)) {
+                if (!sendWindow.tryAcquire(permits, RESPONSE_TIMEOUT_S, TimeUnit.SECONDS)) {
                     return CompletableFuture.failedStage(
-                            new TimeoutException("the broker does not acknowledge"));
+                            new TimeoutException(
+                                    "timed out waiting for acknowledgements from the MQTT broker"));
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return CompletableFuture.failedStage(e);
         }
-        return ask(share, answer -> publish(request, answer));
+        return submit(permits, future -> publish(request, future));
     }
 
     @Override
     public final void flush() {
-        line.flush();
+        networkModule.flush();
     }
 
-    private void publish(Request<Void> request, CompletableFuture<Void> answer) throws Exception {
-        line.expectMessage();
+    private void publish(Request<Void> request, CompletableFuture<Void> future) throws Exception {
+        networkModule.expectMessage();
         try {
-            request.begin(answer);
+            request.start(future);
         } catch (Exception e) {
-            line.forgoMessage();
+            networkModule.cancelExpectedMessage();
             throw e;
         }
     }
 
-    /** The answer fails at the latest when the connection ends; the client forgets some. */
-    final <T> CompletableFuture<T> ask(Request<T> request) {
-        return ask(0, request);
+    /**
+     * Starts a request. Its future fails when the connection closes, because Paho leaves some
+     * requests incomplete.
+     */
+    final <T> CompletableFuture<T> submit(Request<T> request) {
+        return submit(0, request);
     }
 
     /**
-     * @param share of the room, free again once there is an answer
+     * Starts a request that occupies part of the send window.
+     *
+     * @param permits the number of permits to release on completion
      */
-    private <T> CompletableFuture<T> ask(int share, Request<T> request) {
-        var answer = new CompletableFuture<T>();
-        unanswered.add(answer);
-        answer.whenComplete(
+    private <T> CompletableFuture<T> submit(int permits, Request<T> request) {
+        var future = new CompletableFuture<T>();
+        pendingRequests.add(future);
+        future.whenComplete(
                 (value, failure) -> {
-                    unanswered.remove(answer);
-                    room.release(share);
+                    pendingRequests.remove(future);
+                    sendWindow.release(permits);
                 });
         try {
-            request.begin(answer);
+            request.start(future);
         } catch (Exception e) {
-            answer.completeExceptionally(e);
+            future.completeExceptionally(e);
         }
-        Throwable cause = end;
+        Throwable cause = closeCause;
         if (cause != null) {
-            answer.completeExceptionally(cause);
+            future.completeExceptionally(cause);
         }
-        return answer;
+        return future;
     }
 
-    final void arrived(Arrival arrival) {
-        listener.arrived(arrival);
+    final void notifyMessage(InboundMessage message) {
+        listener.onMessage(message);
     }
 
-    final void lost(Throwable cause) {
-        end(cause);
-        listener.lost(cause);
+    final void notifyConnectionLost(Throwable cause) {
+        failPendingRequests(cause);
+        listener.onConnectionLost(cause);
     }
 
-    private void end(Throwable cause) {
-        end = cause;
-        unanswered.forEach(answer -> answer.completeExceptionally(cause));
+    private void failPendingRequests(Throwable cause) {
+        closeCause = cause;
+        pendingRequests.forEach(future -> future.completeExceptionally(cause));
     }
 
     /**
-     * On a thread of its own, as the client's must not wait for itself. Not while the client still
-     * connects: it would leave threads behind.
+     * Disconnects on a separate thread, because a Paho thread would deadlock waiting for itself.
+     * Waits for a pending connect first, because Paho would otherwise leak threads.
      */
     @Override
     public final CompletionStage<?> disconnect() {
-        return opening.handle((kept, failure) -> failure == null)
-                .thenAcceptAsync(this::leaveOrCut, task -> Thread.ofVirtual().start(task))
-                .completeOnTimeout(null, CLOSE_MAX_S, TimeUnit.SECONDS);
+        return connectFuture
+                .handle((sessionPresent, failure) -> failure == null)
+                .thenAcceptAsync(this::closeConnection, task -> Thread.ofVirtual().start(task))
+                .completeOnTimeout(null, CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
     }
 
-    private void leaveOrCut(boolean isOpen) {
+    private void closeConnection(boolean isOpen) {
         try {
             if (isOpen) {
                 flush();
-                leave(GOODBYE_MAX_MS);
+                sendDisconnect(DISCONNECT_TIMEOUT_MS);
             }
-        } catch (Exception silent) {
-            LOG.debug("The broker is left without a goodbye: {}", silent.getMessage());
+        } catch (Exception e) {
+            LOG.debug("Failed to send MQTT DISCONNECT: {}; closing the socket", e.getMessage());
         } finally {
-            line.stop();
-            end(new IOException("disconnected"));
+            networkModule.stop();
+            failPendingRequests(new IOException("disconnected"));
         }
     }
 }

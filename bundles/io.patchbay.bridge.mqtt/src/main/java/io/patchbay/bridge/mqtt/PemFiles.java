@@ -1,6 +1,6 @@
 package io.patchbay.bridge.mqtt;
 
-import io.patchbay.api.bridge.Options;
+import io.patchbay.api.bridge.ConfigReader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,63 +24,68 @@ import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Authorities that are trusted, and the certificate and key of the router, each if it is given. */
-record PemFiles(Optional<Path> authorities, Optional<Path> certificate, Optional<Path> key) {
+/**
+ * The optional PEM files with the trusted CA certificates, the client certificate and its private
+ * key.
+ */
+record PemFiles(Optional<Path> caCertificates, Optional<Path> certificate, Optional<Path> key) {
     private static final char[] NO_PASSWORD = {};
 
-    static PemFiles of(Options settings) {
+    static PemFiles of(ConfigReader settings) {
         var files =
                 new PemFiles(
                         file(settings, "tls_ca_file"),
                         file(settings, "tls_certificate_file"),
                         file(settings, "tls_key_file"));
         if (files.certificate.isPresent() != files.key.isPresent()) {
-            throw settings.invalid("tls_key_file", "a certificate and its key, or neither");
+            throw settings.invalid(
+                    "tls_key_file", "both tls_certificate_file and tls_key_file, or neither");
         }
         return files;
     }
 
-    private static Optional<Path> file(Options settings, String key) {
-        Optional<Path> file = settings.find(key).map(Path::of);
+    private static Optional<Path> file(ConfigReader settings, String key) {
+        Optional<Path> file = settings.findString(key).map(Path::of);
         if (file.isPresent() && !Files.isReadable(file.get())) {
-            throw settings.invalid(key, "a PEM file that can be read");
+            throw settings.invalid(key, "a readable PEM file");
         }
         return file;
     }
 
-    boolean areGiven() {
-        return authorities.isPresent() || certificate.isPresent();
+    boolean isConfigured() {
+        return caCertificates.isPresent() || certificate.isPresent();
     }
 
-    /** Null for the authorities of Java. */
-    @Nullable TrustManagerFactory trust() throws GeneralSecurityException, IOException {
-        if (authorities.isEmpty()) {
+    /** Returns the trust managers, or {@code null} to use the JVM's default trust store. */
+    @Nullable TrustManagerFactory trustManagerFactory()
+            throws GeneralSecurityException, IOException {
+        if (caCertificates.isEmpty()) {
             return null;
         }
         KeyStore store = emptyStore();
-        int number = 0;
-        for (Certificate one : certificates(authorities.get())) {
-            store.setCertificateEntry("authority" + number++, one);
+        int index = 0;
+        for (Certificate caCertificate : readCertificates(caCertificates.get())) {
+            store.setCertificateEntry("authority" + index++, caCertificate);
         }
-        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
-        return trust;
+        var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return factory;
     }
 
-    /** Null for none. */
-    @Nullable KeyManagerFactory identity() throws GeneralSecurityException, IOException {
+    /** Returns the key managers, or {@code null} if no client certificate is configured. */
+    @Nullable KeyManagerFactory keyManagerFactory() throws GeneralSecurityException, IOException {
         if (certificate.isEmpty() || key.isEmpty()) {
             return null;
         }
         KeyStore store = emptyStore();
         store.setKeyEntry(
                 "router",
-                privateKey(key.get()),
+                readPrivateKey(key.get()),
                 NO_PASSWORD,
-                certificates(certificate.get()).toArray(new Certificate[0]));
-        var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(store, NO_PASSWORD);
-        return keys;
+                readCertificates(certificate.get()).toArray(new Certificate[0]));
+        var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(store, NO_PASSWORD);
+        return factory;
     }
 
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
@@ -89,23 +94,24 @@ record PemFiles(Optional<Path> authorities, Optional<Path> certificate, Optional
         return store;
     }
 
-    private static Collection<? extends Certificate> certificates(Path file)
+    private static Collection<? extends Certificate> readCertificates(Path file)
             throws GeneralSecurityException, IOException {
         try (InputStream in = Files.newInputStream(file)) {
             return CertificateFactory.getInstance("X.509").generateCertificates(in);
         }
     }
 
-    private static PrivateKey privateKey(Path file) throws GeneralSecurityException, IOException {
+    private static PrivateKey readPrivateKey(Path file)
+            throws GeneralSecurityException, IOException {
         String base64 = Files.readString(file).replaceAll("-----[^-]+-----", "");
         var encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(base64));
         for (String algorithm : List.of("EC", "RSA", "EdDSA")) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
             } catch (InvalidKeySpecException e) {
-                // The next one.
+                // Try the next algorithm.
             }
         }
-        throw new InvalidKeySpecException(file + " is no key in PKCS#8");
+        throw new InvalidKeySpecException(file + " does not contain a PKCS#8 private key");
     }
 }

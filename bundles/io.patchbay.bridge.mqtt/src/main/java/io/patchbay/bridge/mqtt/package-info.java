@@ -1,4 +1,4 @@
-/** Bridges events to and from MQTT brokers. A plug-in; nobody else uses it. */
+/** MQTT connector for the bridge. Private to this bundle. */
 @NullMarked
 package io.patchbay.bridge.mqtt;
 

@@ -6,18 +6,18 @@ import static org.awaitility.Awaitility.await;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.bridge.Delivery;
-import io.patchbay.api.bridge.Link;
-import io.patchbay.api.bridge.Options;
-import io.patchbay.api.bridge.Parcel;
-import io.patchbay.api.bridge.Sender;
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
 import io.patchbay.itests.brokers.MqttBroker;
 import io.patchbay.itests.brokers.MqttBroker.Kind;
-import io.patchbay.testkit.RecordingIntake;
-import io.patchbay.testkit.TestIdentity;
+import io.patchbay.testkit.RecordingRecordHandler;
+import io.patchbay.testkit.TestCertificate;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,18 +40,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** With every broker that this machine has, in both versions of the protocol. */
+/** Tests the connector against every available broker, with both protocol versions. */
 class MqttConnectorTest {
     private static final Map<Kind, MqttBroker> BROKERS = new EnumMap<>(Kind.class);
-    private static final AtomicInteger NUMBERS = new AtomicInteger();
-    private static TestIdentity identity;
+    private static final AtomicInteger SEQUENCE = new AtomicInteger();
+    private static TestCertificate identity;
 
     @BeforeAll
-    static void startBrokers(@TempDir Path folder) throws Exception {
-        identity = TestIdentity.create(folder, "localhost");
-        for (Kind kind : MqttBroker.kinds()) {
-            Path own = Files.createDirectories(folder.resolve(kind.name()));
-            BROKERS.put(kind, MqttBroker.start(kind, own, identity.certificate(), identity.key()));
+    static void startBrokers(@TempDir Path directory) throws Exception {
+        identity = TestCertificate.create(directory, "localhost");
+        for (Kind kind : MqttBroker.availableKinds()) {
+            Path brokerDirectory = Files.createDirectories(directory.resolve(kind.name()));
+            BROKERS.put(
+                    kind,
+                    MqttBroker.start(
+                            kind, brokerDirectory, identity.certificate(), identity.key()));
         }
     }
 
@@ -60,7 +63,7 @@ class MqttConnectorTest {
         BROKERS.values().forEach(MqttBroker::close);
     }
 
-    static Stream<Arguments> dialects() {
+    static Stream<Arguments> brokersAndVersions() {
         return BROKERS.keySet().stream()
                 .flatMap(
                         kind ->
@@ -69,207 +72,209 @@ class MqttConnectorTest {
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void whatIsSentIsReceivedAsItWas(Kind kind, String version) throws Exception {
-        String topic = topic();
-        var intake = new RecordingIntake(true);
-        try (Link link = link(kind, "version", version);
-                Sender sender = link.sender("out-" + topic, options());
+    @MethodSource("brokersAndVersions")
+    void roundTripsRecordAtEachQos(Kind kind, String version) throws Exception {
+        String topic = uniqueTopic();
+        var handler = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = connect(kind, "version", version);
+                Sink sink = connection.sink("out-" + topic, options());
                 Source ignored =
-                        link.source(
+                        connection.source(
                                 "in-" + topic,
                                 0,
                                 options("topics", topic + "/#", "qos", 2),
-                                intake)) {
+                                handler)) {
             for (int qos = 0; qos <= 2; qos++) {
-                Parcel parcel = parcel(topic + "/a.b/", "hello " + qos, "qos", (long) qos);
-                assertThat(send(sender, parcel)).isEqualTo(Delivery.ACCEPTED);
+                BridgeRecord record = record(topic + "/a.b/", "hello " + qos, "qos", (long) qos);
+                assertThat(send(sink, record)).isEqualTo(SendResult.ACCEPTED);
             }
-            intake.awaitParcels(3);
+            handler.awaitRecords(3);
         }
 
-        assertThat(intake.texts()).containsExactly("hello 0", "hello 1", "hello 2");
-        assertThat(intake.parcels)
+        assertThat(handler.payloads()).containsExactly("hello 0", "hello 1", "hello 2");
+        assertThat(handler.records)
                 .allSatisfy(
-                        parcel -> {
-                            assertThat(parcel.topic()).isEqualTo(topic + "/a.b/");
-                            assertThat(parcel.headers()).containsEntry("x-bridge-path", "here");
+                        record -> {
+                            assertThat(record.topic()).isEqualTo(topic + "/a.b/");
+                            assertThat(record.headers()).containsEntry("x-bridge-path", "here");
                         });
-        // What is published with QoS 2 is received with 1.
-        assertThat(intake.parcels)
-                .extracting(parcel -> parcel.options().integer("qos", -1))
+        // QoS 2 is downgraded to QoS 1 on receipt.
+        assertThat(handler.records)
+                .extracting(record -> record.options().integer("qos", -1))
                 .containsExactly(0L, 1L, 1L);
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void aMessageIsAcknowledgedOnceItIsSafe(Kind kind, String version) throws Exception {
-        String topic = topic();
-        var first = new RecordingIntake(false);
-        var second = new RecordingIntake(true);
-        Options from = options("topics", topic, "qos", 2);
-        try (Link link = link(kind, "version", version);
-                Sender sender = link.sender("out-" + topic, options("qos", 2))) {
-            try (Source ignored = link.source("in-" + topic, 0, from, first)) {
-                send(sender, parcel(topic, "safe"));
-                send(sender, parcel(topic, "not safe"));
-                first.awaitParcels(2);
-                first.answers.get(0).complete(null);
-                first.answers.get(1).completeExceptionally(new IllegalStateException("stops"));
+    @MethodSource("brokersAndVersions")
+    void acknowledgesMessageOnlyAfterHandlerAcceptsIt(Kind kind, String version) throws Exception {
+        String topic = uniqueTopic();
+        var first = new RecordingRecordHandler(false);
+        var second = new RecordingRecordHandler(true);
+        ConfigReader sourceOptions = options("topics", topic, "qos", 2);
+        try (BrokerConnection connection = connect(kind, "version", version);
+                Sink sink = connection.sink("out-" + topic, options("qos", 2))) {
+            try (Source ignored = connection.source("in-" + topic, 0, sourceOptions, first)) {
+                send(sink, record(topic, "safe"));
+                send(sink, record(topic, "not safe"));
+                first.awaitRecords(2);
+                first.acks.get(0).complete(null);
+                first.acks.get(1).completeExceptionally(new IllegalStateException("stops"));
             }
-            send(sender, parcel(topic, "meanwhile"));
-            try (Source ignored = link.source("in-" + topic, 0, from, second)) {
+            send(sink, record(topic, "meanwhile"));
+            try (Source ignored = connection.source("in-" + topic, 0, sourceOptions, second)) {
                 await().atMost(Duration.ofMinutes(1))
-                        .until(() -> second.texts().contains("meanwhile"));
+                        .until(() -> second.payloads().contains("meanwhile"));
             }
         }
 
-        // What was acknowledged in the last moment may come again.
-        assertThat(second.texts()).endsWith("not safe", "meanwhile");
+        // A message acknowledged just before the disconnect may be redelivered.
+        assertThat(second.payloads()).endsWith("not safe", "meanwhile");
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void aBrokenConnectionHealsWithoutLoss(Kind kind, String version) throws Exception {
-        String topic = topic();
-        var intake = new RecordingIntake(true);
-        try (var cable = new Cable(BROKERS.get(kind).port());
-                Link link =
-                        link(kind, "endpoint", "127.0.0.1:" + cable.port(), "version", version);
-                Sender sender = link.sender("out-" + topic, options());
-                Source ignored = link.source("in-" + topic, 0, options("topics", topic), intake)) {
-            var waiting = new ArrayList<Parcel>();
+    @MethodSource("brokersAndVersions")
+    void reconnectsWithoutMessageLoss(Kind kind, String version) throws Exception {
+        String topic = uniqueTopic();
+        var handler = new RecordingRecordHandler(true);
+        try (var proxy = new TcpProxy(BROKERS.get(kind).port());
+                BrokerConnection connection =
+                        connect(kind, "endpoint", "127.0.0.1:" + proxy.port(), "version", version);
+                Sink sink = connection.sink("out-" + topic, options());
+                Source ignored =
+                        connection.source("in-" + topic, 0, options("topics", topic), handler)) {
+            var pending = new ArrayList<BridgeRecord>();
             for (int i = 0; i < 50; i++) {
-                waiting.add(parcel(topic, "event " + i));
+                pending.add(record(topic, "event " + i));
             }
-            sendAll(sender, waiting.subList(0, 10));
-            cable.cut();
-            assertThat(sendAll(sender, waiting.subList(10, 50))).isNotEmpty();
-            await().atMost(Duration.ofMinutes(1)).until(() -> link.trouble().isPresent());
-            cable.mend();
+            sendAll(sink, pending.subList(0, 10));
+            proxy.block();
+            assertThat(sendAll(sink, pending.subList(10, 50))).isNotEmpty();
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> connection.currentError().isPresent());
+            proxy.unblock();
 
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> sendAll(sender, waiting.subList(10, 50)).isEmpty());
-            intake.awaitParcels(50);
-            await().atMost(Duration.ofMinutes(1)).until(() -> link.trouble().isEmpty());
+                    .until(() -> sendAll(sink, pending.subList(10, 50)).isEmpty());
+            handler.awaitRecords(50);
+            await().atMost(Duration.ofMinutes(1)).until(() -> connection.currentError().isEmpty());
         }
 
-        assertThat(intake.texts().stream().distinct())
+        assertThat(handler.payloads().stream().distinct())
                 .containsExactlyElementsOf(
                         Stream.iterate(0, i -> i + 1).limit(50).map(i -> "event " + i).toList());
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void nothingOvertakesWhatCameBackWhenTheBrokerIsThereAgain(Kind kind, String version)
-            throws Exception {
-        List<Parcel> waiting = List.of(parcel("a", "1"), parcel("a", "2"), parcel("a", "3"));
-        try (var cable = new Cable(BROKERS.get(kind).port());
-                Link link =
-                        link(kind, "endpoint", "127.0.0.1:" + cable.port(), "version", version);
-                Sender sender = link.sender("out-" + topic(), options())) {
-            cable.cut();
-            assertThat(sendAll(sender, waiting)).isEqualTo(waiting);
-            assertThat(sendAll(sender, waiting.subList(0, 1))).hasSize(1);
-            cable.mend();
+    @MethodSource("brokersAndVersions")
+    void preservesOrderOfRetriesAfterReconnect(Kind kind, String version) throws Exception {
+        List<BridgeRecord> pending = List.of(record("a", "1"), record("a", "2"), record("a", "3"));
+        try (var proxy = new TcpProxy(BROKERS.get(kind).port());
+                BrokerConnection connection =
+                        connect(kind, "endpoint", "127.0.0.1:" + proxy.port(), "version", version);
+                Sink sink = connection.sink("out-" + uniqueTopic(), options())) {
+            proxy.block();
+            assertThat(sendAll(sink, pending)).isEqualTo(pending);
+            assertThat(sendAll(sink, pending.subList(0, 1))).hasSize(1);
+            proxy.unblock();
 
-            assertThat(sendAll(sender, waiting.subList(1, 3))).hasSize(2);
-            await().atMost(Duration.ofMinutes(1)).until(() -> sendAll(sender, waiting).isEmpty());
+            assertThat(sendAll(sink, pending.subList(1, 3))).hasSize(2);
+            await().atMost(Duration.ofMinutes(1)).until(() -> sendAll(sink, pending).isEmpty());
         }
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void aMappingThatIsChangedReceivesOnlyWhatItNowAsksFor(Kind kind, String version)
-            throws Exception {
-        String topic = topic();
-        var before = new RecordingIntake(true);
-        var after = new RecordingIntake(true);
-        try (Link link = link(kind, "version", version);
-                Sender sender = link.sender("out-" + topic, options())) {
-            Options old = options("topics", List.of(topic + "/a/#", topic + "/b"));
-            link.source("in-" + topic, 0, old, before).close();
-            send(sender, parcel(topic + "/a/x", "unwanted"));
-            Options now = options("topics", List.of(topic + "/b", topic + "/c"));
-            try (Source ignored = link.source("in-" + topic, 0, now, after)) {
-                send(sender, parcel(topic + "/a/x", "unwanted"));
-                send(sender, parcel(topic + "/b", "old"));
-                send(sender, parcel(topic + "/c", "new"));
-                after.awaitParcels(2);
+    @MethodSource("brokersAndVersions")
+    void ignoresObsoleteFiltersAfterMappingUpdate(Kind kind, String version) throws Exception {
+        String topic = uniqueTopic();
+        var before = new RecordingRecordHandler(true);
+        var after = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = connect(kind, "version", version);
+                Sink sink = connection.sink("out-" + topic, options())) {
+            ConfigReader oldOptions = options("topics", List.of(topic + "/a/#", topic + "/b"));
+            connection.source("in-" + topic, 0, oldOptions, before).close();
+            send(sink, record(topic + "/a/x", "unwanted"));
+            ConfigReader newOptions = options("topics", List.of(topic + "/b", topic + "/c"));
+            try (Source ignored = connection.source("in-" + topic, 0, newOptions, after)) {
+                send(sink, record(topic + "/a/x", "unwanted"));
+                send(sink, record(topic + "/b", "old"));
+                send(sink, record(topic + "/c", "new"));
+                after.awaitRecords(2);
             }
         }
 
-        assertThat(after.texts()).containsExactly("old", "new");
+        assertThat(after.payloads()).containsExactly("old", "new");
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void thoseOfAGroupShareWhatComes(Kind kind, String version) throws Exception {
-        String topic = topic();
-        var one = new RecordingIntake(true);
-        var other = new RecordingIntake(true);
-        Options from = options("topics", topic, "group", "routers");
-        try (Link link = link(kind, "version", version);
-                Sender sender = link.sender("out-" + topic, options());
-                Source first = link.source("one-" + topic, 0, from, one);
-                Source second = link.source("other-" + topic, 0, from, other)) {
+    @MethodSource("brokersAndVersions")
+    void distributesMessagesWithinSharedSubscription(Kind kind, String version) throws Exception {
+        String topic = uniqueTopic();
+        var firstHandler = new RecordingRecordHandler(true);
+        var secondHandler = new RecordingRecordHandler(true);
+        ConfigReader sourceOptions = options("topics", topic, "group", "routers");
+        try (BrokerConnection connection = connect(kind, "version", version);
+                Sink sink = connection.sink("out-" + topic, options());
+                Source first = connection.source("one-" + topic, 0, sourceOptions, firstHandler);
+                Source second =
+                        connection.source("other-" + topic, 0, sourceOptions, secondHandler)) {
             for (int i = 0; i < 20; i++) {
-                send(sender, parcel(topic, "event " + i));
+                send(sink, record(topic, "event " + i));
             }
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> one.parcels.size() + other.parcels.size() >= 20);
+                    .until(() -> firstHandler.records.size() + secondHandler.records.size() >= 20);
         }
 
-        assertThat(one.parcels.size() + other.parcels.size()).isEqualTo(20);
-        assertThat(one.texts()).doesNotContainAnyElementsOf(other.texts());
+        assertThat(firstHandler.records.size() + secondHandler.records.size()).isEqualTo(20);
+        assertThat(firstHandler.payloads()).doesNotContainAnyElementsOf(secondHandler.payloads());
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void aRetainedMessageIsMarked(Kind kind, String version) throws Exception {
-        String topic = topic();
-        var intake = new RecordingIntake(true);
-        try (Link link = link(kind, "version", version);
-                Sender sender = link.sender("out-" + topic, options("retain", true))) {
-            send(sender, parcel(topic, "state"));
-            try (Source ignored = link.source("in-" + topic, 0, options("topics", topic), intake)) {
-                intake.awaitParcels(1);
+    @MethodSource("brokersAndVersions")
+    void reportsRetainFlag(Kind kind, String version) throws Exception {
+        String topic = uniqueTopic();
+        var handler = new RecordingRecordHandler(true);
+        try (BrokerConnection connection = connect(kind, "version", version);
+                Sink sink = connection.sink("out-" + topic, options("retain", true))) {
+            send(sink, record(topic, "state"));
+            try (Source ignored =
+                    connection.source("in-" + topic, 0, options("topics", topic), handler)) {
+                handler.awaitRecords(1);
             }
         }
 
-        assertThat(intake.parcels.getFirst().options().bool("retain", false)).isTrue();
+        assertThat(handler.records.getFirst().options().bool("retain", false)).isTrue();
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void theWillOfTheRouterIsPublishedWhenItIsGone(Kind kind, String version) throws Exception {
-        String topic = topic();
-        var intake = new RecordingIntake(true);
+    @MethodSource("brokersAndVersions")
+    void publishesWillOnConnectionLoss(Kind kind, String version) throws Exception {
+        String topic = uniqueTopic();
+        var handler = new RecordingRecordHandler(true);
         Map<String, Object> will = Map.of("topic", topic, "payload", "gone");
-        try (Link observer = link(kind);
+        try (BrokerConnection observer = connect(kind);
                 Source ignored =
-                        observer.source("in-" + topic, 0, options("topics", topic), intake);
-                var cable = new Cable(BROKERS.get(kind).port());
-                Link link =
-                        link(
+                        observer.source("in-" + topic, 0, options("topics", topic), handler);
+                var proxy = new TcpProxy(BROKERS.get(kind).port());
+                BrokerConnection connection =
+                        connect(
                                 kind,
                                 "endpoint",
-                                "127.0.0.1:" + cable.port(),
+                                "127.0.0.1:" + proxy.port(),
                                 "version",
                                 version,
                                 "will",
                                 will)) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> link.trouble().isEmpty());
+            await().atMost(Duration.ofMinutes(1)).until(() -> connection.currentError().isEmpty());
 
-            cable.cut();
+            proxy.block();
 
-            assertThat(intake.awaitParcels(1).texts()).containsExactly("gone");
+            assertThat(handler.awaitRecords(1).payloads()).containsExactly("gone");
         }
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void provesWhoItIs(Kind kind, String version) throws Exception {
+    @MethodSource("brokersAndVersions")
+    void authenticatesWithCertificateAndPassword(Kind kind, String version) throws Exception {
         Object[] tls = {
             "endpoint",
             "127.0.0.1:" + BROKERS.get(kind).tlsPort(),
@@ -286,92 +291,103 @@ class MqttConnectorTest {
             "tls_key_file",
             identity.key().toString()
         };
-        try (Link link = link(kind, tls);
-                Sender sender = link.sender("out-" + topic(), options())) {
-            assertThat(send(sender, parcel("x", "y"))).isEqualTo(Delivery.ACCEPTED);
+        try (BrokerConnection connection = connect(kind, tls);
+                Sink sink = connection.sink("out-" + uniqueTopic(), options())) {
+            assertThat(send(sink, record("x", "y"))).isEqualTo(SendResult.ACCEPTED);
         }
-        try (Link link =
-                link(kind, "version", version, "username", MqttBroker.USER, "password", "wrong")) {
-            assertThatThrownBy(() -> link.sender("out", options()))
+        try (BrokerConnection connection =
+                connect(
+                        kind,
+                        "version",
+                        version,
+                        "username",
+                        MqttBroker.USER,
+                        "password",
+                        "wrong")) {
+            assertThatThrownBy(() -> connection.sink("out", options()))
                     .rootCause()
                     .hasMessageMatching("(?i)(not authorized|bad user name).*");
-            assertThat(link.trouble()).isPresent();
+            assertThat(connection.currentError()).isPresent();
         }
     }
 
     @Test
-    void whatCannotBeATopicIsRefusedAndAllElseGoesOn() throws Exception {
-        try (Link link = link(Kind.ARTEMIS);
-                Sender sender = link.sender("out-" + topic(), options())) {
-            assertThat(send(sender, parcel("a/+/b", "x"))).isInstanceOf(Delivery.Refused.class);
-            assertThat(send(sender, parcel("a\u0001b", "x")))
-                    .isEqualTo(Delivery.refused("'topic' has U+0001, which MQTT does not allow"));
-            assertThat(send(sender, parcel("a/b", "x", "qos", 7L)))
-                    .isEqualTo(Delivery.refused("qos is 7, expected 0, 1 or 2"));
+    void rejectsInvalidRecordsAndContinues() throws Exception {
+        try (BrokerConnection connection = connect(Kind.ARTEMIS);
+                Sink sink = connection.sink("out-" + uniqueTopic(), options())) {
+            assertThat(send(sink, record("a/+/b", "x"))).isInstanceOf(SendResult.Rejected.class);
+            assertThat(send(sink, record("a\u0001b", "x")))
+                    .isEqualTo(
+                            SendResult.rejected(
+                                    "'topic' contains U+0001, which MQTT does not allow"));
+            assertThat(send(sink, record("a/b", "x", "qos", 7L)))
+                    .isEqualTo(SendResult.rejected("qos is 7, expected 0, 1 or 2"));
             var header =
-                    new Parcel(
+                    new BridgeRecord(
                             "h", "a", null, Map.of("x", "1\n2"), new byte[0], null, 0, Dict.EMPTY);
-            assertThat(send(sender, header))
-                    .isEqualTo(Delivery.refused("'x' has U+000A, which MQTT does not allow"));
-            assertThat(send(sender, parcel("a/b", "x"))).isEqualTo(Delivery.ACCEPTED);
+            assertThat(send(sink, header))
+                    .isEqualTo(
+                            SendResult.rejected("'x' contains U+000A, which MQTT does not allow"));
+            assertThat(send(sink, record("a/b", "x"))).isEqualTo(SendResult.ACCEPTED);
         }
     }
 
     @Test
-    void settingsThatMakeNoSenseAreNamed() throws Exception {
-        assertThatThrownBy(() -> link(Kind.ARTEMIS, "endpoint", "nowhere"))
-                .isInstanceOf(InvalidOption.class)
+    void identifiesInvalidOption() throws Exception {
+        assertThatThrownBy(() -> connect(Kind.ARTEMIS, "endpoint", "nowhere"))
+                .isInstanceOf(InvalidOptionException.class)
                 .hasMessageContaining("endpoint");
-        try (Link link = link(Kind.ARTEMIS)) {
-            assertThatThrownBy(() -> link.sender("out", options("qos", 3)))
-                    .isInstanceOf(InvalidOption.class)
+        try (BrokerConnection connection = connect(Kind.ARTEMIS)) {
+            assertThatThrownBy(() -> connection.sink("out", options("qos", 3)))
+                    .isInstanceOf(InvalidOptionException.class)
                     .hasMessageContaining("qos");
             assertThatThrownBy(
                             () ->
-                                    link.source(
+                                    connection.source(
                                             "in",
                                             1,
                                             options("topics", "a"),
-                                            new RecordingIntake(true)))
-                    .isInstanceOf(InvalidOption.class)
+                                            new RecordingRecordHandler(true)))
+                    .isInstanceOf(InvalidOptionException.class)
                     .hasMessageContaining("group");
         }
     }
 
-    /** Sends many at once; returns those that came back, in their order. */
-    private static List<Parcel> sendAll(Sender sender, List<Parcel> parcels) throws Exception {
-        var answers = new ArrayList<CompletionStage<Delivery>>();
-        parcels.forEach(parcel -> answers.add(sender.send(parcel)));
-        sender.flush();
-        var back = new ArrayList<Parcel>();
-        for (int i = 0; i < parcels.size(); i++) {
-            Delivery delivery = answers.get(i).toCompletableFuture().get(1, TimeUnit.MINUTES);
-            if (!delivery.equals(Delivery.ACCEPTED)) {
-                back.add(parcels.get(i));
+    /** Sends a batch and returns the records that were not accepted, in order. */
+    private static List<BridgeRecord> sendAll(Sink sink, List<BridgeRecord> records)
+            throws Exception {
+        var results = new ArrayList<CompletionStage<SendResult>>();
+        records.forEach(record -> results.add(sink.send(record)));
+        sink.flush();
+        var failed = new ArrayList<BridgeRecord>();
+        for (int i = 0; i < records.size(); i++) {
+            SendResult result = results.get(i).toCompletableFuture().get(1, TimeUnit.MINUTES);
+            if (!result.equals(SendResult.ACCEPTED)) {
+                failed.add(records.get(i));
             }
         }
-        return back;
+        return failed;
     }
 
-    /** Again and again, as the bridge does, if it comes back. */
-    private static Delivery send(Sender sender, Parcel parcel) {
+    /** Sends a record and retries it, as the bridge does, until it is accepted or rejected. */
+    private static SendResult send(Sink sink, BridgeRecord record) {
         return await().atMost(Duration.ofMinutes(1))
                 .until(
                         () -> {
-                            var answer = sender.send(parcel);
-                            sender.flush();
-                            return answer.toCompletableFuture().get(1, TimeUnit.MINUTES);
+                            var future = sink.send(record);
+                            sink.flush();
+                            return future.toCompletableFuture().get(1, TimeUnit.MINUTES);
                         },
-                        delivery -> !(delivery instanceof Delivery.Retry));
+                        result -> !(result instanceof SendResult.Retry));
     }
 
-    private static String topic() {
-        return "topic" + NUMBERS.incrementAndGet();
+    private static String uniqueTopic() {
+        return "topic" + SEQUENCE.incrementAndGet();
     }
 
-    private static Parcel parcel(String topic, String text, Object... options) {
-        return new Parcel(
-                "p" + NUMBERS.incrementAndGet(),
+    private static BridgeRecord record(String topic, String text, Object... options) {
+        return new BridgeRecord(
+                "p" + SEQUENCE.incrementAndGet(),
                 topic,
                 null,
                 Map.of("x-bridge-path", "here"),
@@ -381,14 +397,15 @@ class MqttConnectorTest {
                 Dict.of(map(options)));
     }
 
-    private static Link link(Kind kind, Object... settings) throws Exception {
-        Map<String, Object> all = map(settings);
-        all.putIfAbsent("endpoint", "127.0.0.1:" + BROKERS.get(kind).port());
-        return new MqttConnector().open("test" + NUMBERS.incrementAndGet(), Options.of(all));
+    private static BrokerConnection connect(Kind kind, Object... settings) throws Exception {
+        Map<String, Object> config = map(settings);
+        config.putIfAbsent("endpoint", "127.0.0.1:" + BROKERS.get(kind).port());
+        return new MqttConnector()
+                .open("test" + SEQUENCE.incrementAndGet(), ConfigReader.of(config));
     }
 
-    private static Options options(Object... entries) {
-        return Options.of(map(entries));
+    private static ConfigReader options(Object... entries) {
+        return ConfigReader.of(map(entries));
     }
 
     private static Map<String, Object> map(Object... entries) {

@@ -1,11 +1,11 @@
 package io.patchbay.bridge.queue;
 
 /**
- * An event that could not be sent, or a record of a broker that could not be published.
+ * An event that could not be sent, or a broker record that could not be published.
  *
- * @param id what it is found by
- * @param time when it was given up, in milliseconds since 1970
- * @param cause why, for people
- * @param content what it was, as its mapping keeps it
+ * @param id the ID within the dead-letter queue
+ * @param time the time of the failure in milliseconds since the epoch
+ * @param cause a human-readable reason
+ * @param content the event or record, as encoded by its mapping
  */
 public record DeadLetter(long id, long time, String cause, byte[] content) {}

@@ -13,43 +13,46 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** An outbox that outlives crashes. What was sent but not yet saved as settled is sent again. */
+/**
+ * A journal-backed outbox that survives crashes. Events after the last checkpoint are sent again
+ * after a restart.
+ */
 public final class DurableOutbox implements Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(DurableOutbox.class);
-    private static final long FILE_BYTES = 32L << 20;
+    private static final long SEGMENT_BYTES = 32L << 20;
 
     private final Journal journal;
     private final JournalReader reader;
 
-    /** What was taken out before, and comes again. */
-    private final Deque<Entry> returned = new ArrayDeque<>();
+    /** Entries that were already read and will be returned again. */
+    private final Deque<Entry> redeliveries = new ArrayDeque<>();
 
-    private final Bookmark bookmark;
-    private final EventCodec writing;
-    private final EventCodec reading;
-    private final Unsettled unsettled;
-    private byte @Nullable [] unread;
+    private final JournalCheckpoint checkpoint;
+    private final EventCodec encoder;
+    private final EventCodec decoder;
+    private final InFlightEntries inFlight;
+    private byte @Nullable [] undecodedRecord;
     private long size;
     private volatile Runnable onChange = () -> {};
 
-    public DurableOutbox(Path folder, Formats formats) throws IOException {
-        this(folder, formats, FILE_BYTES);
+    public DurableOutbox(Path directory, FormatLookup formats) throws IOException {
+        this(directory, formats, SEGMENT_BYTES);
     }
 
-    DurableOutbox(Path folder, Formats formats, long fileBytes) throws IOException {
-        this.journal = Journal.open(folder, fileBytes);
-        this.bookmark = Bookmark.open(folder.resolve("settled"), journal);
-        this.unsettled = new Unsettled(bookmark.position());
-        this.writing = new EventCodec(formats);
-        this.reading = new EventCodec(formats);
-        this.size = count();
-        this.reader = new JournalReader(journal, bookmark.position());
+    DurableOutbox(Path directory, FormatLookup formats, long segmentBytes) throws IOException {
+        this.journal = Journal.open(directory, segmentBytes);
+        this.checkpoint = JournalCheckpoint.open(directory.resolve("settled"), journal);
+        this.inFlight = new InFlightEntries(checkpoint.position());
+        this.encoder = new EventCodec(formats);
+        this.decoder = new EventCodec(formats);
+        this.size = countRecords();
+        this.reader = new JournalReader(journal, checkpoint.position());
     }
 
-    private long count() throws IOException {
+    private long countRecords() throws IOException {
         long count = 0;
-        try (var all = new JournalReader(journal, bookmark.position())) {
-            while (all.next() != null) {
+        try (var scanner = new JournalReader(journal, checkpoint.position())) {
+            while (scanner.next() != null) {
                 count++;
             }
         }
@@ -57,10 +60,10 @@ public final class DurableOutbox implements Outbox {
     }
 
     @Override
-    public void add(List<Event> events) throws IOException {
-        for (Event event : events) {
-            ByteSink bytes = writing.write(event);
-            journal.add(bytes.array(), bytes.length());
+    public void add(List<QueuedEvent> events) throws IOException {
+        for (QueuedEvent event : events) {
+            ByteSink bytes = encoder.write(event);
+            journal.append(bytes.array(), bytes.length());
         }
         journal.commit();
         synchronized (this) {
@@ -71,25 +74,27 @@ public final class DurableOutbox implements Outbox {
 
     @Override
     public synchronized @Nullable Entry next() throws IOException {
-        for (Entry back = returned.poll(); back != null; back = returned.poll()) {
-            if (!back.isSettled) {
-                return back;
+        for (Entry redelivery = redeliveries.poll();
+                redelivery != null;
+                redelivery = redeliveries.poll()) {
+            if (!redelivery.isAcknowledged) {
+                return redelivery;
             }
         }
         while (true) {
-            if (unread == null) {
-                unread = reader.next();
+            if (undecodedRecord == null) {
+                undecodedRecord = reader.next();
             }
-            if (unread == null) {
+            if (undecodedRecord == null) {
                 return null;
             }
-            Optional<Event> event = reading.read(unread);
-            unread = null;
+            Optional<QueuedEvent> event = decoder.read(undecodedRecord);
+            undecodedRecord = null;
             if (event.isPresent()) {
-                String known = event.get().id();
-                String id = known == null ? bookmark.id(reader.position()) : known;
+                String originalId = event.get().id();
+                String id = originalId == null ? checkpoint.eventId(reader.position()) : originalId;
                 var entry = new Entry(id, reader.position(), event.get());
-                unsettled.add(entry);
+                inFlight.add(entry);
                 return entry;
             }
             size--;
@@ -98,107 +103,110 @@ public final class DurableOutbox implements Outbox {
 
     @Override
     public synchronized int rewind() {
-        returned.clear();
-        returned.addAll(unsettled.rest());
+        redeliveries.clear();
+        redeliveries.addAll(inFlight.unacknowledged());
         return 0;
     }
 
     @Override
-    public synchronized void settle(Entry entry) {
-        if (!entry.isSettled) {
+    public synchronized void acknowledge(Entry entry) {
+        if (!entry.isAcknowledged) {
             size--;
-            unsettled.settle(entry);
+            inFlight.acknowledge(entry);
         }
     }
 
     @Override
-    public synchronized void save() throws IOException {
-        if (bookmark.position() != unsettled.head()) {
-            bookmark.move(unsettled.head());
-            journal.dropBefore(unsettled.head());
+    public synchronized void checkpoint() throws IOException {
+        if (checkpoint.position() != inFlight.head()) {
+            checkpoint.write(inFlight.head());
+            journal.deleteSegmentsBefore(inFlight.head());
             onChange.run();
         }
     }
 
-    /** The oldest were taken out: what of them is on its way may still arrive. */
+    /** Drops the oldest events. Those already in flight may still be delivered. */
     @Override
-    public synchronized int drop(long bytes) throws IOException {
-        return forget(unsettled.head() + bytes);
+    public synchronized int dropOldest(long bytes) throws IOException {
+        return discardBefore(inFlight.head() + bytes);
     }
 
-    private int forget(long end) throws IOException {
-        int dropped = unsettled.forget(end);
-        if (unsettled.isEmpty() && unsettled.head() < end) {
-            dropped += unread == null ? 0 : 1;
-            unread = null;
+    private int discardBefore(long end) throws IOException {
+        int dropped = inFlight.discardBefore(end);
+        if (inFlight.isEmpty() && inFlight.head() < end) {
+            dropped += undecodedRecord == null ? 0 : 1;
+            undecodedRecord = null;
             while (reader.position() < end && reader.next() != null) {
                 dropped++;
             }
-            unsettled.skip(reader.position());
+            inFlight.skipTo(reader.position());
         }
         size -= dropped;
-        save();
+        checkpoint();
         return dropped;
     }
 
-    /** Somebody else answers for everything before that position. */
-    public synchronized void settle(long position) throws IOException {
-        if (position > unsettled.head()) {
-            forget(Math.min(position, journal.end()));
+    /** Acknowledges all events before the position, because another node has taken them over. */
+    public synchronized void acknowledge(long position) throws IOException {
+        if (position > inFlight.head()) {
+            discardBefore(Math.min(position, journal.end()));
         }
     }
 
     /**
-     * Runs that whenever there is more, or more is settled. Must not block.
+     * Sets the listener that runs when events are added or the checkpoint advances.
      *
-     * @param listener the only one
+     * @param listener replaces the previous listener; must not block
      */
-    public void listen(Runnable listener) {
+    public void setListener(Runnable listener) {
         onChange = listener;
     }
 
-    /** Names the journal, of which positions tell. */
-    public synchronized long series() {
-        return bookmark.series();
+    /** Returns the ID of the journal that positions refer to. */
+    public synchronized long journalId() {
+        return checkpoint.journalId();
     }
 
-    /** Positions that others know mean nothing here any more. */
-    public synchronized void rename() throws IOException {
-        bookmark.rename();
+    /** Assigns a new journal ID, which invalidates the positions held by other nodes. */
+    public synchronized void regenerateJournalId() throws IOException {
+        checkpoint.regenerateJournalId();
     }
 
-    /** Everything before that position is settled, and known to be after a restart. */
-    public synchronized long settled() {
-        return bookmark.position();
+    /** Returns the checkpointed position before which all events are acknowledged. */
+    public synchronized long acknowledgedPosition() {
+        return checkpoint.position();
     }
 
-    /** Where the next event will be. */
+    /** Returns the position of the next event to be added. */
     public long end() {
         return journal.end();
     }
 
-    /** Reads what is kept from that position on. */
+    /** Returns a journal reader that starts at the given position. */
     public JournalReader reader(long position) {
         return new JournalReader(journal, position);
     }
 
     @Override
     public synchronized long bytes() {
-        return journal.end() - unsettled.head();
+        return journal.end() - inFlight.head();
     }
 
-    /** Looks for it on disk if nothing is under way, as while a mapping is paused. */
+    /**
+     * Reads the oldest event from disk if none is in flight, for example while the mapping is
+     * paused.
+     */
     @Override
-    public synchronized long oldest() {
+    public synchronized long oldestTimestamp() {
         try {
-            Entry first = unsettled.oldest() == 0 ? next() : null;
+            Entry first = inFlight.oldestTimestamp() == 0 ? next() : null;
             if (first != null) {
-                returned.addFirst(first);
+                redeliveries.addFirst(first);
             }
         } catch (IOException e) {
-            LOG.debug("nobody can tell yet", e);
+            LOG.debug("Failed to read the timestamp of the oldest queued event", e);
         }
-        return unsettled.oldest();
+        return inFlight.oldestTimestamp();
     }
 
     @Override
@@ -206,17 +214,17 @@ public final class DurableOutbox implements Outbox {
         return size;
     }
 
-    /** Bytes that were found to be no events. */
-    public synchronized long damagedBytes() {
-        return reader.damagedBytes();
+    /** Returns the number of corrupt bytes skipped. */
+    public synchronized long corruptBytes() {
+        return reader.corruptBytes();
     }
 
     @Override
     public synchronized void close() throws IOException {
         try (journal;
                 reader;
-                bookmark) {
-            save();
+                checkpoint) {
+            checkpoint();
         }
     }
 }

@@ -2,7 +2,7 @@ package io.patchbay.bridge.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.json.InvalidJson;
+import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -24,33 +24,33 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Events as bytes. Payloads stay as they came; those that were never encoded are JSON. For one
- * thread.
+ * The binary encoding of queued events. Encoded payloads are stored unchanged, and others as JSON.
+ * Not thread-safe.
  */
 public final class EventCodec {
     private static final Logger LOG = LoggerFactory.getLogger(EventCodec.class);
 
-    /** Stands for the format of a payload that has none. */
-    private static final String VALUES = "";
+    /** The format name stored for a payload that was never encoded. */
+    private static final String NO_FORMAT = "";
 
-    /** The id of an event that has one, among its details. */
-    private static final String ID = "x_bridge_id";
+    /** The key under which an explicit event ID is stored in the details. */
+    private static final String ID_DETAIL = "x_bridge_id";
 
-    private final Formats formats;
+    private final FormatLookup formats;
     private final ByteSink sink = new ByteSink();
 
-    public EventCodec(Formats formats) {
+    public EventCodec(FormatLookup formats) {
         this.formats = formats;
     }
 
-    /** Writes an event; the result is valid until the next one. */
-    public ByteSink write(Event event) {
+    /** Encodes an event. The returned buffer is valid until the next call. */
+    public ByteSink write(QueuedEvent event) {
         sink.reset();
         sink.putLong(event.timestamp());
         sink.putLong(event.publication());
         text(event.topic());
         String id = event.id();
-        Dict details = id == null ? event.details() : event.details().with(ID, id);
+        Dict details = id == null ? event.details() : event.details().with(ID_DETAIL, id);
         bytes(details.isEmpty() ? new byte[0] : Json.write(details.asMap()));
         Payload payload = event.payload();
         sink.put(payload.count());
@@ -59,7 +59,7 @@ public final class EventCodec {
             text(format.name());
             sink.put(payload.bytes(), payload.offset(), payload.length());
         } else if (payload.count() > 0) {
-            text(VALUES);
+            text(NO_FORMAT);
             byte[] values = Json.write(List.of(payload.args(), payload.kwargs()));
             sink.put(values, 0, values.length);
         }
@@ -76,82 +76,89 @@ public final class EventCodec {
     }
 
     /**
-     * Reads an event; empty if this is none.
+     * Decodes an event, or returns empty if the record is malformed.
      *
-     * @throws IOException if the format of the payload is not there now
+     * @throws IOException if the payload's serializer is currently unavailable
      */
-    public Optional<Event> read(byte[] record) throws IOException {
-        var from = ByteBuffer.wrap(record);
+    public Optional<QueuedEvent> read(byte[] record) throws IOException {
+        var buffer = ByteBuffer.wrap(record);
         try {
-            long timestamp = from.getLong();
-            long publication = from.getLong();
-            String topic = text(from);
-            Dict details = details(bytes(from));
-            String id = details.isEmpty() ? null : details.string(ID);
-            Dict rest = id == null ? details : details.without(ID);
-            return Optional.of(new Event(id, topic, publication, timestamp, rest, payload(from)));
-        } catch (InvalidJson | RuntimeException e) {
-            LOG.error("A record of {} bytes is no event and is left out", record.length, e);
+            long timestamp = buffer.getLong();
+            long publication = buffer.getLong();
+            String topic = text(buffer);
+            Dict details = readDetails(bytes(buffer));
+            String id = details.isEmpty() ? null : details.string(ID_DETAIL);
+            Dict otherDetails = id == null ? details : details.without(ID_DETAIL);
+            return Optional.of(
+                    new QueuedEvent(
+                            id, topic, publication, timestamp, otherDetails, readPayload(buffer)));
+        } catch (InvalidJsonException | RuntimeException e) {
+            LOG.error(
+                    "Skipping a queue record of {} bytes that cannot be decoded as an event",
+                    record.length,
+                    e);
             return Optional.empty();
         }
     }
 
-    private Payload payload(ByteBuffer from) throws IOException, InvalidJson {
-        int count = from.get();
+    private Payload readPayload(ByteBuffer buffer) throws IOException, InvalidJsonException {
+        int count = buffer.get();
         if (count == 0) {
             return Payload.EMPTY;
         }
-        String name = text(from);
-        if (name.equals(VALUES)) {
-            byte[] values = new byte[from.remaining()];
-            from.get(values);
+        String name = text(buffer);
+        if (name.equals(NO_FORMAT)) {
+            byte[] values = new byte[buffer.remaining()];
+            buffer.get(values);
             List<?> parts = (List<?>) Objects.requireNonNull(Json.read(values));
-            return Payload.of(list((List<?>) parts.getFirst()), object(parts.getLast()));
+            return Payload.of(toList((List<?>) parts.getFirst()), toStringMap(parts.getLast()));
         }
         Format format =
-                formats.named(name)
-                        .orElseThrow(() -> new IOException("the serializer " + name + " is away"));
-        return Payload.encoded(format, from.array(), from.position(), from.remaining(), count);
+                formats.find(name)
+                        .orElseThrow(
+                                () -> new IOException("serializer " + name + " is unavailable"));
+        return Payload.encoded(
+                format, buffer.array(), buffer.position(), buffer.remaining(), count);
     }
 
-    private static Dict details(byte[] json) throws InvalidJson {
-        return json.length == 0 ? Dict.EMPTY : Dict.of(object(Json.read(json)));
+    private static Dict readDetails(byte[] json) throws InvalidJsonException {
+        return json.length == 0 ? Dict.EMPTY : Dict.of(toStringMap(Json.read(json)));
     }
 
-    /** JSON has small numbers as {@code Integer}, WAMP as {@code Long}. */
-    @SuppressWarnings("NullAway") // as above
-    private static Map<String, Object> object(@Nullable Object json) {
+    /** Converts a JSON object to WAMP values, which use {@code Long} instead of {@code Integer}. */
+    @SuppressWarnings("NullAway") // payloads may contain nulls
+    private static Map<String, Object> toStringMap(@Nullable Object json) {
         var object = new LinkedHashMap<String, Object>();
         ((Map<?, ?>) Objects.requireNonNull(json))
-                .forEach((key, value) -> object.put(String.valueOf(key), wamp(value)));
+                .forEach((key, value) -> object.put(String.valueOf(key), toWampValue(value)));
         return object;
     }
 
-    @SuppressWarnings("NullAway") // payloads hold nulls
-    private static List<Object> list(List<?> json) {
+    @SuppressWarnings("NullAway") // payloads may contain nulls
+    private static List<Object> toList(List<?> json) {
         var list = new ArrayList<Object>(json.size());
-        json.forEach(item -> list.add(wamp(item)));
+        json.forEach(item -> list.add(toWampValue(item)));
         return list;
     }
 
-    private static @Nullable Object wamp(@Nullable Object value) {
+    private static @Nullable Object toWampValue(@Nullable Object value) {
         return switch (value) {
             case Integer number -> number.longValue();
-            case Map<?, ?> map -> object(map);
-            case List<?> list -> list(list);
+            case Map<?, ?> map -> toStringMap(map);
+            case List<?> list -> toList(list);
             case String text when text.startsWith("\0") ->
                     Base64.getDecoder().decode(text.substring(1));
             case null, default -> value;
         };
     }
 
-    private static String text(ByteBuffer from) {
-        return new String(bytes(from), UTF_8);
+    private static String text(ByteBuffer buffer) {
+        return new String(bytes(buffer), UTF_8);
     }
 
-    private static byte[] bytes(ByteBuffer from) {
-        byte[] bytes = new byte[from.getInt()];
-        from.get(bytes);
+    private static byte[] bytes(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.getInt()];
+        buffer.get(bytes);
         return bytes;
     }
 }

@@ -15,76 +15,78 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * Records in the order in which they were written, in files of limited size. A record is found by
- * its position, which only grows. One thread writes; any may read, each with a {@link
- * JournalReader} of its own.
+ * An append-only log stored in segment files. Records are addressed by a monotonically increasing
+ * byte position. One thread writes; each reading thread uses its own {@link JournalReader}.
  *
- * <p>A record is a checksum, its length, the lower half of its position, and its bytes. What a
- * crash left half-written at the end is cut off; what is damaged elsewhere is skipped and counted.
+ * <p>A record consists of a CRC32C checksum, its length, the low 32 bits of its position, and its
+ * content. A partial write at the end is truncated on open. Corrupt bytes elsewhere are skipped and
+ * counted.
  */
 public final class Journal implements AutoCloseable {
-    static final int HEADER = 12;
+    static final int HEADER_BYTES = 12;
 
-    /** The largest record. */
-    public static final int RECORD_BYTES = 64 << 20;
+    public static final int MAX_RECORD_BYTES = 64 << 20;
 
     private static final String SUFFIX = ".log";
 
     private final Path folder;
-    private final long fileBytes;
+    private final long segmentBytes;
 
-    /** The files by the position of their first record. */
-    private final ConcurrentSkipListMap<Long, Path> files = new ConcurrentSkipListMap<>();
+    /** The segment files by start position. */
+    private final ConcurrentSkipListMap<Long, Path> segments = new ConcurrentSkipListMap<>();
 
     private final ByteSink batch = new ByteSink();
     private final CRC32C checksum = new CRC32C();
-    private FileChannel last;
-    private long lastStart;
+    private FileChannel activeSegment;
+    private long activeSegmentStart;
     private volatile long end;
-    private volatile boolean isBroken;
+    private volatile boolean isUnwritable;
 
     /**
-     * @param fileBytes from which size on a new file is begun
+     * Opens or creates a journal.
+     *
+     * @param segmentBytes the size at which a new segment is started
      */
-    public static Journal open(Path folder, long fileBytes) throws IOException {
-        Files.createDirectories(folder);
-        return new Journal(folder, fileBytes);
+    public static Journal open(Path directory, long segmentBytes) throws IOException {
+        Files.createDirectories(directory);
+        return new Journal(directory, segmentBytes);
     }
 
-    private Journal(Path folder, long fileBytes) throws IOException {
-        this.folder = folder;
-        this.fileBytes = fileBytes;
-        try (Stream<Path> found = Files.list(folder)) {
-            found.filter(file -> file.toString().endsWith(SUFFIX))
-                    .forEach(file -> files.put(start(file), file));
+    private Journal(Path directory, long segmentBytes) throws IOException {
+        this.folder = directory;
+        this.segmentBytes = segmentBytes;
+        try (Stream<Path> paths = Files.list(directory)) {
+            paths.filter(file -> file.toString().endsWith(SUFFIX))
+                    .forEach(file -> segments.put(parseStartPosition(file), file));
         }
-        if (files.isEmpty()) {
-            last = create(0);
+        if (segments.isEmpty()) {
+            activeSegment = createSegment(0);
         } else {
-            lastStart = files.lastKey();
-            last = FileChannel.open(files.get(lastStart), StandardOpenOption.WRITE);
-            cutOffTail();
+            activeSegmentStart = segments.lastKey();
+            activeSegment =
+                    FileChannel.open(segments.get(activeSegmentStart), StandardOpenOption.WRITE);
+            truncateTornTail();
         }
     }
 
-    private static long start(Path file) {
+    private static long parseStartPosition(Path file) {
         String name = file.getFileName().toString();
         return Long.parseLong(name.substring(0, name.length() - SUFFIX.length()), 16);
     }
 
-    private void cutOffTail() throws IOException {
-        end = lastStart + last.size();
-        long good = lastStart;
-        try (var reader = new JournalReader(this, lastStart)) {
+    private void truncateTornTail() throws IOException {
+        end = activeSegmentStart + activeSegment.size();
+        long validEnd = activeSegmentStart;
+        try (var reader = new JournalReader(this, activeSegmentStart)) {
             while (reader.next() != null) {
-                good = reader.position();
+                validEnd = reader.position();
             }
         }
-        last.truncate(good - lastStart);
-        end = good;
+        activeSegment.truncate(validEnd - activeSegmentStart);
+        end = validEnd;
     }
 
-    private FileChannel create(long start) throws IOException {
+    private FileChannel createSegment(long start) throws IOException {
         Path file = folder.resolve(String.format("%016x", start) + SUFFIX);
         FileChannel created =
                 FileChannel.open(
@@ -95,101 +97,104 @@ public final class Journal implements AutoCloseable {
         try (FileChannel directory = FileChannel.open(folder, StandardOpenOption.READ)) {
             directory.force(true);
         }
-        files.put(start, file);
-        lastStart = start;
+        segments.put(start, file);
+        activeSegmentStart = start;
         return created;
     }
 
     /**
-     * Adds a record to the next {@link #commit}.
+     * Buffers a record for the next {@link #commit}.
      *
-     * @return its position
+     * @return the position of the record
      */
-    public long add(byte[] record, int length) {
+    public long append(byte[] record, int length) {
         long position = end + batch.length();
-        int at = batch.length();
+        int offset = batch.length();
         batch.putInt(0);
         batch.putInt(length);
         batch.putInt((int) position);
         batch.put(record, 0, length);
         checksum.reset();
-        checksum.update(batch.array(), at + 4, HEADER - 4 + length);
-        Bytes.putInt(batch.array(), at, (int) checksum.getValue());
+        checksum.update(batch.array(), offset + 4, HEADER_BYTES - 4 + length);
+        Bytes.putInt(batch.array(), offset, (int) checksum.getValue());
         return position;
     }
 
     /**
-     * Makes what was added outlive a crash of the machine, and lets readers see it. After a failure
-     * nothing more can be written until the journal is opened anew.
+     * Writes and fsyncs the buffered records and makes them visible to readers. After a failure,
+     * the journal must be reopened before further writes.
      */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
+    @SuppressWarnings("NonAtomicVolatileUpdate") // single writer
     public void commit() throws IOException {
-        if (isBroken) {
-            throw new IOException("the journal in " + folder + " has failed before");
+        if (isUnwritable) {
+            throw new IOException(
+                    "the journal in " + folder + " is closed or an earlier write failed");
         }
         if (batch.length() == 0) {
             return;
         }
         try {
-            if (end - lastStart >= fileBytes) {
-                FileChannel full = last;
-                last = create(end);
+            if (end - activeSegmentStart >= segmentBytes) {
+                FileChannel full = activeSegment;
+                activeSegment = createSegment(end);
                 full.close();
             }
             var bytes = ByteBuffer.wrap(batch.array(), 0, batch.length());
             while (bytes.hasRemaining()) {
-                last.write(bytes, end - lastStart + bytes.position());
+                activeSegment.write(bytes, end - activeSegmentStart + bytes.position());
             }
-            last.force(false);
+            activeSegment.force(false);
         } catch (IOException | RuntimeException e) {
-            isBroken = true;
+            isUnwritable = true;
             throw e;
         }
         end = end + batch.length();
         batch.reset();
     }
 
-    /** Commits; then the next record will be there, if that is not behind. Between is nothing. */
+    /**
+     * Commits, then advances the end to the given position, leaving a gap. Never moves backwards.
+     */
     void skipTo(long position) throws IOException {
         commit();
         end = Math.max(end, position);
     }
 
-    /** The position of the oldest record that may still be there. */
+    /** Returns the start position of the oldest segment. */
     public long start() {
-        return files.firstKey();
+        return segments.firstKey();
     }
 
-    /** Where the next record will be. */
+    /** Returns the position after the last committed record. */
     public long end() {
         return end;
     }
 
-    /** Nobody will read what is before that position: files that hold nothing else go. */
-    public void dropBefore(long position) throws IOException {
-        for (Long next = files.higherKey(files.firstKey());
+    /** Deletes the inactive segments that end at or before the position. */
+    public void deleteSegmentsBefore(long position) throws IOException {
+        for (Long next = segments.higherKey(segments.firstKey());
                 next != null && next <= position;
-                next = files.higherKey(files.firstKey())) {
-            Map.Entry<Long, Path> unused = files.pollFirstEntry();
+                next = segments.higherKey(segments.firstKey())) {
+            Map.Entry<Long, Path> unused = segments.pollFirstEntry();
             Files.deleteIfExists(unused.getValue());
         }
     }
 
-    /** The file in which that position is, and where it begins. */
-    Map.Entry<Long, Path> fileAt(long position) {
-        Map.Entry<Long, Path> file = files.floorEntry(position);
-        return file == null ? files.firstEntry() : file;
+    /** Returns the start position and path of the segment that contains the position. */
+    Map.Entry<Long, Path> segmentAt(long position) {
+        Map.Entry<Long, Path> file = segments.floorEntry(position);
+        return file == null ? segments.firstEntry() : file;
     }
 
-    /** Where the file ends that begins there. */
-    long endOfFile(long start) {
-        Long next = files.higherKey(start);
+    /** Returns the end position of the segment with the given start position. */
+    long segmentEnd(long start) {
+        Long next = segments.higherKey(start);
         return next == null ? end : next;
     }
 
     @Override
     public void close() throws IOException {
-        isBroken = true;
-        last.close();
+        isUnwritable = true;
+        activeSegment.close();
     }
 }

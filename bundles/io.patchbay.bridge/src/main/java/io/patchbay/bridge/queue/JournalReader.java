@@ -13,52 +13,58 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
-/** Reads a journal from a position on, while it grows. One thread at a time. */
+/**
+ * Reads a journal sequentially, including records committed after the reader was created. Not
+ * thread-safe.
+ */
 public final class JournalReader implements AutoCloseable {
-    private static final int BUFFER = 256 << 10;
+    private static final int BUFFER_BYTES = 256 << 10;
 
     private final Journal journal;
     private final CRC32C checksum = new CRC32C();
     private @Nullable FileChannel channel;
-    private long fileStart = -1;
-    private byte[] buffer = new byte[BUFFER];
+    private long segmentStart = -1;
+    private byte[] buffer = new byte[BUFFER_BYTES];
 
-    /** What the buffer holds: [at, limit), of which the first byte is at the position. */
-    private int at;
+    /**
+     * The unread bytes are {@code buffer[offset, limit)}. The first corresponds to {@code
+     * position}.
+     */
+    private int offset;
 
     private int limit;
     private long position;
-    private long damaged;
+    private long corruptBytes;
 
     public JournalReader(Journal journal, long position) {
         this.journal = journal;
         this.position = position;
     }
 
-    /** Where the next record begins, or more of what is damaged. */
+    /** Returns the position of the next unread byte. */
     public long position() {
         return position;
     }
 
-    /** Leaves out what is before that position. */
-    public void seek(long later) {
-        position = skipTo(Math.max(position, later));
+    /** Skips forward to the given position. Never moves backwards. */
+    public void seek(long target) {
+        position = skipTo(Math.max(position, target));
     }
 
-    /** How many bytes were skipped because they are no record. */
-    public long damagedBytes() {
-        return damaged;
+    /** Returns the number of corrupt bytes skipped. */
+    public long corruptBytes() {
+        return corruptBytes;
     }
 
-    /** The next record, or null if there is none yet. */
+    /** Returns the next record, or {@code null} at the current end of the journal. */
     public byte @Nullable [] next() throws IOException {
         while (true) {
             position = skipTo(Math.max(position, journal.start()));
-            long start = open();
+            long start = openSegment();
             if (position < start) {
-                continue; // files before it have just gone
+                continue; // earlier segments were deleted concurrently
             }
-            long end = journal.endOfFile(start);
+            long end = journal.segmentEnd(start);
             if (position >= end) {
                 if (position >= journal.end()) {
                     return null;
@@ -66,74 +72,80 @@ public final class JournalReader implements AutoCloseable {
                 position = skipTo(end);
                 continue;
             }
-            int length = lengthOfRecord(end);
+            int length = validRecordLength(end);
             if (length > 0) {
-                int from = at + Journal.HEADER;
+                int from = offset + Journal.HEADER_BYTES;
                 byte[] record = Arrays.copyOfRange(buffer, from, from + length);
-                position = skipTo(position + Journal.HEADER + length);
+                position = skipTo(position + Journal.HEADER_BYTES + length);
                 return record;
             }
-            damaged++;
+            corruptBytes++;
             position = skipTo(position + 1);
         }
     }
 
-    /** The length of the record at the position; 0 if there is none. */
-    private int lengthOfRecord(long end) throws IOException {
-        if (position + Journal.HEADER > end || !fill(Journal.HEADER)) {
+    /**
+     * Returns the length of the record at the current position, or 0 if no valid record starts
+     * there.
+     */
+    private int validRecordLength(long end) throws IOException {
+        if (position + Journal.HEADER_BYTES > end || !fill(Journal.HEADER_BYTES)) {
             return 0;
         }
-        int length = Bytes.getInt(buffer, at + 4);
+        int length = Bytes.getInt(buffer, offset + 4);
         if (length <= 0
-                || length > Journal.RECORD_BYTES
-                || Bytes.getInt(buffer, at + 8) != (int) position
-                || position + Journal.HEADER + length > end
-                || !fill(Journal.HEADER + length)) {
+                || length > Journal.MAX_RECORD_BYTES
+                || Bytes.getInt(buffer, offset + 8) != (int) position
+                || position + Journal.HEADER_BYTES + length > end
+                || !fill(Journal.HEADER_BYTES + length)) {
             return 0;
         }
         checksum.reset();
-        checksum.update(buffer, at + 4, Journal.HEADER - 4 + length);
-        return (int) checksum.getValue() == Bytes.getInt(buffer, at) ? length : 0;
+        checksum.update(buffer, offset + 4, Journal.HEADER_BYTES - 4 + length);
+        return (int) checksum.getValue() == Bytes.getInt(buffer, offset) ? length : 0;
     }
 
-    /** Opens the file in which the position is, if it is not open, and says where it begins. */
-    private long open() throws IOException {
-        Map.Entry<Long, Path> file = journal.fileAt(position);
-        if (channel == null || fileStart != file.getKey()) {
+    /**
+     * Opens the segment that contains the current position if necessary, and returns its start
+     * position.
+     */
+    private long openSegment() throws IOException {
+        Map.Entry<Long, Path> file = journal.segmentAt(position);
+        if (channel == null || segmentStart != file.getKey()) {
             close();
             channel = FileChannel.open(file.getValue(), StandardOpenOption.READ);
-            fileStart = file.getKey();
-            at = 0;
+            segmentStart = file.getKey();
+            offset = 0;
             limit = 0;
         }
-        return fileStart;
+        return segmentStart;
     }
 
     private long skipTo(long next) {
         long distance = next - position;
-        if (distance > limit - at) {
-            at = 0;
+        if (distance > limit - offset) {
+            offset = 0;
             limit = 0;
         } else {
-            at += (int) distance;
+            offset += (int) distance;
         }
         return next;
     }
 
-    /** Whether that many bytes from the position on are in the buffer now. */
+    /** Fills the buffer and returns whether it holds at least {@code count} unread bytes. */
     private boolean fill(int count) throws IOException {
-        if (limit - at >= count) {
+        if (limit - offset >= count) {
             return true;
         }
-        if (at > 0) {
-            System.arraycopy(buffer, at, buffer, 0, limit - at);
-            limit -= at;
-            at = 0;
+        if (offset > 0) {
+            System.arraycopy(buffer, offset, buffer, 0, limit - offset);
+            limit -= offset;
+            offset = 0;
         }
         if (count > buffer.length) {
             buffer = Arrays.copyOf(buffer, count);
-        } else if (count <= BUFFER && buffer.length > BUFFER) {
-            buffer = Arrays.copyOf(buffer, Math.max(BUFFER, limit));
+        } else if (count <= BUFFER_BYTES && buffer.length > BUFFER_BYTES) {
+            buffer = Arrays.copyOf(buffer, Math.max(BUFFER_BYTES, limit));
         }
         while (limit < count) {
             int read = read(ByteBuffer.wrap(buffer, limit, buffer.length - limit));
@@ -145,15 +157,15 @@ public final class JournalReader implements AutoCloseable {
         return true;
     }
 
-    /** Never beyond what was committed: that may still change. */
-    private int read(ByteBuffer into) throws IOException {
+    /** Reads committed bytes only, because later bytes may still change. */
+    private int read(ByteBuffer target) throws IOException {
         long from = position + limit;
-        long there = journal.endOfFile(fileStart) - from;
-        if (channel == null || there <= 0) {
+        long available = journal.segmentEnd(segmentStart) - from;
+        if (channel == null || available <= 0) {
             return -1;
         }
-        into.limit((int) Math.min(into.limit(), into.position() + there));
-        return channel.read(into, from - fileStart);
+        target.limit((int) Math.min(target.limit(), target.position() + available));
+        return channel.read(target, from - segmentStart);
     }
 
     @Override

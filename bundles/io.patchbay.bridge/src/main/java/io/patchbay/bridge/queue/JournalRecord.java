@@ -1,18 +1,18 @@
 package io.patchbay.bridge.queue;
 
 /**
- * A record of a journal.
+ * A journal record.
  *
- * @param position where it is there
+ * @param position the start position in the journal
  */
 public record JournalRecord(long position, byte[] bytes) {
-    /** What a reader at that position has read last. */
-    public static JournalRecord before(long position, byte[] bytes) {
-        return new JournalRecord(position - Journal.HEADER - bytes.length, bytes);
+    /** Creates the record that ends at the given reader position. */
+    public static JournalRecord endingAt(long position, byte[] bytes) {
+        return new JournalRecord(position - Journal.HEADER_BYTES - bytes.length, bytes);
     }
 
-    /** Where the next one is. */
+    /** Returns the position of the next record. */
     public long end() {
-        return position + Journal.HEADER + bytes.length;
+        return position + Journal.HEADER_BYTES + bytes.length;
     }
 }

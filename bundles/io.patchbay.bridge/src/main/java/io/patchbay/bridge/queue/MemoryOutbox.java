@@ -10,66 +10,66 @@ import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** An outbox for mappings that would rather lose events than send them twice. */
+/** An in-memory outbox for mappings with at-most-once delivery. */
 public final class MemoryOutbox implements Outbox {
-    private static final long EVENT_BYTES = 128L;
+    private static final long EVENT_OVERHEAD_BYTES = 128L;
 
-    private final String name = Long.toHexString(ThreadLocalRandom.current().nextLong());
-    private final Deque<Event> waiting = new ArrayDeque<>();
-    private final SequencedSet<Entry> unsettled = new LinkedHashSet<>();
-    private long taken;
+    private final String idPrefix = Long.toHexString(ThreadLocalRandom.current().nextLong());
+    private final Deque<QueuedEvent> pending = new ArrayDeque<>();
+    private final SequencedSet<Entry> inFlight = new LinkedHashSet<>();
+    private long sequence;
     private long size;
     private long bytes;
 
     @Override
-    public synchronized void add(List<Event> events) {
-        for (Event event : events) {
-            waiting.addLast(event);
-            bytes += weight(event);
+    public synchronized void add(List<QueuedEvent> events) {
+        for (QueuedEvent event : events) {
+            pending.addLast(event);
+            bytes += estimateBytes(event);
         }
         size += events.size();
     }
 
-    private static long weight(Event event) {
-        return EVENT_BYTES + event.payload().length();
+    private static long estimateBytes(QueuedEvent event) {
+        return EVENT_OVERHEAD_BYTES + event.payload().length();
     }
 
     @Override
     public synchronized @Nullable Entry next() {
-        Event event = waiting.pollFirst();
+        QueuedEvent event = pending.pollFirst();
         if (event == null) {
             return null;
         }
-        var entry = new Entry(name + "-" + ++taken, taken, event);
-        unsettled.add(entry);
+        var entry = new Entry(idPrefix + "-" + ++sequence, sequence, event);
+        inFlight.add(entry);
         return entry;
     }
 
     @Override
     public synchronized int rewind() {
-        List<Entry> lost = List.copyOf(unsettled);
-        lost.forEach(this::settle);
+        List<Entry> lost = List.copyOf(inFlight);
+        lost.forEach(this::acknowledge);
         return lost.size();
     }
 
     @Override
-    public synchronized void settle(Entry entry) {
-        if (unsettled.remove(entry)) {
-            entry.isSettled = true;
+    public synchronized void acknowledge(Entry entry) {
+        if (inFlight.remove(entry)) {
+            entry.isAcknowledged = true;
             size--;
-            bytes -= weight(entry.event());
+            bytes -= estimateBytes(entry.event());
         }
     }
 
     @Override
-    public void save() {}
+    public void checkpoint() {}
 
     @Override
-    public synchronized int drop(long wanted) {
-        long enough = bytes - wanted;
+    public synchronized int dropOldest(long bytesToFree) {
+        long targetBytes = bytes - bytesToFree;
         int dropped = 0;
-        while (bytes > enough && size > 0) {
-            settle(unsettled.isEmpty() ? Objects.requireNonNull(next()) : unsettled.getFirst());
+        while (bytes > targetBytes && size > 0) {
+            acknowledge(inFlight.isEmpty() ? Objects.requireNonNull(next()) : inFlight.getFirst());
             dropped++;
         }
         return dropped;
@@ -81,11 +81,11 @@ public final class MemoryOutbox implements Outbox {
     }
 
     @Override
-    public synchronized long oldest() {
-        if (!unsettled.isEmpty()) {
-            return unsettled.iterator().next().event().timestamp();
+    public synchronized long oldestTimestamp() {
+        if (!inFlight.isEmpty()) {
+            return inFlight.iterator().next().event().timestamp();
         }
-        return waiting.isEmpty() ? 0 : waiting.getFirst().timestamp();
+        return pending.isEmpty() ? 0 : pending.getFirst().timestamp();
     }
 
     @Override

@@ -6,71 +6,74 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * What one mapping has to send. One thread adds, another takes out and settles; the figures may be
- * asked by any.
+ * The queue of events that a mapping has yet to send. One thread adds events and another reads and
+ * acknowledges them. Any thread may query the statistics.
  */
 public interface Outbox extends AutoCloseable {
-    /** An event that was taken out, and is there until it is settled. */
+    /** An event that has been read. It remains in the outbox until it is acknowledged. */
     final class Entry {
         final long end;
-        volatile boolean isSettled;
+        volatile boolean isAcknowledged;
         private final String id;
-        private final Event event;
+        private final QueuedEvent event;
 
-        Entry(String id, long end, Event event) {
+        Entry(String id, long end, QueuedEvent event) {
             this.id = id;
             this.end = end;
             this.event = event;
         }
 
-        /** The same after each restart, and no other event has it. */
+        /** Returns a unique event ID that is stable across restarts. */
         public String id() {
             return id;
         }
 
-        public Event event() {
+        public QueuedEvent event() {
             return event;
         }
 
-        /** Whether nobody needs it any more; it may have been dropped. */
-        public boolean isSettled() {
-            return isSettled;
+        /** Returns whether the entry was acknowledged or dropped. */
+        public boolean isAcknowledged() {
+            return isAcknowledged;
         }
     }
 
-    /** Adds events, which are safe when this returns. */
-    void add(List<Event> events) throws IOException;
+    /** Appends events. A durable outbox has persisted them when this method returns. */
+    void add(List<QueuedEvent> events) throws IOException;
 
-    /** Takes the next event out; null if there is none. */
+    /** Returns the next entry, or {@code null} if there is none. */
     @Nullable Entry next() throws IOException;
 
     /**
-     * Whatever was taken out and not settled comes again; if nothing may come twice, it is settled.
+     * Makes all in-flight entries available again. An at-most-once outbox discards them instead.
      *
-     * @return how many were settled
+     * @return the number of entries discarded
      */
     int rewind() throws IOException;
 
-    /** An event needs to be sent no more. */
-    void settle(Entry entry);
+    /** Marks an entry as no longer needing delivery. */
+    void acknowledge(Entry entry);
 
-    /** Remembers what was settled since the last time. */
-    void save() throws IOException;
+    /** Persists the acknowledged position. */
+    void checkpoint() throws IOException;
 
     /**
-     * Forgets the oldest events, until so many bytes are free.
+     * Drops the oldest events to free the given number of bytes.
      *
-     * @return how many
+     * @return the number of events dropped
      */
-    int drop(long bytes) throws IOException;
+    int dropOldest(long bytes) throws IOException;
 
-    /** What is there, those included that were taken out and not settled. */
+    /** Returns the queue size in bytes, including in-flight entries. */
     long bytes();
 
-    /** When the oldest event was published that is not settled; 0 if there is none. */
-    long oldest();
+    /**
+     * Returns the publication time of the oldest unacknowledged event in epoch milliseconds, or 0
+     * if there is none.
+     */
+    long oldestTimestamp();
 
-    /** How many events were added and not settled. */
+    /** Returns the number of unacknowledged events. */
     long size();
 
     @Override

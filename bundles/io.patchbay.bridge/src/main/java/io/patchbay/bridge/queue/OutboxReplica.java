@@ -6,95 +6,97 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the outbox of another node holds: the same records at the same positions, from the first on
- * that is not settled there. One thread at a time.
+ * A copy of another node's outbox, with the same records at the same positions, starting at the
+ * first unacknowledged record. Not thread-safe.
  */
 public final class OutboxReplica implements AutoCloseable {
-    private static final long FILE_BYTES = 8L << 20;
+    private static final long SEGMENT_BYTES = 8L << 20;
 
     private final Journal journal;
-    private final Bookmark bookmark;
+    private final JournalCheckpoint checkpoint;
 
-    /** Where the next record will be, those included that are not committed. */
-    private long next;
+    /** The position after the last record, including uncommitted records. */
+    private long nextPosition;
 
     /**
-     * Some of the events.
+     * A batch of events.
      *
-     * @param end where the next ones are
+     * @param end the position at which the next batch starts
      */
-    public record Events(List<Event> events, long end) {}
+    public record EventBatch(List<QueuedEvent> events, long end) {}
 
     /**
-     * @param series names the journal of the other node
+     * Opens or creates a replica.
+     *
+     * @param journalId the ID of the leader's journal
      */
-    public OutboxReplica(Path folder, long series) throws IOException {
-        this(folder, series, FILE_BYTES);
+    public OutboxReplica(Path directory, long journalId) throws IOException {
+        this(directory, journalId, SEGMENT_BYTES);
     }
 
-    OutboxReplica(Path folder, long series, long fileBytes) throws IOException {
-        this.journal = Journal.open(folder, fileBytes);
-        this.bookmark = Bookmark.open(folder.resolve("settled"), journal, series);
-        skipTo(bookmark.position());
+    OutboxReplica(Path directory, long journalId, long segmentBytes) throws IOException {
+        this.journal = Journal.open(directory, segmentBytes);
+        this.checkpoint = JournalCheckpoint.open(directory.resolve("settled"), journal, journalId);
+        skipTo(checkpoint.position());
     }
 
     private void skipTo(long position) throws IOException {
         journal.skipTo(position);
-        next = journal.end();
+        nextPosition = journal.end();
     }
 
-    /** Adds a record to the next {@link #commit}, unless it is there already. */
+    /** Buffers a record for the next {@link #commit}. Ignores duplicates. */
     public void add(JournalRecord record) throws IOException {
-        if (record.position() > next) {
+        if (record.position() > nextPosition) {
             skipTo(record.position());
         }
-        if (record.position() == next) {
-            journal.add(record.bytes(), record.bytes().length);
-            next = record.end();
+        if (record.position() == nextPosition) {
+            journal.append(record.bytes(), record.bytes().length);
+            nextPosition = record.end();
         }
     }
 
-    /** Makes what was added outlive a crash. */
+    /** Makes the buffered records durable. */
     public void commit() throws IOException {
         journal.commit();
     }
 
-    /** Everything before that position needs to be sent no more. */
-    public void settle(long position) throws IOException {
-        if (position > bookmark.position()) {
+    /** Acknowledges all events before the position. */
+    public void acknowledge(long position) throws IOException {
+        if (position > checkpoint.position()) {
             skipTo(position);
-            bookmark.move(position);
-            journal.dropBefore(position);
+            checkpoint.write(position);
+            journal.deleteSegmentsBefore(position);
         }
     }
 
-    /** The oldest events that are not settled, up to about that many bytes. */
-    public Events oldest(EventCodec codec, int bytes) throws IOException {
-        var events = new ArrayList<Event>();
-        try (var reader = new JournalReader(journal, settled())) {
-            long enough = settled() + bytes;
+    /** Returns the oldest unacknowledged events, up to approximately the given size. */
+    public EventBatch readOldest(EventCodec codec, int maxBytes) throws IOException {
+        var events = new ArrayList<QueuedEvent>();
+        try (var reader = new JournalReader(journal, acknowledgedPosition())) {
+            long limit = acknowledgedPosition() + maxBytes;
             byte[] record = reader.next();
             while (record != null) {
-                String id = bookmark.id(reader.position());
-                codec.read(record).ifPresent(event -> events.add(event.known(id)));
-                record = reader.position() < enough ? reader.next() : null;
+                String id = checkpoint.eventId(reader.position());
+                codec.read(record).ifPresent(event -> events.add(event.withIdIfAbsent(id)));
+                record = reader.position() < limit ? reader.next() : null;
             }
-            return new Events(events, reader.position());
+            return new EventBatch(events, reader.position());
         }
     }
 
-    public long settled() {
-        return bookmark.position();
+    public long acknowledgedPosition() {
+        return checkpoint.position();
     }
 
-    /** What is before that position is here, or settled. */
+    /** Returns the position before which all records are replicated or acknowledged. */
     public long end() {
         return journal.end();
     }
 
     @Override
     public void close() throws IOException {
-        bookmark.close();
+        checkpoint.close();
         journal.close();
     }
 }

@@ -1,4 +1,4 @@
-/** What has to outlive a crash: events on their way, and dead letters. Private to the bridge. */
+/** Crash-safe queues for outbound events and dead letters. Private to this bundle. */
 @NullMarked
 package io.patchbay.bridge.queue;
 

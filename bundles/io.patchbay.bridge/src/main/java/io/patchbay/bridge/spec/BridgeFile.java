@@ -1,9 +1,9 @@
 package io.patchbay.bridge.spec;
 
-import io.patchbay.api.bridge.Options;
-import io.patchbay.json.InvalidJson;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,50 +13,50 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A file of links and mappings. It is written as for Bondy ({@code {id, kind, version, meta,
- * subscriptions}}), with {@code links} in addition.
+ * A file of links and mappings. It uses Bondy's format ({@code {id, kind, version, meta,
+ * subscriptions}}) with an additional {@code links} field.
  */
 public record BridgeFile(List<LinkSpec> links, List<MappingSpec> mappings) {
     public static final BridgeFile EMPTY = new BridgeFile(List.of(), List.of());
 
-    public static BridgeFile read(byte[] json) throws InvalidSpec {
+    public static BridgeFile read(byte[] json) throws InvalidSpecException {
         try {
-            Options file = Options.of(object(Json.read(json), "the file"));
-            String id = Names.cleaned(file.text("id", "bridges"));
-            file.choice("kind", "broker_bridge");
-            file.choice("version", "v1.0");
-            file.options("meta").asMap();
+            ConfigReader file = ConfigReader.of(toStringMap(Json.read(json), "the file"));
+            String id = SpecNames.sanitize(file.getString("id", "bridges"));
+            file.getChoice("kind", "broker_bridge");
+            file.getChoice("version", "v1.0");
+            file.getSection("meta").asMap();
             var links = new ArrayList<LinkSpec>();
-            for (Object link : list(file, "links")) {
-                links.add(LinkSpec.read(object(link, "a link")));
+            for (Object link : readList(file, "links")) {
+                links.add(LinkSpec.read(toStringMap(link, "a link")));
             }
             var mappings = new ArrayList<MappingSpec>();
-            for (Object mapping : list(file, "subscriptions")) {
-                mappings.add(mapping(mapping, id + "-" + (mappings.size() + 1)));
+            for (Object mapping : readList(file, "subscriptions")) {
+                mappings.add(readMapping(mapping, id + "-" + (mappings.size() + 1)));
             }
-            if (!file.unread().isEmpty()) {
-                throw new InvalidSpec("there is no option " + String.join(", ", file.unread()));
+            if (!file.unusedKeys().isEmpty()) {
+                throw new InvalidSpecException(
+                        "unknown option " + String.join(", ", file.unusedKeys()));
             }
             return new BridgeFile(links, mappings);
-        } catch (InvalidJson | InvalidOption e) {
-            throw new InvalidSpec(String.valueOf(e.getMessage()));
+        } catch (InvalidJsonException | InvalidOptionException e) {
+            throw new InvalidSpecException(String.valueOf(e.getMessage()));
         }
     }
 
-    /**
-     * @param name what it is called if it has no name
-     */
-    private static MappingSpec mapping(Object json, String name) throws InvalidSpec {
-        var named = new LinkedHashMap<>(object(json, name));
-        named.putIfAbsent("name", name);
+    /** Parses a mapping, using the default name if it has none. */
+    private static MappingSpec readMapping(Object json, String defaultName)
+            throws InvalidSpecException {
+        var fields = new LinkedHashMap<>(toStringMap(json, defaultName));
+        fields.putIfAbsent("name", defaultName);
         try {
-            return MappingSpec.read(named);
-        } catch (InvalidSpec e) {
-            throw e.of(String.valueOf(named.get("name")));
+            return MappingSpec.read(fields);
+        } catch (InvalidSpecException e) {
+            throw e.withPrefix(String.valueOf(fields.get("name")));
         }
     }
 
-    private static List<?> list(Options file, String key) {
+    private static List<?> readList(ConfigReader file, String key) {
         Object value = file.value(key);
         if (value == null) {
             return List.of();
@@ -67,10 +67,10 @@ public record BridgeFile(List<LinkSpec> links, List<MappingSpec> mappings) {
         throw file.invalid(key, "a list");
     }
 
-    private static Map<String, Object> object(@Nullable Object json, String what)
-            throws InvalidSpec {
+    private static Map<String, Object> toStringMap(@Nullable Object json, String description)
+            throws InvalidSpecException {
         if (!(json instanceof Map<?, ?> map)) {
-            throw new InvalidSpec(what + " is no object");
+            throw new InvalidSpecException(description + " must be a JSON object");
         }
         var object = new LinkedHashMap<String, Object>();
         map.forEach((key, value) -> object.put(String.valueOf(key), value));

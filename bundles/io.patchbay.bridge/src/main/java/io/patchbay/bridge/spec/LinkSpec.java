@@ -1,33 +1,33 @@
 package io.patchbay.bridge.spec;
 
-import io.patchbay.api.bridge.Options;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.wamp.InvalidOptionException;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A connection to a broker, as an operator describes it.
+ * The specification of a link, which is a named connection to a broker.
  *
- * @param connector the name of the connector
- * @param settings what the connector is told
+ * @param connector the connector name
+ * @param settings the connector-specific settings
  */
 public record LinkSpec(String name, String connector, Map<String, Object> settings) {
     private static final String NAME = "name";
     private static final String CONNECTOR = "connector";
 
-    /** Reads {@code {name, connector, …}}; all else are settings. */
-    public static LinkSpec read(Map<String, Object> json) throws InvalidSpec {
+    /** Parses {@code {name, connector, ...}}. All other fields are connector settings. */
+    public static LinkSpec read(Map<String, Object> json) throws InvalidSpecException {
         try {
-            Options options = Options.of(json);
-            String name = Names.checked(options, NAME);
-            String connector = Names.connector(options.text(CONNECTOR, name));
+            ConfigReader options = ConfigReader.of(json);
+            String name = SpecNames.readName(options, NAME);
+            String connector = SpecNames.normalize(options.getString(CONNECTOR, name));
             var settings = new LinkedHashMap<>(json);
             settings.remove(NAME);
             settings.remove(CONNECTOR);
             return new LinkSpec(name, connector, settings);
-        } catch (InvalidOption e) {
-            throw new InvalidSpec(String.valueOf(e.getMessage()));
+        } catch (InvalidOptionException e) {
+            throw new InvalidSpecException(String.valueOf(e.getMessage()));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.patchbay.bridge.spec;
 
-import io.patchbay.api.bridge.Options;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -13,15 +13,15 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * What goes where, as an operator describes it. Has either {@code match}, for events to a broker,
- * or {@code from}, for records of one.
+ * The specification of a mapping. An outbound mapping has {@code match} and sends events to a
+ * broker. An inbound mapping has {@code from} and consumes records from a broker.
  *
- * @param link the name of its link
- * @param match which events it takes; null if it takes records
- * @param from what the connector is told about the records to take; null if it takes events
- * @param filter what decides if an event or record is wanted; null for all
- * @param action what is made of them
- * @param json all of it, as it was written
+ * @param link the link name
+ * @param match selects the events, or {@code null} for an inbound mapping
+ * @param from the connector's source options, or {@code null} for an outbound mapping
+ * @param filter an expression that selects events or records, or {@code null} for all
+ * @param action the templates that convert an event or record
+ * @param json the original specification
  */
 public record MappingSpec(
         String name,
@@ -30,25 +30,25 @@ public record MappingSpec(
         @Nullable Map<String, Object> from,
         @Nullable Object filter,
         Map<String, Object> action,
-        Delivery delivery,
+        DeliverySettings delivery,
         int shards,
         boolean isPaused,
-        boolean isAwaited,
+        boolean isRequiredForReadiness,
         Map<String, Object> json) {
     private static final String MATCH = "match";
     private static final String FROM = "from";
     private static final String PAUSED = "paused";
 
-    /** Which events. */
+    /** The realm and topic pattern of the events to forward. */
     public record Match(String realm, String topic, MatchPolicy policy) {}
 
-    /** What becomes of events when a queue is full. */
-    public enum WhenFull {
-        /** The oldest ones are lost, whoever was told that they are safe. */
+    /** The behavior when a queue is full. */
+    public enum OverflowPolicy {
+        /** Drops the oldest events, even if they were acknowledged to their publishers. */
         DROP_OLDEST,
-        /** New ones are lost; publishers that asked for an acknowledgement get an ERROR. */
+        /** Drops new events. Publishers that requested an acknowledgement receive an ERROR. */
         DROP_NEWEST,
-        /** New ones wait, and so do their publishers. */
+        /** Applies back-pressure to publishers until the queue has capacity. */
         SLOW_PUBLISHER;
 
         String wireName() {
@@ -57,101 +57,105 @@ public record MappingSpec(
     }
 
     /**
-     * How events are delivered.
+     * The queue and retry settings of a mapping.
      *
-     * @param isRepeated at least once, else at most once
-     * @param queueBytes how much may wait
-     * @param copies on how many nodes an event must be before its publisher hears PUBLISHED
-     * @param age after what time events are dropped; zero for never
-     * @param retryLeast how long to wait before the first repetition
-     * @param retryMost the longest time to wait before one
-     * @param retryLimit after how many an event becomes a dead letter; 0 for never
-     * @param deadBytes how many dead letters are kept
+     * @param isAtLeastOnce {@code true} for at-least-once delivery, {@code false} for at-most-once
+     * @param maxQueueBytes the queue capacity
+     * @param copies the number of nodes that must store an event before PUBLISHED is sent
+     * @param maxAge the age at which an event is dropped; zero for no limit
+     * @param minBackoff the delay before the first retry
+     * @param maxBackoff the maximum delay between retries
+     * @param retryLimit the number of retries before an event is dead-lettered; 0 for no limit
+     * @param maxDeadLetterBytes the capacity of the dead-letter queue
      */
-    public record Delivery(
-            boolean isRepeated,
-            long queueBytes,
+    public record DeliverySettings(
+            boolean isAtLeastOnce,
+            long maxQueueBytes,
             int copies,
-            Duration age,
-            WhenFull whenFull,
-            Duration retryLeast,
-            Duration retryMost,
+            Duration maxAge,
+            OverflowPolicy overflowPolicy,
+            Duration minBackoff,
+            Duration maxBackoff,
             int retryLimit,
-            long deadBytes) {}
+            long maxDeadLetterBytes) {}
 
     /**
      * Reads {@code {name, bridge, meta, match | from, filter, action, delivery, queue, retry,
      * dead_letters, shards, paused, ready}}.
      */
-    public static MappingSpec read(Map<String, Object> json) throws InvalidSpec {
+    public static MappingSpec read(Map<String, Object> json) throws InvalidSpecException {
         try {
-            Options options = Options.of(json);
+            ConfigReader options = ConfigReader.of(json);
             MappingSpec spec = read(options, json);
-            options.options("meta").asMap();
-            if (!options.unread().isEmpty()) {
-                throw new InvalidSpec("there is no option " + String.join(", ", options.unread()));
+            options.getSection("meta").asMap();
+            if (!options.unusedKeys().isEmpty()) {
+                throw new InvalidSpecException(
+                        "unknown option " + String.join(", ", options.unusedKeys()));
             }
             return spec;
-        } catch (InvalidOption e) {
-            throw new InvalidSpec(String.valueOf(e.getMessage()));
+        } catch (InvalidOptionException e) {
+            throw new InvalidSpecException(String.valueOf(e.getMessage()));
         }
     }
 
-    private static MappingSpec read(Options options, Map<String, Object> json) throws InvalidSpec {
+    private static MappingSpec read(ConfigReader options, Map<String, Object> json)
+            throws InvalidSpecException {
         if (options.has(MATCH) == options.has(FROM)) {
-            throw new InvalidSpec("expected either 'match', for events, or 'from', for records");
+            throw new InvalidSpecException(
+                    "expected either 'match' (outbound) or 'from' (inbound)");
         }
         return new MappingSpec(
-                Names.checked(options, "name"),
-                Names.connector(options.text("bridge")),
-                options.has(MATCH) ? match(options.options(MATCH)) : null,
-                options.has(FROM) ? options.options(FROM).asMap() : null,
+                SpecNames.readName(options, "name"),
+                SpecNames.normalize(options.getString("bridge")),
+                options.has(MATCH) ? readMatch(options.getSection(MATCH)) : null,
+                options.has(FROM) ? options.getSection(FROM).asMap() : null,
                 options.value("filter"),
-                options.options("action").asMap(),
-                delivery(options),
-                options.integer("shards", 1, 1, 1000),
-                options.flag(PAUSED, false),
-                options.flag("ready", false),
+                options.getSection("action").asMap(),
+                readDelivery(options),
+                options.getInt("shards", 1, 1, 1000),
+                options.getBoolean(PAUSED, false),
+                options.getBoolean("ready", false),
                 Collections.unmodifiableMap(json));
     }
 
-    private static Match match(Options options) {
-        Options more = options.options("options");
-        String policy = more.choice(MATCH, "exact", "prefix", "wildcard");
-        more.asMap();
+    private static Match readMatch(ConfigReader options) {
+        ConfigReader matchOptions = options.getSection("options");
+        String policy = matchOptions.getChoice(MATCH, "exact", "prefix", "wildcard");
+        matchOptions.asMap();
         return new Match(
-                options.text("realm"),
-                options.text("topic", ""),
+                options.getString("realm"),
+                options.getString("topic", ""),
                 MatchPolicy.valueOf(policy.toUpperCase(Locale.ROOT)));
     }
 
-    private static Delivery delivery(Options options) {
-        String times = options.choice("delivery", "at_least_once", "at_most_once");
-        Options queue = options.options("queue");
-        Options retry = options.options("retry");
-        String whenFull =
-                queue.choice(
+    private static DeliverySettings readDelivery(ConfigReader options) {
+        String guarantee = options.getChoice("delivery", "at_least_once", "at_most_once");
+        ConfigReader queue = options.getSection("queue");
+        ConfigReader retry = options.getSection("retry");
+        String overflowPolicy =
+                queue.getChoice(
                         "when_full",
-                        WhenFull.DROP_NEWEST.wireName(),
-                        WhenFull.DROP_OLDEST.wireName(),
-                        WhenFull.SLOW_PUBLISHER.wireName());
-        return new Delivery(
-                times.equals("at_least_once"),
-                queue.number("max_bytes", 1L << 30, 1 << 16, 1L << 50),
-                queue.integer("copies", 1, 1, 2),
-                queue.duration("max_age", Duration.ZERO),
-                WhenFull.valueOf(whenFull.toUpperCase(Locale.ROOT)),
-                atLeastAMoment(retry.duration("min", Duration.ofMillis(100))),
-                atLeastAMoment(retry.duration("max", Duration.ofSeconds(30))),
-                retry.integer("limit", 0, 0, 1_000_000),
-                options.options("dead_letters").number("max_bytes", 256L << 20, 1 << 16, 1L << 50));
+                        OverflowPolicy.DROP_NEWEST.wireName(),
+                        OverflowPolicy.DROP_OLDEST.wireName(),
+                        OverflowPolicy.SLOW_PUBLISHER.wireName());
+        return new DeliverySettings(
+                guarantee.equals("at_least_once"),
+                queue.getLong("max_bytes", 1L << 30, 1 << 16, 1L << 50),
+                queue.getInt("copies", 1, 1, 2),
+                queue.getDuration("max_age", Duration.ZERO),
+                OverflowPolicy.valueOf(overflowPolicy.toUpperCase(Locale.ROOT)),
+                nonZero(retry.getDuration("min", Duration.ofMillis(100))),
+                nonZero(retry.getDuration("max", Duration.ofSeconds(30))),
+                retry.getInt("limit", 0, 0, 1_000_000),
+                options.getSection("dead_letters")
+                        .getLong("max_bytes", 256L << 20, 1 << 16, 1L << 50));
     }
 
-    private static Duration atLeastAMoment(Duration time) {
-        return time.isZero() ? Duration.ofMillis(1) : time;
+    private static Duration nonZero(Duration duration) {
+        return duration.isZero() ? Duration.ofMillis(1) : duration;
     }
 
-    /** The same, paused or not. */
+    /** Returns a copy with the given paused flag. */
     public MappingSpec withPaused(boolean paused) {
         var changed = new LinkedHashMap<>(json);
         changed.put(PAUSED, paused);
@@ -165,16 +169,19 @@ public record MappingSpec(
                 delivery,
                 shards,
                 paused,
-                isAwaited,
+                isRequiredForReadiness,
                 Collections.unmodifiableMap(changed));
     }
 
-    /** Whether the other goes on where this one stands: only the way to pause it differs. */
-    public boolean isSameBut(MappingSpec other) {
-        var mine = new LinkedHashMap<>(json);
-        var others = new LinkedHashMap<>(other.json);
-        mine.remove(PAUSED);
-        others.remove(PAUSED);
-        return mine.equals(others);
+    /**
+     * Returns whether the specifications differ at most in the paused flag, so that no restart is
+     * needed.
+     */
+    public boolean equalsIgnoringPaused(MappingSpec other) {
+        var thisJson = new LinkedHashMap<>(json);
+        var otherJson = new LinkedHashMap<>(other.json);
+        thisJson.remove(PAUSED);
+        otherJson.remove(PAUSED);
+        return thisJson.equals(otherJson);
     }
 }

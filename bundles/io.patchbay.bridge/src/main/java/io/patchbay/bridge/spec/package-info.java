@@ -1,4 +1,4 @@
-/** What operators write: links, mappings, and files of them. Private to the bridge. */
+/** Parses and validates link and mapping specifications. Private to this bundle. */
 @NullMarked
 package io.patchbay.bridge.spec;
 

@@ -1,6 +1,6 @@
 package io.patchbay.bridge.takeover;
 
-import io.patchbay.api.transport.Loop;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.bridge.queue.EventCodec;
 import io.patchbay.bridge.queue.OutboxReplica;
 
@@ -14,205 +14,217 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Keeps what other nodes have queued, and moves it to the queues of this one when they are gone. On
- * the loop of the {@link Replicator}.
+ * The follower side of queue replication. Stores replicas of other nodes' queues and transfers
+ * their events to the local queues when those nodes fail. Confined to the {@link QueueReplicator}
+ * loop.
  */
 final class Follower {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
 
-    /** How much is moved in one step. */
-    private static final int STEP_BYTES = 1 << 20;
+    private static final int TRANSFER_BATCH_BYTES = 1 << 20;
 
-    private final Replicas replicas;
-    private final Neighbours neighbours;
-    private final Function<String, Optional<Successor>> successors;
+    private final QueueReplicaStore replicas;
+    private final QueuePeers peers;
+    private final Function<String, Optional<FailoverTarget>> failoverTargets;
     private final EventCodec codec;
-    private final Duration timeout;
-    private final Loop loop;
+    private final Duration failoverTimeout;
+    private final EventLoopExecutor loop;
 
     /**
-     * @param successors the mapping of that name on this node
-     * @param timeout after so long without a node what it had queued is sent
+     * Creates a follower.
+     *
+     * @param failoverTargets looks up a local mapping by name
+     * @param failoverTimeout how long a node must be unreachable before its queue is taken over
      */
     Follower(
-            Replicas replicas,
-            Neighbours neighbours,
-            Function<String, Optional<Successor>> successors,
+            QueueReplicaStore replicas,
+            QueuePeers peers,
+            Function<String, Optional<FailoverTarget>> failoverTargets,
             EventCodec codec,
-            Duration timeout,
-            Loop loop) {
+            Duration failoverTimeout,
+            EventLoopExecutor loop) {
         this.replicas = replicas;
-        this.neighbours = neighbours;
-        this.successors = successors;
+        this.peers = peers;
+        this.failoverTargets = failoverTargets;
         this.codec = codec;
-        this.timeout = timeout;
+        this.failoverTimeout = failoverTimeout;
         this.loop = loop;
     }
 
-    /** A node is there: it must know what was sent for it meanwhile. */
-    void greet(Neighbour neighbour) {
-        for (Replica replica : replicas.all()) {
-            if (replica.queue.node().equals(neighbour.node().name())) {
-                report(replica, neighbour);
+    /** Reports to a newly connected node how much of its queues was taken over. */
+    void onPeerConnected(QueuePeer peer) {
+        for (QueueReplica replica : replicas.all()) {
+            if (replica.queue.node().equals(peer.node().name())) {
+                reportProgress(replica, peer);
             }
         }
     }
 
-    /** What is moving now is reported once it has arrived. */
-    private static void report(Replica replica, Neighbour to) {
-        if (!replica.isMoving) {
-            to.send(replica.progress());
+    /**
+     * Reports a replica's progress. During a transfer, the report is deferred until the batch
+     * completes.
+     */
+    private static void reportProgress(QueueReplica replica, QueuePeer peer) {
+        if (!replica.isTransferring) {
+            peer.send(replica.progress());
         }
     }
 
-    /** The other node has more, or has settled some. */
-    void follow(Neighbour from, Message.Records news) throws IOException {
-        Replica replica = replicas.open(news.queue(), loop.nanoTime());
-        OutboxReplica content = replica.content;
-        content.settle(news.settled());
-        if (news.from() <= content.end()) {
-            for (var record : news.records()) {
+    /** Applies new records and the acknowledged position from the leader. */
+    void applyRecords(QueuePeer peer, QueueMessage.Records update) throws IOException {
+        QueueReplica replica = replicas.open(update.queue(), loop.nanoTime());
+        OutboxReplica content = replica.outbox;
+        content.acknowledge(update.acknowledgedPosition());
+        if (update.startPosition() <= content.end()) {
+            for (var record : update.records()) {
                 content.add(record);
             }
             content.commit();
         }
-        report(replica, from);
+        reportProgress(replica, peer);
     }
 
-    /** The other node does not need this one to have the queue any more. */
-    void release(Message.Release release) throws IOException {
-        Replica replica = replicas.find(release.queue()).orElse(null);
-        if (replica != null && release.isSafe()) {
+    /** Deletes a released replica, first taking over its events if the leader has lost them. */
+    void release(QueueMessage.Release release) throws IOException {
+        QueueReplica replica = replicas.find(release.queue()).orElse(null);
+        if (replica != null && release.canDiscard()) {
             replicas.delete(replica);
         } else if (replica != null) {
             replica.isOrphan = true;
-            move(replica);
+            transfer(replica);
         }
     }
 
-    /** Another node has some of a queue of a third one. Who has less of it than others lets go. */
-    void compare(Neighbour other, Message.Progress progress) throws IOException {
-        Replica mine = replicas.find(progress.queue()).orElse(null);
-        if (mine == null || mine.isMoving) {
+    /**
+     * Compares two replicas of a third node's queue. If that node is unreachable, the follower with
+     * the shorter replica deletes it. The lower node name wins a tie.
+     */
+    void onPeerProgress(QueuePeer other, QueueMessage.Progress progress) throws IOException {
+        QueueReplica local = replicas.find(progress.queue()).orElse(null);
+        if (local == null || local.isTransferring) {
             return;
         }
-        mine.content.settle(progress.settled());
-        long more = mine.content.end() - progress.end();
-        boolean isFirst = neighbours.self().compareTo(other.node().name()) < 0;
-        if (more > 0 || (more == 0 && isFirst)) {
-            other.send(mine.progress());
-        } else if (!neighbours.sees(mine.queue.node())) {
-            replicas.delete(mine);
+        local.outbox.acknowledge(progress.acknowledgedPosition());
+        long bytesAhead = local.outbox.end() - progress.end();
+        boolean winsTie = peers.localNodeName().compareTo(other.node().name()) < 0;
+        if (bytesAhead > 0 || (bytesAhead == 0 && winsTie)) {
+            other.send(local.progress());
+        } else if (!peers.isReachable(local.queue.node())) {
+            replicas.delete(local);
         }
     }
 
-    /** That node will not come back. */
-    void expel(String node) {
-        for (Replica replica : replicas.all()) {
+    /** Takes over the queues of a node that was permanently removed from the cluster. */
+    void onNodeRemoved(String node) {
+        for (QueueReplica replica : replicas.all()) {
             if (replica.queue.node().equals(node)) {
                 replica.isOrphan = true;
-                move(replica);
+                transfer(replica);
             }
         }
     }
 
-    /** Looks which nodes are gone. */
-    void look() {
-        replicas.all().forEach(this::look);
+    /** Announces or starts the failover of replicas whose leader is unreachable. */
+    void checkFailover() {
+        replicas.all().forEach(this::checkFailover);
     }
 
-    private void look(Replica replica) {
-        if (neighbours.sees(replica.queue.node()) || !neighbours.canTell()) {
-            replica.seen = loop.nanoTime();
+    private void checkFailover(QueueReplica replica) {
+        if (peers.isReachable(replica.queue.node()) || !peers.canDetectFailures()) {
+            replica.leaderLastSeenNanos = loop.nanoTime();
             replica.isAnnounced = false;
-            replica.moved = 0;
+            replica.transferredEvents = 0;
         }
         if (replica.isOrphan || (replica.isAnnounced && !replica.isEmpty())) {
-            move(replica);
-        } else if (isAbandoned(replica) && !replica.isEmpty()) {
+            transfer(replica);
+        } else if (isFailoverDue(replica) && !replica.isEmpty()) {
             replica.isAnnounced = true;
-            neighbours.tellAll(replica.progress());
+            peers.broadcast(replica.progress());
         }
     }
 
-    private boolean isAbandoned(Replica replica) {
+    private boolean isFailoverDue(QueueReplica replica) {
         return replica.isOrphan
-                || (!neighbours.sees(replica.queue.node())
-                        && loop.nanoTime() - replica.seen > timeout.toNanos());
+                || (!peers.isReachable(replica.queue.node())
+                        && loop.nanoTime() - replica.leaderLastSeenNanos
+                                > failoverTimeout.toNanos());
     }
 
-    /** Moves what is not settled, if that has to be, step by step. */
-    private void move(Replica replica) {
-        Successor successor = successors.apply(replica.queue.mapping()).orElse(null);
-        if (successor == null || replica.isMoving || !isAbandoned(replica)) {
+    /** Transfers the next batch of unacknowledged events to the local queue if failover is due. */
+    private void transfer(QueueReplica replica) {
+        FailoverTarget failoverTarget = failoverTargets.apply(replica.queue.mapping()).orElse(null);
+        if (failoverTarget == null || replica.isTransferring || !isFailoverDue(replica)) {
             return;
         }
         try {
-            OutboxReplica.Events some = replica.content.oldest(codec, STEP_BYTES);
-            if (some.events().isEmpty()) {
-                settle(replica, some);
+            OutboxReplica.EventBatch batch = replica.outbox.readOldest(codec, TRANSFER_BATCH_BYTES);
+            if (batch.events().isEmpty()) {
+                acknowledge(replica, batch);
             } else {
-                replica.isMoving = true;
-                successor
-                        .take(some.events())
+                replica.isTransferring = true;
+                failoverTarget
+                        .takeOver(batch.events())
                         .whenComplete(
-                                (none, failure) ->
-                                        loop.execute(() -> moved(replica, some, failure)));
+                                (ignored, failure) ->
+                                        loop.execute(
+                                                () -> onBatchTransferred(replica, batch, failure)));
             }
         } catch (IOException e) {
-            hasToWait(replica, e);
+            deferTransfer(replica, e);
         }
     }
 
-    private void moved(Replica replica, OutboxReplica.Events some, @Nullable Throwable failure) {
-        replica.isMoving = false;
+    private void onBatchTransferred(
+            QueueReplica replica, OutboxReplica.EventBatch batch, @Nullable Throwable failure) {
+        replica.isTransferring = false;
         if (replicas.find(replica.queue).isEmpty()) {
-            return; // it was let go meanwhile
+            return; // the replica was deleted during the transfer
         }
         try {
             if (failure == null) {
-                replica.moved += some.events().size();
-                settle(replica, some);
+                replica.transferredEvents += batch.events().size();
+                acknowledge(replica, batch);
             } else {
-                hasToWait(replica, failure);
+                deferTransfer(replica, failure);
             }
         } catch (IOException e) {
-            hasToWait(replica, e);
+            deferTransfer(replica, e);
         }
-        neighbours.named(replica.queue.node()).ifPresent(returned -> report(replica, returned));
+        peers.find(replica.queue.node()).ifPresent(leader -> reportProgress(replica, leader));
     }
 
-    /** Until the next look. */
-    private static void hasToWait(Replica replica, Throwable cause) {
-        if (!replica.isLate) {
-            LOG.warn("What is left of {} has to wait: {}", replica.queue, cause.toString());
+    /** Logs the first failure of a transfer. The next periodic check retries it. */
+    private static void deferTransfer(QueueReplica replica, Throwable cause) {
+        if (!replica.hasTransferFailed) {
+            LOG.warn("Failed to take over {}: {}; retrying", replica.queue, cause.toString());
         }
-        replica.isLate = true;
+        replica.hasTransferFailed = true;
     }
 
-    private void settle(Replica replica, OutboxReplica.Events some) throws IOException {
-        replica.isLate = false;
-        replica.content.settle(some.end());
+    private void acknowledge(QueueReplica replica, OutboxReplica.EventBatch batch)
+            throws IOException {
+        replica.hasTransferFailed = false;
+        replica.outbox.acknowledge(batch.end());
         if (replica.isEmpty()) {
-            finish(replica);
+            finishFailover(replica);
         } else {
-            move(replica);
+            transfer(replica);
         }
     }
 
-    private void finish(Replica replica) throws IOException {
-        if (replica.moved > 0) {
+    private void finishFailover(QueueReplica replica) throws IOException {
+        if (replica.transferredEvents > 0) {
             LOG.info(
-                    "Mapping {}: this node sends {} events that {} had queued",
+                    "Mapping {}: took over {} queued events from node {}",
                     replica.queue.mapping(),
-                    replica.moved,
+                    replica.transferredEvents,
                     replica.queue.node());
-            replica.moved = 0;
+            replica.transferredEvents = 0;
         }
         if (replica.isOrphan) {
             replicas.delete(replica);
         } else {
-            neighbours.tellAll(replica.progress());
+            peers.broadcast(replica.progress());
         }
     }
 }

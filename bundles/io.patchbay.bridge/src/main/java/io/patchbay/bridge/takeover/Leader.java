@@ -1,8 +1,8 @@
 package io.patchbay.bridge.takeover;
 
 import io.patchbay.api.cluster.Node;
-import io.patchbay.api.cluster.Owner;
-import io.patchbay.api.transport.Loop;
+import io.patchbay.api.cluster.RendezvousHash;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.JournalReader;
 import io.patchbay.bridge.queue.JournalRecord;
@@ -24,199 +24,224 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Has a queue of this node followed by another one, which is told what is added and what is
- * settled, one message at a time. On the loop of the {@link Replicator}, unless said otherwise.
+ * The leader side of queue replication. Sends the new records and acknowledged position of a local
+ * queue to one follower, with one message in flight at a time. Confined to the {@link
+ * QueueReplicator} loop unless noted otherwise.
  */
 final class Leader {
     private static final int BATCH_BYTES = 512 << 10;
 
-    /** How long the word of a node is waited for that may be gone as well. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /** How long to wait at startup for the previous follower, which may be down too. */
+    private static final Duration FOLLOWER_REPORT_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(Leader.class);
 
     private final String mapping;
     private final DurableOutbox outbox;
-    private final Neighbours neighbours;
+    private final QueuePeers peers;
 
-    /** Names the last follower, for the next start. */
-    private final Path note;
+    /** Persists the name of the last follower across restarts. */
+    private final Path followerFile;
 
-    private final Loop loop;
-    private final long waitsUntil;
+    private final EventLoopExecutor loop;
+    private final long reportDeadline;
 
-    /** The node that may have sent what is here, while this one was away; empty if none has. */
-    private volatile String awaited;
+    /** The node that may have taken over events while this node was down, or an empty string. */
+    private volatile String awaitedFollower;
 
-    private volatile @Nullable Neighbour follower;
+    private volatile @Nullable QueuePeer follower;
     private @Nullable JournalReader reader;
 
-    /** The follower has everything before that position. */
-    private volatile long copied;
+    /** The follower has all records before this position. */
+    private volatile long replicatedPosition;
 
-    /** What it will have when it answers; while {@code isUnderWay}. */
-    private long expected;
+    /** The end position that the follower should report. Valid while {@code isInFlight} is set. */
+    private long expectedPosition;
 
-    private boolean isUnderWay;
+    private boolean isInFlight;
 
-    /** What it knows to be settled. */
-    private long told;
+    /** The acknowledged position last sent to the follower, or -1 for a new follower. */
+    private long sentAckPosition;
 
-    /** Where a record ends that is too long for a message: it must be settled first. */
-    private long obstacle;
+    /** The end of a record too large to replicate. Replication resumes after it is acknowledged. */
+    private long oversizedRecordEnd;
 
-    /** Where the queue ended when the follower was chosen. */
-    private long before;
+    /** The end of the queue when the follower was selected. */
+    private long catchUpPosition;
 
-    /** Nobody can have anything beyond that position, unless this node has lost it. */
-    private long sent;
+    /**
+     * The highest position that a follower can have. A higher report means that this node has lost
+     * data.
+     */
+    private long sentPosition;
 
-    private final Queue<Waiting> publishers = new ConcurrentLinkedQueue<>();
+    private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
 
-    /** Somebody waits until everything before that position is on another node. */
-    private record Waiting(long end, CompletableFuture<Void> done) {}
+    /** A future that completes when the queue is replicated up to a position. */
+    private record Waiter(long onQueueClosed, CompletableFuture<Void> done) {}
 
-    Leader(String mapping, DurableOutbox outbox, Path note, Neighbours neighbours, Loop loop)
+    Leader(
+            String mapping,
+            DurableOutbox outbox,
+            Path followerFile,
+            QueuePeers peers,
+            EventLoopExecutor loop)
             throws IOException {
         this.mapping = mapping;
         this.outbox = outbox;
-        this.note = note;
-        this.neighbours = neighbours;
+        this.followerFile = followerFile;
+        this.peers = peers;
         this.loop = loop;
-        this.waitsUntil = loop.nanoTime() + PATIENCE.toNanos();
-        this.sent = outbox.end();
-        this.awaited = outbox.size() == 0 ? "" : lastFollower();
+        this.reportDeadline = loop.nanoTime() + FOLLOWER_REPORT_TIMEOUT.toNanos();
+        this.sentPosition = outbox.end();
+        this.awaitedFollower = outbox.size() == 0 ? "" : lastFollower();
     }
 
     private String lastFollower() throws IOException {
         try {
-            return Files.readString(note);
+            return Files.readString(followerFile);
         } catch (NoSuchFileException e) {
             return "";
         }
     }
 
     /**
-     * Whether another node may have sent what is in the queue, and has not said so yet. Any thread.
+     * Returns whether the previous follower has yet to report which events it took over.
+     * Thread-safe.
      */
-    boolean isWaiting() {
-        return !awaited.isEmpty() && waitsUntil - loop.nanoTime() > 0;
+    boolean isAwaitingFollower() {
+        return !awaitedFollower.isEmpty() && reportDeadline - loop.nanoTime() > 0;
     }
 
-    /** The name of the node that follows; empty if none does. Any thread. */
+    /** Returns the follower's node name, or an empty string if there is none. Thread-safe. */
     String follower() {
-        Neighbour current = follower;
+        QueuePeer current = follower;
         return current == null ? "" : current.node().name();
     }
 
-    /** How many bytes of what is not settled only this node has. Any thread. */
-    long behind() {
-        long settled = outbox.settled();
-        return outbox.end() - (follower == null ? settled : Math.max(copied, settled));
+    /** Returns the number of unacknowledged bytes that exist only on this node. Thread-safe. */
+    long unreplicatedBytes() {
+        long acknowledgedPosition = outbox.acknowledgedPosition();
+        return outbox.end()
+                - (follower == null
+                        ? acknowledgedPosition
+                        : Math.max(replicatedPosition, acknowledgedPosition));
     }
 
-    private QueueId queue() {
-        return new QueueId(neighbours.self(), mapping, outbox.series());
+    private QueueId queueId() {
+        return new QueueId(peers.localNodeName(), mapping, outbox.journalId());
     }
 
     /**
-     * Complete once another node has all that is in the queue now, or somebody has sent it, or no
-     * other node can follow. Any thread.
+     * Returns a stage that completes when all currently queued events are replicated or
+     * acknowledged, or when no follower is available. Thread-safe.
      */
-    CompletionStage<Void> copied() {
-        var waiting = new Waiting(outbox.end(), new CompletableFuture<>());
-        publishers.add(waiting);
-        return waiting.done();
+    CompletionStage<Void> whenReplicated() {
+        var waiter = new Waiter(outbox.end(), new CompletableFuture<>());
+        waiters.add(waiter);
+        return waiter.done();
     }
 
-    private void tellPublishers() {
-        long safe = follower == null ? Long.MAX_VALUE : Math.max(copied, outbox.settled());
-        for (Waiting next = publishers.peek();
-                next != null && next.end() <= safe;
-                next = publishers.peek()) {
-            publishers.remove();
+    private void completeWaiters() {
+        long safePosition =
+                follower == null
+                        ? Long.MAX_VALUE
+                        : Math.max(replicatedPosition, outbox.acknowledgedPosition());
+        for (Waiter next = waiters.peek();
+                next != null && next.onQueueClosed() <= safePosition;
+                next = waiters.peek()) {
+            waiters.remove();
             next.done().complete(null);
         }
     }
 
-    /** Tells the follower what it does not know yet. */
+    /** Sends pending changes to the follower. */
     void push() throws IOException {
-        copy();
-        tellPublishers();
+        sendNextBatch();
+        completeWaiters();
     }
 
-    private void copy() throws IOException {
-        Neighbour current = follower;
+    private void sendNextBatch() throws IOException {
+        QueuePeer current = follower;
         if (current == null || !current.follows(mapping)) {
-            current = choose();
+            current = selectFollower();
             follower = current;
         }
-        if (current == null || isUnderWay || !current.hasRoom()) {
+        if (current == null || isInFlight || !current.isWritable()) {
             return;
         }
-        long settled = outbox.settled();
-        long from = Math.max(copied, settled);
-        boolean isGreeting = told < 0; // what it has then is from before
-        List<JournalRecord> records = isGreeting ? List.of() : read(from, current.largest());
-        if (!records.isEmpty() || settled != told) {
-            current.send(new Message.Records(queue(), settled, from, records));
-            isUnderWay = true;
-            told = settled;
-            expected = records.isEmpty() ? from : records.getLast().end();
-            sent = Math.max(sent, expected);
+        long acknowledgedPosition = outbox.acknowledgedPosition();
+        long from = Math.max(replicatedPosition, acknowledgedPosition);
+        boolean isInitialProbe =
+                sentAckPosition < 0; // first query the follower's existing position
+        List<JournalRecord> records =
+                isInitialProbe ? List.of() : readBatch(from, current.maxMessageBytes());
+        if (!records.isEmpty() || acknowledgedPosition != sentAckPosition) {
+            current.send(new QueueMessage.Records(queueId(), acknowledgedPosition, from, records));
+            isInFlight = true;
+            sentAckPosition = acknowledgedPosition;
+            expectedPosition = records.isEmpty() ? from : records.getLast().end();
+            sentPosition = Math.max(sentPosition, expectedPosition);
         }
     }
 
-    /** Whoever is chosen stays the follower while it is there, whoever else comes. */
-    private @Nullable Neighbour choose() throws IOException {
-        List<Node> able =
-                neighbours.all().stream()
-                        .filter(neighbour -> neighbour.follows(mapping))
-                        .map(Neighbour::node)
-                        .filter(node -> !isWaiting() || node.name().equals(awaited))
+    /**
+     * Selects a follower by rendezvous hashing. It remains the follower while it is available, even
+     * if other nodes join.
+     */
+    private @Nullable QueuePeer selectFollower() throws IOException {
+        List<Node> candidates =
+                peers.all().stream()
+                        .filter(peer -> peer.follows(mapping))
+                        .map(QueuePeer::node)
+                        .filter(
+                                node ->
+                                        !isAwaitingFollower()
+                                                || node.name().equals(awaitedFollower))
                         .toList();
-        Neighbour chosen =
-                Owner.of(able, mapping + " of " + neighbours.self())
-                        .flatMap(node -> neighbours.named(node.name()))
+        QueuePeer chosen =
+                RendezvousHash.of(candidates, mapping + " of " + peers.localNodeName())
+                        .flatMap(node -> peers.find(node.name()))
                         .orElse(null);
         if (chosen != null) {
-            Files.writeString(note, chosen.node().name());
-            isUnderWay = false;
-            told = -1;
-            before = outbox.end();
+            Files.writeString(followerFile, chosen.node().name());
+            isInFlight = false;
+            sentAckPosition = -1;
+            catchUpPosition = outbox.end();
             readFrom(0);
         }
         return chosen;
     }
 
     private void readFrom(long position) throws IOException {
-        close();
-        copied = position;
-        obstacle = 0;
+        closeReader();
+        replicatedPosition = position;
+        oversizedRecordEnd = 0;
         reader = outbox.reader(position);
     }
 
-    private List<JournalRecord> read(long from, int largestMessage) throws IOException {
+    private List<JournalRecord> readBatch(long from, int maxMessageBytes) throws IOException {
         var records = new ArrayList<JournalRecord>();
         JournalReader source = reader;
-        if (source == null || from < obstacle) {
+        if (source == null || from < oversizedRecordEnd) {
             return records;
         }
         source.seek(from);
-        int enough = Math.min(BATCH_BYTES, largestMessage / 2);
-        int largest = largestMessage - enough - Message.HEAD_BYTES;
+        int targetBatchBytes = Math.min(BATCH_BYTES, maxMessageBytes / 2);
+        int maxRecordBytes =
+                maxMessageBytes - targetBatchBytes - QueueMessage.MESSAGE_OVERHEAD_BYTES;
         int size = 0;
-        while (size < enough) {
+        while (size < targetBatchBytes) {
             byte[] bytes = next(source);
             if (bytes == null) {
                 break;
             }
-            if (bytes.length > largest) {
-                obstacle = source.position();
+            if (bytes.length > maxRecordBytes) {
+                oversizedRecordEnd = source.position();
                 break;
             }
-            records.add(JournalRecord.before(source.position(), bytes));
-            size += bytes.length + Message.RECORD_BYTES;
+            records.add(JournalRecord.endingAt(source.position(), bytes));
+            size += bytes.length + QueueMessage.RECORD_OVERHEAD_BYTES;
         }
         return records;
     }
@@ -225,71 +250,80 @@ final class Leader {
         try {
             return source.next();
         } catch (NoSuchFileException e) {
-            return null; // all that was in it has just been settled
+            return null; // the segment was acknowledged and deleted concurrently
         }
     }
 
-    /** A node tells what it has of the queue; perhaps it has sent some of it. */
-    void heard(Neighbour from, Message.Progress progress) throws IOException {
-        if (progress.queue().series() != outbox.series()) {
+    /**
+     * Applies a peer's progress report, which also acknowledges events that the peer has taken
+     * over.
+     */
+    void onProgress(QueuePeer peer, QueueMessage.Progress progress) throws IOException {
+        if (progress.queue().journalId() != outbox.journalId()) {
             return;
         }
-        if (progress.end() > sent) {
+        if (progress.end() > sentPosition) {
             LOG.warn(
-                    "Mapping {}: {} has events that were lost here, and sends them",
+                    "Mapping {}: node {} holds replicated events that are missing from"
+                            + " the local queue and will take them over",
                     mapping,
-                    from.node());
-            outbox.rename();
+                    peer.node());
+            outbox.regenerateJournalId();
             follower = null;
             return;
         }
-        outbox.settle(progress.settled());
-        if (from != follower) {
+        outbox.acknowledge(progress.acknowledgedPosition());
+        if (peer != follower) {
             return;
         }
-        awaited = "";
-        isUnderWay = false;
-        if (progress.end() == expected) {
-            copied = expected;
+        awaitedFollower = "";
+        isInFlight = false;
+        if (progress.end() == expectedPosition) {
+            replicatedPosition = expectedPosition;
         } else {
             readFrom(progress.end());
         }
-        if (Math.max(copied, outbox.settled()) >= before) {
-            releaseOthers(from);
+        if (Math.max(replicatedPosition, outbox.acknowledgedPosition()) >= catchUpPosition) {
+            releaseStaleReplicas(peer);
         }
     }
 
-    /** Nobody else needs to have it now. What another node has of an older queue is lost here. */
-    private void releaseOthers(Neighbour current) {
-        for (Neighbour neighbour : neighbours.all()) {
-            for (QueueId held : neighbour.held(mapping)) {
-                boolean isSafe = held.series() == outbox.series();
-                if (!isSafe || neighbour != current) {
-                    neighbour.release(held, isSafe);
+    /**
+     * Releases all replicas except the current follower's. Replicas of an older journal must be
+     * taken over, because this node has lost those events.
+     */
+    private void releaseStaleReplicas(QueuePeer current) {
+        for (QueuePeer peer : peers.all()) {
+            for (QueueId replicaId : peer.replicasOf(mapping)) {
+                boolean canDiscard = replicaId.journalId() == outbox.journalId();
+                if (!canDiscard || peer != current) {
+                    peer.release(replicaId, canDiscard);
                 }
             }
         }
     }
 
     /**
-     * The queue is closed.
+     * Sends the final state to the follower and stops replication.
      *
-     * @param settled how far it was settled
-     * @param isEmpty whether that was all
+     * @param acknowledgedPosition the final acknowledged position
+     * @param isEmpty whether all events were acknowledged
      */
-    void end(long settled, boolean isEmpty) throws IOException {
-        Neighbour last = follower;
+    void onQueueClosed(long acknowledgedPosition, boolean isEmpty) throws IOException {
+        QueuePeer last = follower;
         if (last != null && isEmpty) {
-            last.release(queue(), true);
+            last.release(queueId(), true);
         } else if (last != null) {
-            last.send(new Message.Records(queue(), settled, settled, List.of()));
+            last.send(
+                    new QueueMessage.Records(
+                            queueId(), acknowledgedPosition, acknowledgedPosition, List.of()));
         }
         follower = null;
-        tellPublishers();
-        close();
+        completeWaiters();
+        closeReader();
     }
 
-    private void close() throws IOException {
+    private void closeReader() throws IOException {
         JournalReader source = reader;
         if (source != null) {
             source.close();

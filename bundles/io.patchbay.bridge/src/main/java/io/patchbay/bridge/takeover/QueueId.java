@@ -1,12 +1,12 @@
 package io.patchbay.bridge.takeover;
 
 /**
- * A queue in the cluster.
+ * Identifies a queue within the cluster.
  *
- * @param node the name of the node on which its events were published
- * @param series names the journal: a node that has lost its disk begins another one
+ * @param node the name of the node on which the events were published
+ * @param journalId the journal ID, which changes when the node loses its data
  */
-record QueueId(String node, String mapping, long series) {
+record QueueId(String node, String mapping, long journalId) {
     @Override
     public String toString() {
         return "the queue of " + node + " for mapping " + mapping;

@@ -1,6 +1,6 @@
 /**
- * Queues of mappings on a second node, which sends what is left of them when the first one dies.
- * Private to the bridge.
+ * Queue replication and failover: a second node holds a replica of each queue and sends the
+ * remaining events if the first node fails. Private to this bundle.
  */
 @NullMarked
 package io.patchbay.bridge.takeover;

@@ -17,17 +17,17 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 class DurableOutboxTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private DurableOutbox open() throws IOException {
-        return new DurableOutbox(folder, name -> Optional.empty(), 4096);
+        return new DurableOutbox(directory, name -> Optional.empty(), 4096);
     }
 
-    private static List<Event> events(int first, int count) {
+    private static List<QueuedEvent> events(int first, int count) {
         return IntStream.range(first, first + count)
                 .mapToObj(
                         i ->
-                                new Event(
+                                new QueuedEvent(
                                         "com.example.topic",
                                         i,
                                         1000L + i,
@@ -44,18 +44,18 @@ class DurableOutboxTest {
         return taken;
     }
 
-    private static List<Long> rest(Outbox outbox) throws IOException {
-        var rest = new ArrayList<Long>();
+    private static List<Long> readRemaining(Outbox outbox) throws IOException {
+        var remaining = new ArrayList<Long>();
         for (Outbox.Entry next = outbox.next(); next != null; next = outbox.next()) {
-            rest.add(next.event().publication());
+            remaining.add(next.event().publication());
         }
-        return rest;
+        return remaining;
     }
 
     @Test
-    void anEventComesOutAsItWentIn() throws IOException {
+    void roundTripsEvent() throws IOException {
         var event =
-                new Event(
+                new QueuedEvent(
                         "com.example.topic",
                         7,
                         1000,
@@ -64,7 +64,7 @@ class DurableOutboxTest {
         try (Outbox outbox = open()) {
             outbox.add(List.of(event));
 
-            Event taken = outbox.next().event();
+            QueuedEvent taken = outbox.next().event();
 
             assertThat(taken).usingRecursiveComparison().ignoringFields("payload").isEqualTo(event);
             assertThat(taken.payload().args())
@@ -75,15 +75,15 @@ class DurableOutboxTest {
     }
 
     @Test
-    void whatWasNotSettledComesAgainAfterARestartUnderTheSameId() throws IOException {
+    void redeliversUnacknowledgedEventsWithSameIdAfterRestart() throws IOException {
         String id;
         try (Outbox outbox = open()) {
             outbox.add(events(0, 10));
             List<Outbox.Entry> taken = take(outbox, 5);
-            outbox.settle(taken.get(0));
-            outbox.settle(taken.get(1));
-            outbox.settle(taken.get(3)); // out of turn: the third keeps it
-            outbox.save();
+            outbox.acknowledge(taken.get(0));
+            outbox.acknowledge(taken.get(1));
+            outbox.acknowledge(taken.get(3)); // out of order: the third entry blocks the checkpoint
+            outbox.checkpoint();
             id = taken.get(2).id();
         }
 
@@ -92,79 +92,79 @@ class DurableOutboxTest {
             Outbox.Entry next = outbox.next();
             assertThat(next.id()).isEqualTo(id);
             assertThat(next.event().publication()).isEqualTo(2);
-            assertThat(rest(outbox)).containsExactly(3L, 4L, 5L, 6L, 7L, 8L, 9L);
+            assertThat(readRemaining(outbox)).containsExactly(3L, 4L, 5L, 6L, 7L, 8L, 9L);
         }
     }
 
     @Test
-    void rewindingBringsBackWhatWasTaken() throws IOException {
+    void redeliversInFlightEntriesAfterRewind() throws IOException {
         try (Outbox outbox = open()) {
             outbox.add(events(0, 3));
-            outbox.settle(take(outbox, 2).getFirst());
+            outbox.acknowledge(take(outbox, 2).getFirst());
 
             outbox.rewind();
 
-            assertThat(rest(outbox)).containsExactly(1L, 2L);
+            assertThat(readRemaining(outbox)).containsExactly(1L, 2L);
         }
     }
 
     @Test
-    void theAgeOfTheOldestIsKnownBeforeAnybodyTakesIt() throws IOException {
+    void reportsOldestTimestampBeforeFirstRead() throws IOException {
         try (Outbox outbox = open()) {
-            assertThat(outbox.oldest()).isZero();
+            assertThat(outbox.oldestTimestamp()).isZero();
             outbox.add(events(0, 3));
 
-            assertThat(outbox.oldest()).isEqualTo(1000);
-            outbox.settle(take(outbox, 1).getFirst());
-            assertThat(outbox.oldest()).isEqualTo(1001);
-            assertThat(rest(outbox)).containsExactly(1L, 2L);
+            assertThat(outbox.oldestTimestamp()).isEqualTo(1000);
+            outbox.acknowledge(take(outbox, 1).getFirst());
+            assertThat(outbox.oldestTimestamp()).isEqualTo(1001);
+            assertThat(readRemaining(outbox)).containsExactly(1L, 2L);
         }
     }
 
     @Test
-    void droppingMakesRoomFromTheOldestOn() throws IOException {
+    void dropsOldestEventsFirst() throws IOException {
         try (Outbox outbox = open()) {
             outbox.add(events(0, 1000));
-            List<Outbox.Entry> underWay = take(outbox, 2);
+            List<Outbox.Entry> inFlight = take(outbox, 2);
             long before = outbox.bytes();
 
-            int dropped = outbox.drop(before / 2);
+            int dropped = outbox.dropOldest(before / 2);
 
             assertThat(outbox.bytes()).isLessThanOrEqualTo(before / 2 + 1);
             assertThat(outbox.size()).isEqualTo(1000 - dropped);
-            underWay.forEach(outbox::settle);
-            assertThat(rest(outbox)).hasSize(1000 - dropped).endsWith(999L);
+            inFlight.forEach(outbox::acknowledge);
+            assertThat(readRemaining(outbox)).hasSize(1000 - dropped).endsWith(999L);
         }
     }
 
     @Test
-    void droppingForgetsOfWhatWasTakenOutNoMoreThanItMust() throws IOException {
+    void dropsOnlyAsManyInFlightEntriesAsNeeded() throws IOException {
         try (Outbox outbox = open()) {
             outbox.add(events(0, 10));
             take(outbox, 10);
 
-            int dropped = outbox.drop(outbox.bytes() / 2);
+            int dropped = outbox.dropOldest(outbox.bytes() / 2);
 
             assertThat(dropped).isEqualTo(5);
             assertThat(outbox.size()).isEqualTo(5);
         }
         try (Outbox outbox = open()) {
-            assertThat(rest(outbox)).containsExactly(5L, 6L, 7L, 8L, 9L);
+            assertThat(readRemaining(outbox)).containsExactly(5L, 6L, 7L, 8L, 9L);
         }
     }
 
     @Test
-    void disksAreNotFilledByWhatIsSettled() throws IOException {
+    void deletesAcknowledgedSegments() throws IOException {
         try (Outbox outbox = open()) {
             for (int i = 0; i < 100; i++) {
                 outbox.add(events(i * 10, 10));
-                take(outbox, 10).forEach(outbox::settle);
-                outbox.save();
+                take(outbox, 10).forEach(outbox::acknowledge);
+                outbox.checkpoint();
             }
 
             assertThat(outbox.bytes()).isZero();
             assertThat(outbox.size()).isZero();
-            assertThat(folder.toFile().listFiles()).hasSizeLessThanOrEqualTo(3);
+            assertThat(directory.toFile().listFiles()).hasSizeLessThanOrEqualTo(3);
         }
     }
 }

@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 class JournalTest {
-    private static final long FILE_BYTES = 1 << 20;
+    private static final long SEGMENT_BYTES = 1 << 20;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     private static void add(Journal journal, String... records) throws IOException {
         for (String record : records) {
             byte[] bytes = record.getBytes(UTF_8);
-            journal.add(bytes, bytes.length);
+            journal.append(bytes, bytes.length);
         }
         journal.commit();
     }
@@ -39,20 +39,20 @@ class JournalTest {
     }
 
     private Path onlyFile() throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.findFirst().orElseThrow();
         }
     }
 
     @Test
-    void recordsAreReadInOrderAlsoAfterARestart() throws IOException {
-        try (Journal journal = Journal.open(folder, FILE_BYTES)) {
+    void readsRecordsInOrderAfterRestart() throws IOException {
+        try (Journal journal = Journal.open(directory, SEGMENT_BYTES)) {
             add(journal, "one", "two");
             add(journal, "three");
 
             assertThat(records(journal)).containsExactly("one", "two", "three");
         }
-        try (Journal journal = Journal.open(folder, FILE_BYTES)) {
+        try (Journal journal = Journal.open(directory, SEGMENT_BYTES)) {
             add(journal, "four");
 
             assertThat(records(journal)).containsExactly("one", "two", "three", "four");
@@ -60,8 +60,8 @@ class JournalTest {
     }
 
     @Test
-    void aReaderFollowsWhileTheJournalGrowsOverManyFiles() throws IOException {
-        try (Journal journal = Journal.open(folder, 100);
+    void tailsJournalAcrossSegments() throws IOException {
+        try (Journal journal = Journal.open(directory, 100);
                 var reader = new JournalReader(journal, 0)) {
             for (int i = 0; i < 200; i++) {
                 add(journal, "record " + i);
@@ -73,34 +73,34 @@ class JournalTest {
     }
 
     @Test
-    void filesThatNobodyNeedsGo() throws IOException {
-        try (Journal journal = Journal.open(folder, 100)) {
+    void deletesUnusedSegments() throws IOException {
+        try (Journal journal = Journal.open(directory, 100)) {
             for (int i = 0; i < 100; i++) {
                 add(journal, "record " + i);
             }
 
-            journal.dropBefore(journal.end());
+            journal.deleteSegmentsBefore(journal.end());
 
-            assertThat(folder).isDirectoryContaining("glob:**.log");
+            assertThat(directory).isDirectoryContaining("glob:**.log");
             assertThat(records(journal).size()).isLessThan(10);
             assertThat(onlyFile()).exists();
         }
     }
 
     @Test
-    void whateverACrashLeavesOfTheLastRecordIsCutOff() throws IOException {
-        long whole;
-        try (Journal journal = Journal.open(folder, FILE_BYTES)) {
+    void truncatesPartiallyWrittenRecord() throws IOException {
+        long validEnd;
+        try (Journal journal = Journal.open(directory, SEGMENT_BYTES)) {
             add(journal, "one", "two");
-            whole = journal.end();
+            validEnd = journal.end();
             add(journal, "half-written");
         }
-        byte[] all = Files.readAllBytes(onlyFile());
-        for (int length = (int) whole; length < all.length; length++) {
-            Files.write(onlyFile(), java.util.Arrays.copyOf(all, length));
+        byte[] content = Files.readAllBytes(onlyFile());
+        for (int length = (int) validEnd; length < content.length; length++) {
+            Files.write(onlyFile(), java.util.Arrays.copyOf(content, length));
 
-            try (Journal journal = Journal.open(folder, FILE_BYTES)) {
-                assertThat(journal.end()).isEqualTo(whole);
+            try (Journal journal = Journal.open(directory, SEGMENT_BYTES)) {
+                assertThat(journal.end()).isEqualTo(validEnd);
                 add(journal, "three");
                 assertThat(records(journal)).containsExactly("one", "two", "three");
             }
@@ -108,9 +108,9 @@ class JournalTest {
     }
 
     @Test
-    void damageInTheMiddleCostsOneRecord() throws IOException {
+    void skipsOnlyCorruptRecord() throws IOException {
         long start;
-        try (Journal journal = Journal.open(folder, FILE_BYTES)) {
+        try (Journal journal = Journal.open(directory, SEGMENT_BYTES)) {
             add(journal, "one");
             start = journal.end();
             add(journal, "two", "three");
@@ -120,7 +120,7 @@ class JournalTest {
             file.write(77);
         }
 
-        try (Journal journal = Journal.open(folder, FILE_BYTES)) {
+        try (Journal journal = Journal.open(directory, SEGMENT_BYTES)) {
             assertThat(records(journal)).containsExactly("one", "three");
         }
     }

@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 
 class BridgeFileTest {
-    private static BridgeFile read(String json) throws InvalidSpec {
+    private static BridgeFile read(String json) throws InvalidSpecException {
         return BridgeFile.read(json.replace('\'', '"').getBytes(UTF_8));
     }
 
     @Test
-    void aFileForBondyIsReadAsItIs() throws InvalidSpec {
+    void parsesBondyFile() throws InvalidSpecException {
         BridgeFile file =
                 read(
                         """
@@ -43,13 +43,13 @@ class BridgeFileTest {
         assertThat(mapping.match())
                 .isEqualTo(
                         new MappingSpec.Match("com.example", "com.example.", MatchPolicy.PREFIX));
-        assertThat(mapping.delivery().isRepeated()).isTrue();
-        assertThat(mapping.delivery().age()).isEqualTo(Duration.ZERO);
+        assertThat(mapping.delivery().isAtLeastOnce()).isTrue();
+        assertThat(mapping.delivery().maxAge()).isEqualTo(Duration.ZERO);
         assertThat(file.links()).isEmpty();
     }
 
     @Test
-    void linksAreReadWithTheirSettings() throws InvalidSpec {
+    void parsesLinksWithSettings() throws InvalidSpecException {
         BridgeFile file =
                 read("{'links': [{'name': 'erp', 'connector': 'http', 'url': 'http://x'}]}");
 
@@ -63,19 +63,19 @@ class BridgeFileTest {
             quoteCharacter = '`',
             value = {
                 "{'kind': 'realm'}|option 'kind' is \"realm\", expected one of broker_bridge",
-                "{'subscription': []}|there is no option subscription",
+                "{'subscription': []}|unknown option subscription",
                 "{'subscriptions': [{'bridge': 'x', 'action': {}}]}|bridges-1: expected either",
                 "{'subscriptions': [{'name': 'a/b', 'bridge': 'x', 'from': {}, 'action': {}}]}"
                         + "|a/b: option 'name' is \"a/b\", expected up to 100 letters",
                 "{'subscriptions': [{'bridge': 'x', 'from': {}, 'action': {}, 'queue':"
                         + " {'when_full': 'panic'}}]}|option 'queue.when_full' is \"panic\"",
                 "{'subscriptions': [{'bridge': 'x', 'from': {}, 'action': {}, 'shrads': 2}]}"
-                        + "|there is no option shrads",
+                        + "|unknown option shrads",
                 "{'subscriptions': [|line 1, column"
             })
-    void whatIsWrongIsNamed(String json, String told) {
+    void identifiesInvalidField(String json, String expectedMessage) {
         assertThatThrownBy(() -> read(json))
-                .isInstanceOf(InvalidSpec.class)
-                .hasMessageContaining(told);
+                .isInstanceOf(InvalidSpecException.class)
+                .hasMessageContaining(expectedMessage);
     }
 }

@@ -5,22 +5,22 @@ import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.session.LocalSession.EventKeeper;
-import io.patchbay.core.cluster.Moment;
-import io.patchbay.core.cluster.Outpost;
-import io.patchbay.core.cluster.Presence;
+import io.patchbay.api.session.LocalSession.TapHandler;
+import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.cluster.RouteEntry;
+import io.patchbay.core.cluster.WallClock;
 import io.patchbay.core.meta.MetaEvents;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.Registry;
 import io.patchbay.core.session.ClientRole;
-import io.patchbay.core.session.Counters;
+import io.patchbay.core.session.FlowControlled;
 import io.patchbay.core.session.Passthru;
-import io.patchbay.core.session.Request;
+import io.patchbay.core.session.RequestValidator;
+import io.patchbay.core.session.RouterCounters;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.Sender;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Message.Published;
@@ -42,26 +42,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The broker of one realm. Does no I/O and holds no thread: each method runs on the loop of the
- * session that it is given. Specification: Basic Profile, "Publish and Subscribe"; Advanced
- * Profile, "Advanced PubSub".
+ * The WAMP broker of one realm. It performs no I/O and owns no thread: each method runs on the
+ * event loop of the session passed to it.
+ *
+ * <p>Specification: Basic Profile, "Publish and Subscribe"; Advanced Profile, "Advanced PubSub".
  */
 public final class Broker {
-    /** Of what subscribers share events by, in characters. */
-    private static final int LONGEST_KEY = 255;
+    private static final int MAX_SHARD_KEY_LENGTH = 255;
 
     private final Registry<Subscription> subscriptions;
     private final RetainedEvents retained = new RetainedEvents();
-    private final Keepers keepers;
+    private final PublishTapRegistry taps;
     private final History history;
 
     /**
-     * @param archive where events are kept that outlive a restart
+     * @param historyStore the store for durable event history
      */
-    public Broker(Uri realm, Archive archive) {
+    public Broker(Uri realm, EventHistoryStore historyStore) {
         this.subscriptions = new Registry<>(realm);
-        this.keepers = new Keepers(realm);
-        this.history = new History(realm, archive);
+        this.taps = new PublishTapRegistry(realm);
+        this.history = new History(realm, historyStore);
     }
 
     public Registry<Subscription> registry() {
@@ -72,40 +72,45 @@ public final class Broker {
         return subscriptions.size();
     }
 
-    /** What is remembered of what was published on this node. */
+    /** Returns the history of events published on this node. */
     public History history() {
         return history;
     }
 
     /**
-     * Says which events are remembered from now on. Their subscriptions are there even without
-     * subscribers, so that their ids can be looked up.
+     * Replaces the event history rules. Each rule keeps a subscription alive even without
+     * subscribers, so that clients can look up its ID.
      */
-    public void remember(List<HistoryRule> rules) {
-        List<HistoryRule> before = history.follow(rules);
-        before.forEach(rule -> remember(rule, rules.stream().anyMatch(rule::isForTheSame)));
-        rules.forEach(rule -> remember(rule, true));
+    public void setHistoryRules(List<HistoryRule> rules) {
+        List<HistoryRule> previousRules = history.setRules(rules);
+        previousRules.forEach(
+                rule -> updateHistory(rule, rules.stream().anyMatch(rule::hasSamePattern)));
+        rules.forEach(rule -> updateHistory(rule, true));
     }
 
-    private void remember(HistoryRule rule, boolean on) {
-        subscriptions.change(
+    private void updateHistory(HistoryRule rule, boolean enabled) {
+        subscriptions.compute(
                 rule.match(),
                 rule.uri(),
                 (entry, ids) -> {
-                    if (entry == null && !on) {
+                    if (entry == null && !enabled) {
                         return null;
                     }
                     Subscription subscription =
                             entry == null
-                                    ? ids.make(id -> new Subscription(id, rule.match(), rule.uri()))
+                                    ? ids.create(
+                                            id -> new Subscription(id, rule.match(), rule.uri()))
                                     : entry;
-                    subscription.remember(on);
-                    return kept(subscription, ids);
+                    subscription.setHistoryEnabled(enabled);
+                    return releaseIfEmpty(subscription, ids);
                 });
     }
 
-    /** The subscription, or null if it has become empty. Under the lock of the entry. */
-    private static @Nullable Subscription kept(
+    /**
+     * Returns the subscription, or releases its ID and returns {@code null} if it is empty.
+     * Requires the registry entry lock.
+     */
+    private static @Nullable Subscription releaseIfEmpty(
             Subscription subscription, Registry<Subscription>.IdSource ids) {
         if (!subscription.isEmpty()) {
             return subscription;
@@ -125,106 +130,121 @@ public final class Broker {
     public void subscribe(RouterSession session, Subscribe message) {
         MatchPolicy match = MatchPolicy.of(message.options());
         boolean getsRetained = message.options().bool("get_retained", false);
-        String key = key(message.options());
+        String key = shardKey(message.options());
         Uri topic = message.topic();
-        var request = Request.of(session, message);
-        if (!request.isValid(topic, match)
-                || !request.isAllowed(Action.SUBSCRIBE, topic, match)
-                || !hasRoom(session, request, topic, match)
-                || !hasRoom(request, topic, match, key)) {
+        var validator = RequestValidator.of(session, message);
+        if (!validator.isValid(topic, match)
+                || !validator.isAllowed(Action.SUBSCRIBE, topic, match)
+                || !checkCapacity(session, validator, topic, match)
+                || !checkCapacity(validator, topic, match, key)) {
             return;
         }
-        Subscriber held = held(session, topic, match);
-        Subscriber subscriber = held == null ? join(session, topic, match) : held;
-        if (!Objects.equals(subscriber.key, key)) {
-            share(subscriber, key);
+        Subscriber existing = findSubscriber(session, topic, match);
+        Subscriber subscriber = existing == null ? join(session, topic, match) : existing;
+        if (!Objects.equals(subscriber.shardKey, key)) {
+            setShardKey(subscriber, key);
         }
         session.send(new Subscribed(message.request(), subscriber.subscription.id()));
         if (getsRetained) {
-            replay(subscriber);
+            replayRetained(subscriber);
         }
     }
 
-    private static @Nullable String key(Dict options) {
+    private static @Nullable String shardKey(Dict options) {
         String key = options.string("nkey");
-        if (key != null && key.length() > LONGEST_KEY) {
-            throw new InvalidOption("nkey", key, "up to " + LONGEST_KEY + " characters");
+        if (key != null && key.length() > MAX_SHARD_KEY_LENGTH) {
+            throw new InvalidOptionException(
+                    "nkey", key, "up to " + MAX_SHARD_KEY_LENGTH + " characters");
         }
         return key;
     }
 
-    /** From now on the subscriber shares events by that key, or gets all if it is null. */
-    private void share(Subscriber subscriber, @Nullable String key) {
-        Realm realm = subscriber.session.home();
-        subscriptions.change(
+    /** Sets the subscriber's shard key. With a {@code null} key it receives all events. */
+    private void setShardKey(Subscriber subscriber, @Nullable String key) {
+        Realm realm = subscriber.session.joinedRealm();
+        subscriptions.compute(
                 subscriber.subscription.match(),
                 subscriber.subscription.topic(),
                 (entry, ids) -> {
-                    boolean isLess = subscriber.subscription.share(subscriber.key, -1);
-                    boolean isMore = subscriber.subscription.share(key, 1);
-                    if (isLess || isMore) {
-                        realm.neighbours().changed(realm, subscriber.subscription, 0);
+                    boolean keyRemoved =
+                            subscriber.subscription.adjustShardCount(subscriber.shardKey, -1);
+                    boolean keyAdded = subscriber.subscription.adjustShardCount(key, 1);
+                    if (keyRemoved || keyAdded) {
+                        realm.peerNodes().onRouteChanged(realm, subscriber.subscription, 0);
                     }
                     return entry;
                 });
-        subscriber.key = key;
+        subscriber.shardKey = key;
     }
 
-    private void replay(Subscriber subscriber) {
+    private void replayRetained(Subscriber subscriber) {
         RouterSession session = subscriber.session;
-        if (!session.home().offers(Feature.EVENT_RETENTION)) {
+        if (!session.joinedRealm().isEnabled(Feature.EVENT_RETENTION)) {
             return;
         }
         if (subscriber.subscription.match() == MatchPolicy.EXACT) {
-            Replay.bring(retained, subscriber.subscription.topic(), subscriber);
+            RetainedEventReplay.deliverLatest(
+                    retained, subscriber.subscription.topic(), subscriber);
         } else {
-            new Replay(retained, subscriber).start();
+            new RetainedEventReplay(retained, subscriber).start();
         }
     }
 
-    private boolean hasRoom(RouterSession session, Request request, Uri topic, MatchPolicy match) {
+    private boolean checkCapacity(
+            RouterSession session, RequestValidator validator, Uri topic, MatchPolicy match) {
         int count = session.subscriptions().size();
-        if (count >= session.limits().subscriptions() && held(session, topic, match) == null) {
-            return request.refuse(
-                    WampError.UNAVAILABLE, "this session holds " + count + " subscriptions");
+        if (count >= session.limits().maxSubscriptions()
+                && findSubscriber(session, topic, match) == null) {
+            return validator.reject(
+                    WampError.UNAVAILABLE,
+                    "subscription limit reached: this session has " + count + " subscriptions");
         }
-        return hasRoom(request, subscriptions.accepts(match, topic));
+        return checkCapacity(validator, subscriptions.accepts(match, topic));
     }
 
-    private boolean hasRoom(Request request, Uri topic, MatchPolicy match, @Nullable String key) {
-        Subscription present = key == null ? null : subscriptions.find(match, topic);
-        return present == null
-                || present.takes(Objects.requireNonNull(key))
-                || request.refuse(
+    private boolean checkCapacity(
+            RequestValidator validator, Uri topic, MatchPolicy match, @Nullable String key) {
+        Subscription existing = key == null ? null : subscriptions.find(match, topic);
+        return existing == null
+                || existing.acceptsShardKey(Objects.requireNonNull(key))
+                || validator.reject(
                         WampError.UNAVAILABLE,
-                        "'" + topic + "' is shared by " + Shards.MOST + " keys already");
+                        "subscription '"
+                                + topic
+                                + "' has reached the limit of "
+                                + Shards.MAX_KEYS
+                                + " shard keys");
     }
 
-    private static boolean hasRoom(Request request, boolean isAccepted) {
-        return isAccepted || request.refuse(WampError.UNAVAILABLE, Registry.TOO_MANY);
+    private static boolean checkCapacity(RequestValidator validator, boolean isAccepted) {
+        return isAccepted
+                || validator.reject(WampError.UNAVAILABLE, Registry.PATTERN_LIMIT_MESSAGE);
     }
 
-    private @Nullable Subscriber held(RouterSession session, Uri topic, MatchPolicy match) {
+    private @Nullable Subscriber findSubscriber(
+            RouterSession session, Uri topic, MatchPolicy match) {
         Subscription subscription = subscriptions.find(match, topic);
         return subscription == null ? null : session.subscriptions().get(subscription.id());
     }
 
     private Subscriber join(RouterSession session, Uri topic, MatchPolicy match) {
         Subscription subscription =
-                subscriptions.change(
+                subscriptions.compute(
                         match,
                         topic,
                         (entry, ids) -> {
-                            var kept =
+                            var target =
                                     entry == null
-                                            ? ids.make(id -> new Subscription(id, match, topic))
+                                            ? ids.create(id -> new Subscription(id, match, topic))
                                             : entry;
-                            boolean isNew = kept.isDeserted();
-                            if (kept.addHolders(1) == 1) {
-                                session.home().neighbours().changed(session.home(), kept, 1);
+                            boolean isNew = target.isOrphaned();
+                            if (target.adjustSubscriberCount(1) == 1) {
+                                session.joinedRealm()
+                                        .peerNodes()
+                                        .onRouteChanged(session.joinedRealm(), target, 1);
                             }
-                            MetaEvents.subscribed(session, kept, isNew);
-                            return kept;
+                            MetaEvents.subscribed(session, target, isNew);
+                            return target;
                         });
         var subscriber = new Subscriber(session, Objects.requireNonNull(subscription));
         subscription.join(subscriber);
@@ -234,12 +254,12 @@ public final class Broker {
 
     public void unsubscribe(RouterSession session, Unsubscribe message) {
         Subscriber subscriber = session.subscriptions().get(message.subscription());
-        var request = Request.of(session, message);
+        var validator = RequestValidator.of(session, message);
         if (subscriber == null) {
-            request.refuse(
+            validator.reject(
                     WampError.NO_SUCH_SUBSCRIPTION,
-                    "no subscription " + message.subscription() + " is held by this session");
-        } else if (request.isAllowed(
+                    "this session has no subscription " + message.subscription());
+        } else if (validator.isAllowed(
                 Action.UNSUBSCRIBE,
                 subscriber.subscription.topic(),
                 subscriber.subscription.match())) {
@@ -250,11 +270,13 @@ public final class Broker {
     }
 
     /**
-     * Takes a subscription from a session, which is told if it understands that. On the session's
-     * loop. Specification: Advanced Profile, "Subscription Revocation".
+     * Revokes a session's subscription and notifies the client if it supports revocation. Runs on
+     * the session's event loop.
      *
-     * @param reason what it is told, or null
-     * @return whether the session held it
+     * <p>Specification: Advanced Profile, "Subscription Revocation".
+     *
+     * @param reason the reason sent to the client, or {@code null}
+     * @return whether the session was subscribed
      */
     public boolean revoke(RouterSession session, long subscription, @Nullable String reason) {
         Subscriber subscriber = session.subscriptions().remove(subscription);
@@ -262,7 +284,7 @@ public final class Broker {
             return false;
         }
         leave(subscriber);
-        if (session.can(ClientRole.SUBSCRIBER, Feature.SUBSCRIPTION_REVOCATION)) {
+        if (session.supports(ClientRole.SUBSCRIBER, Feature.SUBSCRIPTION_REVOCATION)) {
             Dict details = Dict.of("subscription", subscription);
             session.send(
                     new Unsubscribed(0, reason == null ? details : details.with("reason", reason)));
@@ -270,35 +292,38 @@ public final class Broker {
         return true;
     }
 
-    /** Ends a session's part in a subscription that it has already forgotten. */
+    /**
+     * Removes a subscriber from its subscription. It must already have been removed from its
+     * session.
+     */
     public void leave(Subscriber subscriber) {
         Subscription subscription = subscriber.subscription;
-        if (subscriber.key != null) {
-            share(subscriber, null);
+        if (subscriber.shardKey != null) {
+            setShardKey(subscriber, null);
         }
         subscription.leave(subscriber);
-        subscriptions.change(
+        subscriptions.compute(
                 subscription.match(),
                 subscription.topic(),
                 (entry, ids) -> {
-                    Realm realm = subscriber.session.home();
-                    if (subscription.addHolders(-1) == 0) {
-                        realm.neighbours().changed(realm, subscription, -1);
+                    Realm realm = subscriber.session.joinedRealm();
+                    if (subscription.adjustSubscriberCount(-1) == 0) {
+                        realm.peerNodes().onRouteChanged(realm, subscription, -1);
                     }
                     MetaEvents.unsubscribed(
                             subscriber.session, subscription, subscription.isEmpty());
-                    return kept(subscription, ids);
+                    return releaseIfEmpty(subscription, ids);
                 });
     }
 
     public void publish(RouterSession session, Publish message) {
         PublishOptions options = PublishOptions.of(message.options());
         Passthru.check(session, ClientRole.PUBLISHER, options.custom(), message.payload());
-        var request =
+        var validator =
                 options.acknowledge()
-                        ? Request.of(session, message)
-                        : Request.silent(session, message);
-        if (!mayPublish(session, request, message.topic(), options)) {
+                        ? RequestValidator.of(session, message)
+                        : RequestValidator.silent(session, message);
+        if (!mayPublish(session, validator, message.topic(), options)) {
             return;
         }
         Dict details = details(session, message.topic(), options);
@@ -307,143 +332,161 @@ public final class Broker {
                         Ids.random(),
                         session,
                         options.excludesMe()
-                                ? options.audience().without(session.id())
-                                : options.audience(),
+                                ? options.filter().excluding(session.id())
+                                : options.filter(),
                         message.topic(),
                         details,
                         message.payload());
-        publication.resource = options.resource();
+        publication.resourceKey = options.resourceKey();
         publication.isRetained = options.retain();
-        long time = options.retain() ? Moment.now() : 0;
+        long time = options.retain() ? WallClock.nowMicros() : 0;
         if (options.retain()) {
-            retain(session.home(), session.counters(), message, options, time, publication);
+            retain(session.joinedRealm(), session.counters(), message, options, time, publication);
         }
-        CompletableFuture<Void> remembered =
-                history.isEmpty() ? History.NOTHING : remember(publication, message);
+        CompletableFuture<Void> historyWrite =
+                history.isEmpty() ? History.COMPLETED : updateHistory(publication, message);
         subscriptions.forEachMatch(message.topic(), publication);
         if (options.retain()) {
-            publication.addElsewhere(session.home().neighbours().outposts(session.home()));
+            publication.addRemoteRealms(
+                    session.joinedRealm().peerNodes().remoteRealms(session.joinedRealm()));
         }
-        if (publication.isWantedElsewhere()) {
+        if (publication.hasRemoteRealms()) {
             publication.forward(session, options.forwarded(message.options(), details, time));
         }
         var published = new Published(message.request(), publication.id);
-        CompletableFuture<Void> kept =
-                keepers.isEmpty()
-                        ? remembered
-                        : Keepers.both(
-                                remembered, keepers.keep(publication, session, message.topic()));
+        CompletableFuture<Void> stored =
+                taps.isEmpty()
+                        ? historyWrite
+                        : PublishTapRegistry.both(
+                                historyWrite, taps.dispatch(publication, session, message.topic()));
         if (options.acknowledge()) {
-            acknowledge(session, request, published, kept);
+            acknowledge(session, validator, published, stored);
         }
     }
 
-    /** Like what is retained, before it is dispatched. */
-    private CompletableFuture<Void> remember(Publication publication, Publish message) {
-        PastEvent event = publication.past(Moment.now(), RetainedSize.of(message));
+    /** Adds the event to the history. Like retention, this precedes dispatch. */
+    private CompletableFuture<Void> updateHistory(Publication publication, Publish message) {
+        HistoryEvent event =
+                publication.toHistoryEvent(WallClock.nowMicros(), EventSizeEstimator.of(message));
         return event == null
-                ? History.NOTHING
-                : history.add(event, publication.publisher().state().codecs());
+                ? History.COMPLETED
+                : history.add(event, publication.publisher().loopState().codecs());
     }
 
-    /** Whether the session may publish that, as it is now; else the request is refused. */
-    public boolean accepts(RouterSession session, Request request, Publish message) {
+    /**
+     * Returns whether the session may currently publish the message, and rejects the request if
+     * not.
+     */
+    public boolean validatePublish(
+            RouterSession session, RequestValidator validator, Publish message) {
         PublishOptions options = PublishOptions.of(message.options());
         Passthru.check(session, ClientRole.PUBLISHER, options.custom(), message.payload());
-        return mayPublish(session, request, message.topic(), options);
+        return mayPublish(session, validator, message.topic(), options);
     }
 
     private static boolean mayPublish(
-            RouterSession session, Request request, Uri topic, PublishOptions options) {
-        return request.isValid(topic)
-                && request.isUnreserved(topic)
-                && request.isAllowed(Action.PUBLISH, topic)
-                && (!options.disclosesMe() || mayDisclose(session, topic, request));
+            RouterSession session, RequestValidator validator, Uri topic, PublishOptions options) {
+        return validator.isValid(topic)
+                && validator.isUnreserved(topic)
+                && validator.isAllowed(Action.PUBLISH, topic)
+                && (!options.disclosesMe() || mayDisclose(session, topic, validator));
     }
 
-    /** Whoever asks for an acknowledgement gets it once the event is safe. */
+    /** Sends PUBLISHED once the event history and all taps have stored the event. */
     private static void acknowledge(
             RouterSession session,
-            Request request,
+            RequestValidator validator,
             Published published,
-            CompletableFuture<Void> kept) {
-        if (kept.isDone() && !kept.isCompletedExceptionally()) {
+            CompletableFuture<Void> stored) {
+        if (stored.isDone() && !stored.isCompletedExceptionally()) {
             session.send(published);
             return;
         }
-        kept.whenComplete(
+        stored.whenComplete(
                 (done, failure) ->
-                        session.state()
+                        session.loopState()
                                 .loop()
-                                .execute(() -> answer(session, request, published, failure)));
+                                .execute(
+                                        () ->
+                                                sendPublishResult(
+                                                        session, validator, published, failure)));
     }
 
-    private static void answer(
+    private static void sendPublishResult(
             RouterSession session,
-            Request request,
+            RequestValidator validator,
             Published published,
             @Nullable Throwable failure) {
         if (failure == null) {
             session.send(published);
         } else {
-            request.refuse(
-                    WampError.UNAVAILABLE, "the event went to subscribers, but could not be kept");
+            validator.reject(
+                    WampError.UNAVAILABLE,
+                    "the event was dispatched to subscribers but could not be"
+                            + " stored in the event history or a bridge queue;"
+                            + " publishing it again may cause duplicates");
         }
     }
 
     /**
-     * Lets a session keep what is published here under a topic or pattern, until {@link #release}.
-     * On the session's loop.
+     * Installs a tap for events published on this node under a topic or pattern, until {@link
+     * #removeTap} is called. Runs on the session's event loop.
      *
-     * @return null if it was refused, which the session was told
+     * @return the tap, or {@code null} if the request was rejected with an ERROR
      */
-    public @Nullable Keeper keep(RouterSession session, Subscribe message, EventKeeper handler) {
+    public @Nullable PublishTap addTap(
+            RouterSession session, Subscribe message, TapHandler handler) {
         MatchPolicy match = MatchPolicy.of(message.options());
-        var request = Request.of(session, message);
-        if (!request.isValid(message.topic(), match)
-                || !request.isAllowed(Action.SUBSCRIBE, message.topic(), match)
-                || !hasRoom(request, keepers.accepts(match, message.topic()))) {
+        var validator = RequestValidator.of(session, message);
+        if (!validator.isValid(message.topic(), match)
+                || !validator.isAllowed(Action.SUBSCRIBE, message.topic(), match)
+                || !checkCapacity(validator, taps.accepts(match, message.topic()))) {
             return null;
         }
-        var keeper = new Keeper(event -> event.isFor(session), match, message.topic(), handler);
-        keepers.add(keeper);
-        return keeper;
+        var tap =
+                new PublishTap(event -> event.isEligible(session), match, message.topic(), handler);
+        taps.add(tap);
+        return tap;
     }
 
     /**
-     * Passes matching events to the handler until {@link #release}. Thread-safe.
+     * Passes matching events to the handler until {@link #removeTap}. Thread-safe.
      *
      * @return null if the limit on wildcard patterns is reached
      */
-    public @Nullable Keeper tap(Identity owner, MatchPolicy match, Uri topic, EventKeeper handler) {
-        if (!keepers.accepts(match, topic)) {
+    public @Nullable PublishTap tap(
+            Identity owner, MatchPolicy match, Uri topic, TapHandler handler) {
+        if (!taps.accepts(match, topic)) {
             return null;
         }
-        var keeper = new Keeper(event -> event.isFor(owner), match, topic, handler);
-        keepers.add(keeper);
-        return keeper;
+        var tap = new PublishTap(event -> event.isEligible(owner), match, topic, handler);
+        taps.add(tap);
+        return tap;
     }
 
-    public void release(Keeper keeper) {
-        keepers.remove(keeper);
+    public void removeTap(PublishTap tap) {
+        taps.remove(tap);
     }
 
-    private static boolean mayDisclose(RouterSession session, Uri topic, Request request) {
-        return session.home().publisherDisclosure() == Disclosure.NEVER
-                ? request.refuse(
+    private static boolean mayDisclose(
+            RouterSession session, Uri topic, RequestValidator validator) {
+        return session.joinedRealm().publisherDisclosure() == Disclosure.NEVER
+                ? validator.reject(
                         WampError.DISCLOSE_ME_DISALLOWED,
-                        "option 'disclose_me' is true, this realm never discloses publishers")
-                : request.isAllowed(
+                        "option 'disclose_me' is not allowed: publisher disclosure is"
+                                + " disabled in this realm")
+                : validator.isAllowed(
                         Action.DISCLOSE_PUBLISHER,
                         topic,
                         MatchPolicy.EXACT,
                         WampError.DISCLOSE_ME_DISALLOWED);
     }
 
-    /** What all subscribers are told. */
+    /** Builds the {@code EVENT.Details} common to all subscribers. */
     private static Dict details(RouterSession session, Uri topic, PublishOptions options) {
         boolean isDisclosed =
-                options.disclosesMe() || session.home().publisherDisclosure() == Disclosure.ALWAYS;
+                options.disclosesMe()
+                        || session.joinedRealm().publisherDisclosure() == Disclosure.ALWAYS;
         int trust = session.trustLevel(topic, Feature.PUBLICATION_TRUSTLEVELS);
         if (!isDisclosed && trust < 0) {
             return options.custom();
@@ -460,139 +503,154 @@ public final class Broker {
         return Dict.of(details);
     }
 
-    /** Before it is dispatched, so that who subscribes at the same time gets it in either way. */
+    /**
+     * Retains the event. This precedes dispatch, so that a concurrent subscriber receives either
+     * the live or the retained event.
+     */
     private void retain(
             Realm realm,
-            Counters counters,
+            RouterCounters counters,
             Publish message,
             PublishOptions options,
-            long published,
+            long publishedMicros,
             Publication publication) {
-        if (!realm.offers(Feature.EVENT_RETENTION)) {
-            retained.forget(message.topic()); // it is out of date
+        if (!realm.isEnabled(Feature.EVENT_RETENTION)) {
+            retained.remove(message.topic()); // now stale
             return;
         }
-        retained.dropExpired(publication.publisher().state().loop().nanoTime());
-        var event = publication.retained(published, options.lifetime(), RetainedSize.of(message));
+        retained.dropExpired(publication.publisher().loopState().loop().nanoTime());
+        var event =
+                publication.toRetainedEvent(
+                        publishedMicros, options.ttlNanos(), EventSizeEstimator.of(message));
         if (!retained.retain(event, realm.retention())) {
-            counters.retentionsRefused.increment();
+            counters.retainedEventsRejected.increment();
         }
     }
 
     /**
-     * An event that was published on another node, whose id is that of the request. On the
-     * channel's loop.
+     * Dispatches an event forwarded by another node. The request ID carries the publication ID.
+     * Runs on the channel's event loop.
      *
-     * @param realm whose broker this is
-     * @param isQueued whether it comes after all that was published before, by whomever
+     * @param realm the realm of this broker
+     * @param isQueued whether to queue the event behind earlier events of all publishers
      */
     public void receive(
-            Realm realm, Counters counters, Sender publisher, Publish message, boolean isQueued) {
+            Realm realm,
+            RouterCounters counters,
+            FlowControlled publisher,
+            Publish message,
+            boolean isQueued) {
         PublishOptions options = PublishOptions.of(message.options());
         var publication =
                 new Publication(
                         message.request(),
                         publisher,
-                        options.audience(),
+                        options.filter(),
                         message.topic(),
                         message.options().dict(PublishOptions.DETAILS),
                         message.payload());
         publication.isQueued = isQueued;
-        publication.resource = options.resource();
+        publication.resourceKey = options.resourceKey();
         if (options.retain()) {
-            long published = message.options().integer(PublishOptions.PUBLISHED, 0);
-            retain(realm, counters, message, options, published, publication);
+            long publishedMicros = message.options().integer(PublishOptions.PUBLISHED, 0);
+            retain(realm, counters, message, options, publishedMicros, publication);
         }
-        if (!message.options().bool(PublishOptions.IS_PAST, false)) {
+        if (!message.options().bool(PublishOptions.RETAIN_ONLY, false)) {
             subscriptions.forEachMatch(message.topic(), publication);
         }
     }
 
-    /** The realm retains no events any more. Any thread. */
-    public void forgetRetained() {
-        retained.topics().forEachRemaining(retained::forget);
+    /** Removes all retained events. Thread-safe. */
+    public void clearRetained() {
+        retained.topics().forEachRemaining(retained::remove);
     }
 
-    /** The topics of which something is retained, as they come and go. Any thread. */
+    /** Returns a weakly consistent iterator over the topics with retained events. Thread-safe. */
     public Iterator<Uri> retainedTopics() {
         return retained.topics();
     }
 
     /**
-     * What is retained of a topic, for another node. Any thread.
+     * Returns a topic's unexpired retained events as messages for another node. Thread-safe.
      *
-     * @param now by the clock of the loops
+     * @param now the event-loop time in nanoseconds
      */
     public List<Publish> retained(Uri topic, long now) {
         return retained.all(topic).stream()
                 .filter(event -> !event.isExpired(now))
-                .map(event -> event.message(now))
+                .map(event -> event.toSyncMessage(now))
                 .toList();
     }
 
-    /** Takes over what another node says that it has, if there is room for it. Any thread. */
-    public boolean learn(Outpost outpost, Presence heard) {
-        boolean hasRoom = subscriptions.accepts(heard.match(), heard.uri());
-        if (hasRoom) {
-            subscriptions.change(
-                    heard.match(), heard.uri(), (entry, ids) -> learn(outpost, heard, entry, ids));
+    /**
+     * Applies a subscription route advertised by another node. Thread-safe.
+     *
+     * @return {@code false} if the route exceeds the registry's limits
+     */
+    public boolean applyRouteUpdate(RemoteRealm remoteRealm, RouteEntry route) {
+        boolean hasCapacity = subscriptions.accepts(route.match(), route.uri());
+        if (hasCapacity) {
+            subscriptions.compute(
+                    route.match(),
+                    route.uri(),
+                    (entry, ids) -> applyRouteUpdate(remoteRealm, route, entry, ids));
         }
-        return hasRoom;
+        return hasCapacity;
     }
 
-    private static @Nullable Subscription learn(
-            Outpost outpost,
-            Presence heard,
+    private static @Nullable Subscription applyRouteUpdate(
+            RemoteRealm remoteRealm,
+            RouteEntry route,
             @Nullable Subscription entry,
             Registry<Subscription>.IdSource ids) {
-        if (entry == null && heard.count() == 0) {
+        if (entry == null && route.count() == 0) {
             return null;
         }
         Subscription subscription =
                 entry == null
-                        ? ids.make(id -> new Subscription(id, heard.match(), heard.uri()))
+                        ? ids.create(id -> new Subscription(id, route.match(), route.uri()))
                         : entry;
-        subscription.learn(outpost, heard);
-        return kept(subscription, ids);
+        subscription.applyRouteUpdate(remoteRealm, route);
+        return releaseIfEmpty(subscription, ids);
     }
 
-    /** Another node has gone: it has nothing of this any more. Any thread. */
-    public void forget(Outpost outpost, Subscription subscription) {
-        if (subscription.isOn(outpost)) {
-            learn(
-                    outpost,
-                    Presence.ofSubscription(
+    /** Removes a disconnected node from the subscription. Thread-safe. */
+    public void removeRoute(RemoteRealm remoteRealm, Subscription subscription) {
+        if (subscription.hasRouteTo(remoteRealm)) {
+            applyRouteUpdate(
+                    remoteRealm,
+                    RouteEntry.ofSubscription(
                             subscription.match(), subscription.topic(), false, List.of()));
         }
     }
 
     /**
-     * Publishes an event of the router itself about what a session did. On that session's loop.
-     * Everybody gets such events in the order in which they were published, whichever sessions they
-     * are about.
+     * Publishes a meta event about a session, on that session's event loop. Subscribers receive
+     * meta events in publication order, even across sessions.
      *
-     * @param payload made only if somebody is subscribed
+     * @param payload evaluated only if there is a matching subscription or any tap
      */
     public void publishMeta(RouterSession session, Uri topic, Supplier<Payload> payload) {
-        if (subscriptions.best(topic) == null && keepers.isEmpty()) {
-            return; // what is remembered has a subscription
+        if (subscriptions.bestMatch(topic) == null && taps.isEmpty()) {
+            return; // topics with event history always have a subscription
         }
         var publication =
                 new Publication(
                         Ids.random(),
                         session,
-                        Audience.EVERYBODY,
+                        SubscriberFilter.ALL,
                         topic,
                         Dict.EMPTY,
                         payload.get());
         publication.isQueued = true;
         if (!history.isEmpty()) {
-            remember(publication, new Publish(1, Dict.EMPTY, topic, publication.kept()));
+            updateHistory(
+                    publication, new Publish(1, Dict.EMPTY, topic, publication.detachedPayload()));
         }
         subscriptions.forEachMatch(topic, publication);
         publication.forward(session, Dict.EMPTY);
-        if (!keepers.isEmpty()) {
-            keepers.keep(publication, session, topic);
+        if (!taps.isEmpty()) {
+            taps.dispatch(publication, session, topic);
         }
     }
 }

@@ -14,83 +14,86 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * What was published on this node and is remembered for those who ask later, as the rules of the
- * realm say. Any thread. Specification: Advanced Profile, "Event History".
+ * The history of events published on this node, recorded according to the realm's history rules.
+ * Thread-safe.
+ *
+ * <p>Specification: Advanced Profile, "Event History".
  */
 public final class History {
-    /** An answer ends with the event with which it reaches that. */
-    public static final int ANSWER_BYTES = 1 << 20;
+    /**
+     * Soft size limit of a query result. The event that reaches the limit is the last one included.
+     */
+    public static final int MAX_RESULT_BYTES = 1 << 20;
 
-    /** That nothing is left to be done. */
-    static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
+    static final CompletableFuture<Void> COMPLETED = CompletableFuture.completedFuture(null);
 
     private final Uri realm;
-    private final Archive archive;
+    private final EventHistoryStore historyStore;
     private volatile HistoryLog[] logs = {};
     private List<HistoryRule> rules = List.of();
 
-    History(Uri realm, Archive archive) {
+    History(Uri realm, EventHistoryStore historyStore) {
         this.realm = realm;
-        this.archive = archive;
+        this.historyStore = historyStore;
     }
 
     boolean isEmpty() {
         return logs.length == 0;
     }
 
-    /** How many events there are. */
+    /** Returns the number of events. */
     public int count() {
         return Arrays.stream(logs).mapToInt(HistoryLog::size).sum();
     }
 
-    /** How much they take. */
+    /** Returns the estimated size of all events in bytes. */
     public long bytes() {
         return Arrays.stream(logs).mapToLong(HistoryLog::bytes).sum();
     }
 
     /**
-     * Changes the rules. What one has remembered stays as long as there is one for the same topics.
+     * Replaces the rules. Recorded events are preserved if a rule with the same pattern remains.
      *
-     * @return those that were there before
+     * @return the previous rules
      */
-    synchronized List<HistoryRule> follow(List<HistoryRule> changed) {
-        List<HistoryRule> before = rules;
-        HistoryLog[] old = logs;
-        logs = changed.stream().map(this::log).toArray(HistoryLog[]::new);
-        rules = changed;
-        for (HistoryLog log : old) {
+    synchronized List<HistoryRule> setRules(List<HistoryRule> newRules) {
+        List<HistoryRule> previousRules = rules;
+        HistoryLog[] previousLogs = logs;
+        logs = newRules.stream().map(this::logFor).toArray(HistoryLog[]::new);
+        rules = newRules;
+        for (HistoryLog log : previousLogs) {
             if (log.isDurable() && !Arrays.asList(logs).contains(log)) {
-                archive.remove(realm, log.all());
+                historyStore.remove(realm, log.all());
             }
         }
-        return before;
+        return previousRules;
     }
 
     /**
-     * Brings back what was there before the restart. To be called whenever more of it may be
-     * readable.
+     * Loads durable events from the store. Must be called whenever a store or serializer becomes
+     * available.
      */
     public synchronized void restore() {
-        var unwanted = new ArrayList<PastEvent>();
-        archive.read(
+        var obsolete = new ArrayList<HistoryEvent>();
+        historyStore.read(
                 realm,
                 publication -> position(publication) != null,
                 event -> {
-                    HistoryLog log = log(event.topic());
+                    HistoryLog log = logFor(event.topic());
                     if (log == null || !log.isDurable() || !log.add(event)) {
-                        unwanted.add(event);
+                        obsolete.add(event);
                     }
                 });
         for (HistoryLog log : logs) {
-            unwanted.addAll(log.takeGone());
+            obsolete.addAll(log.drainEvicted());
         }
-        archive.remove(realm, unwanted);
+        historyStore.remove(realm, obsolete);
     }
 
-    private HistoryLog log(HistoryRule rule) {
+    private HistoryLog logFor(HistoryRule rule) {
         for (HistoryLog log : logs) {
-            if (log.isOf(rule)) {
-                log.follow(rule);
+            if (log.hasSamePattern(rule)) {
+                log.setRule(rule);
                 return log;
             }
         }
@@ -98,31 +101,34 @@ public final class History {
     }
 
     /**
-     * Remembers an event by the first rule for its topic, if there is one.
+     * Records an event under the first rule that matches its topic, if any.
      *
-     * @param codecs those of the calling thread
-     * @return complete once it will outlive what its rule says
+     * @param codecs the codecs of the calling thread
+     * @return a future that completes once the event is persisted, or immediately if it is not
+     *     durable
      */
-    CompletableFuture<Void> add(PastEvent event, Codecs codecs) {
-        HistoryLog log = log(event.topic());
+    CompletableFuture<Void> add(HistoryEvent event, Codecs codecs) {
+        HistoryLog log = logFor(event.topic());
         return log != null && log.add(event) && log.isDurable()
-                ? archive.replace(realm, log.takeGone(), event, codecs)
-                : NOTHING;
+                ? historyStore.replace(realm, log.drainEvicted(), event, codecs)
+                : COMPLETED;
     }
 
-    private @Nullable HistoryLog log(Uri topic) {
+    private @Nullable HistoryLog logFor(Uri topic) {
         for (HistoryLog log : logs) {
-            if (log.isFor(topic)) {
+            if (log.matches(topic)) {
                 return log;
             }
         }
         return null;
     }
 
-    /** The position of an event, or null if it is not remembered here. */
-    public @Nullable Position position(long publication) {
+    /**
+     * Returns the position of a publication, or {@code null} if it is not in this node's history.
+     */
+    public @Nullable EventPosition position(long publication) {
         for (HistoryLog log : logs) {
-            Position position = log.position(publication);
+            EventPosition position = log.position(publication);
             if (position != null) {
                 return position;
             }
@@ -131,20 +137,21 @@ public final class History {
     }
 
     /**
-     * Finds events, in turns of the loop of who asks.
+     * Runs a query incrementally on the caller's event loop.
      *
-     * @param end takes what was found, in the order that was asked for and perhaps more than the
-     *     limit
+     * @param onComplete receives the matches in the requested order; there may be more than the
+     *     query's limit
      */
-    public void find(RouterSession asking, HistoryQuery query, Consumer<List<PastEvent>> end) {
+    public void find(
+            RouterSession caller, HistoryQuery query, Consumer<List<HistoryEvent>> onComplete) {
         var search = new HistorySearch(logs, query);
-        asking.inTurns(
+        caller.runIncrementally(
                 () -> {
-                    boolean goesOn = search.proceed();
-                    if (!goesOn) {
-                        end.accept(search.found());
+                    boolean hasMore = search.step();
+                    if (!hasMore) {
+                        onComplete.accept(search.results());
                     }
-                    return goesOn;
+                    return hasMore;
                 });
     }
 }

@@ -1,7 +1,7 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.realm.HistoryRule;
-import io.patchbay.core.cluster.Moment;
+import io.patchbay.core.cluster.WallClock;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** What is remembered by one rule. Any thread; nobody keeps the lock for long. */
+/** The events recorded under one history rule. Thread-safe; the lock is only held briefly. */
 final class HistoryLog {
     private final MatchPolicy match;
     private final Uri uri;
     private HistoryRule rule;
-    private final Timeline events = new Timeline();
-    private final Map<Uri, Timeline> topics = new HashMap<>();
-    private final LongMap<PastEvent> publications = new LongMap<>();
+    private final EventRingBuffer events = new EventRingBuffer();
+    private final Map<Uri, EventRingBuffer> topics = new HashMap<>();
+    private final LongMap<HistoryEvent> publications = new LongMap<>();
     private long bytes;
 
-    /** Those that are forgotten here and not yet in the archive. */
-    private List<PastEvent> gone = new ArrayList<>();
+    /** Events evicted from memory but not yet deleted from the store. */
+    private List<HistoryEvent> evicted = new ArrayList<>();
 
     HistoryLog(HistoryRule rule) {
         this.match = rule.match();
@@ -33,32 +33,32 @@ final class HistoryLog {
         this.rule = rule;
     }
 
-    synchronized boolean isOf(HistoryRule other) {
-        return rule.isForTheSame(other);
+    synchronized boolean hasSamePattern(HistoryRule other) {
+        return rule.hasSamePattern(other);
     }
 
-    boolean isFor(Uri topic) {
+    boolean matches(Uri topic) {
         return match.matches(uri, topic);
     }
 
-    synchronized void follow(HistoryRule changed) {
-        rule = changed;
+    synchronized void setRule(HistoryRule newRule) {
+        rule = newRule;
         trim();
     }
 
-    /** Whether its events are still there after a restart. */
+    /** Returns whether the events are persisted across restarts. */
     synchronized boolean isDurable() {
         return rule.isDurable();
     }
 
-    /** Those that were forgotten since this was last asked. */
-    synchronized List<PastEvent> takeGone() {
-        List<PastEvent> taken = gone;
-        gone = new ArrayList<>();
-        return taken;
+    /** Returns the durable events evicted since the last call. */
+    synchronized List<HistoryEvent> drainEvicted() {
+        List<HistoryEvent> drained = evicted;
+        evicted = new ArrayList<>();
+        return drained;
     }
 
-    synchronized List<PastEvent> all() {
+    synchronized List<HistoryEvent> all() {
         return IntStream.range(0, events.size()).mapToObj(events::get).toList();
     }
 
@@ -71,16 +71,16 @@ final class HistoryLog {
     }
 
     /**
-     * Adds an event, unless it is larger than all may be.
+     * Adds an event unless it alone exceeds the rule's size limit.
      *
-     * @return whether it is remembered
+     * @return whether the event was added
      */
-    synchronized boolean add(PastEvent event) {
+    synchronized boolean add(HistoryEvent event) {
         if (event.bytes() > rule.bytes()) {
             return false;
         }
         events.add(event);
-        topics.computeIfAbsent(event.topic(), topic -> new Timeline()).add(event);
+        topics.computeIfAbsent(event.topic(), topic -> new EventRingBuffer()).add(event);
         publications.put(event.position().publication(), event);
         bytes += event.bytes();
         trim();
@@ -88,59 +88,66 @@ final class HistoryLog {
     }
 
     private void trim() {
-        long oldest = rule.age().isZero() ? Long.MIN_VALUE : Moment.now() - micros(rule);
+        long oldest =
+                rule.age().isZero() ? Long.MIN_VALUE : WallClock.nowMicros() - maxAgeMicros(rule);
         while (events.size() > 0
                 && (events.size() > rule.events()
                         || bytes > rule.bytes()
-                        || events.get(0).position().moment() < oldest)) {
-            forget(events.removeFirst());
+                        || events.get(0).position().timestampMicros() < oldest)) {
+            evict(events.removeFirst());
         }
     }
 
-    private static long micros(HistoryRule rule) {
+    private static long maxAgeMicros(HistoryRule rule) {
         return rule.age().toNanos() / 1000;
     }
 
-    /** The first of all is the first of its topic. */
-    private void forget(PastEvent event) {
-        Timeline topic = topics.get(event.topic());
-        if (topic != null) {
-            topic.removeFirst();
-            if (topic.size() == 0) {
+    /**
+     * Removes the oldest event from the indexes. It is necessarily also the oldest of its topic.
+     */
+    private void evict(HistoryEvent event) {
+        EventRingBuffer topicEvents = topics.get(event.topic());
+        if (topicEvents != null) {
+            topicEvents.removeFirst();
+            if (topicEvents.size() == 0) {
                 topics.remove(event.topic());
             }
         }
         publications.remove(event.position().publication());
         bytes -= event.bytes();
         if (rule.isDurable()) {
-            gone.add(event);
+            evicted.add(event);
         }
     }
 
-    synchronized @Nullable Position position(long publication) {
-        PastEvent event = publications.get(publication);
+    synchronized @Nullable EventPosition position(long publication) {
+        HistoryEvent event = publications.get(publication);
         return event == null ? null : event.position();
     }
 
     /**
-     * Copies the next events between two positions, the first included and the last not.
+     * Copies a batch of events between {@code from} (inclusive) and {@code to} (exclusive).
      *
-     * @param topic the only one that counts, or null
-     * @param isReverse whether the last come first
-     * @return how many
+     * @param topic the topic to filter by, or {@code null} for all
+     * @param isReverse whether to copy the newest events first
+     * @return the number of events copied
      */
     synchronized int copy(
-            @Nullable Uri topic, Position from, Position to, boolean isReverse, PastEvent[] next) {
+            @Nullable Uri topic,
+            EventPosition from,
+            EventPosition to,
+            boolean isReverse,
+            HistoryEvent[] destination) {
         trim();
-        Timeline line = topic == null ? events : topics.get(topic);
-        if (line == null) {
+        EventRingBuffer buffer = topic == null ? events : topics.get(topic);
+        if (buffer == null) {
             return 0;
         }
-        int first = line.indexOf(from);
-        int end = line.indexOf(to);
-        int count = Math.clamp(end - first, 0, next.length);
+        int first = buffer.indexOf(from);
+        int end = buffer.indexOf(to);
+        int count = Math.clamp(end - first, 0, destination.length);
         for (int i = 0; i < count; i++) {
-            next[i] = line.get(isReverse ? end - 1 - i : first + i);
+            destination[i] = buffer.get(isReverse ? end - 1 - i : first + i);
         }
         return count;
     }

@@ -7,35 +7,35 @@ import io.patchbay.wamp.Uri;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of the events that a realm remembers somebody wants. Immutable.
+ * An event history query. Immutable.
  *
- * @param match the policy of the subscription that they were for
- * @param pattern its topic or pattern
- * @param topic the only topic that counts, or null
- * @param reader who asks, and gets what it would have got
- * @param from the first position that counts
- * @param to the first that does not
- * @param isReverse whether the last come first
- * @param limit how many at most
+ * @param match the match policy of the subscription
+ * @param pattern the topic or pattern of the subscription
+ * @param topic the topic to filter by, or {@code null} for all
+ * @param reader the caller's identity, which must pass each event's subscriber filter
+ * @param from the start position, inclusive
+ * @param to the end position, exclusive
+ * @param isReverse whether to return the newest events first
+ * @param limit the maximum number of events
  */
 public record HistoryQuery(
         MatchPolicy match,
         Uri pattern,
         @Nullable Uri topic,
         Identity reader,
-        Position from,
-        Position to,
+        EventPosition from,
+        EventPosition to,
         boolean isReverse,
         int limit) {
 
-    /** The one topic that it is about, or null if there may be several. */
-    @Nullable Uri onlyTopic() {
+    /** Returns the only topic that can match, or {@code null} if several can. */
+    @Nullable Uri exactTopic() {
         return match == MatchPolicy.EXACT ? pattern : topic;
     }
 
-    boolean wants(PastEvent event) {
+    boolean matches(HistoryEvent event) {
         return match.matches(pattern, event.topic())
                 && (topic == null || topic.equals(event.topic()))
-                && event.audience().includes(reader);
+                && event.filter().includes(reader);
     }
 }

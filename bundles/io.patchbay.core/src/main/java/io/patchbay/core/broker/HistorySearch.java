@@ -4,19 +4,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Looks through what a realm remembers, a little at a time. For one thread. */
+/** An incremental scan of a realm's event history. Not thread-safe. */
 final class HistorySearch {
-    private static final int SLICE = 2000;
+    private static final int BATCH_SIZE = 2000;
 
     private final HistoryLog[] logs;
     private final HistoryQuery query;
-    private final PastEvent[] next = new PastEvent[SLICE];
-    private final List<PastEvent> found = new ArrayList<>();
-    private int log;
-    private Position from;
-    private Position to;
+    private final HistoryEvent[] batch = new HistoryEvent[BATCH_SIZE];
+    private final List<HistoryEvent> results = new ArrayList<>();
+    private int logIndex;
+    private EventPosition from;
+    private EventPosition to;
 
-    /** What was found in the present log. */
+    /** The number of matches in the current log. */
     private int count;
 
     private long bytes;
@@ -28,38 +28,40 @@ final class HistorySearch {
         this.to = query.to();
     }
 
-    /** Does a part, and says whether another one follows. */
-    boolean proceed() {
-        if (log == logs.length) {
+    /** Scans one batch and returns whether more remain. */
+    boolean step() {
+        if (logIndex == logs.length) {
             return false;
         }
-        int copied = logs[log].copy(query.onlyTopic(), from, to, query.isReverse(), next);
-        boolean isEnough = false;
-        for (int i = 0; i < copied && !isEnough; i++) {
-            if (query.wants(next[i])) {
-                found.add(next[i]);
-                bytes += next[i].bytes();
-                isEnough = ++count == query.limit() || bytes >= History.ANSWER_BYTES;
+        int copied = logs[logIndex].copy(query.exactTopic(), from, to, query.isReverse(), batch);
+        boolean limitReached = false;
+        for (int i = 0; i < copied && !limitReached; i++) {
+            if (query.matches(batch[i])) {
+                results.add(batch[i]);
+                bytes += batch[i].bytes();
+                limitReached = ++count == query.limit() || bytes >= History.MAX_RESULT_BYTES;
             }
         }
-        if (isEnough || copied < SLICE) {
-            log++;
+        if (limitReached || copied < BATCH_SIZE) {
+            logIndex++;
             from = query.from();
             to = query.to();
             count = 0;
             bytes = 0;
         } else if (query.isReverse()) {
-            to = next[copied - 1].position();
+            to = batch[copied - 1].position();
         } else {
-            from = next[copied - 1].position().next();
+            from = batch[copied - 1].position().next();
         }
-        return log < logs.length;
+        return logIndex < logs.length;
     }
 
-    /** Those of each log are in order, and enough of them. */
-    List<PastEvent> found() {
-        Comparator<PastEvent> order = Comparator.comparing(PastEvent::position);
-        found.sort(query.isReverse() ? order.reversed() : order);
-        return found;
+    /**
+     * Returns the matches in query order. The limits apply per log, so the total may exceed them.
+     */
+    List<HistoryEvent> results() {
+        Comparator<HistoryEvent> order = Comparator.comparing(HistoryEvent::position);
+        results.sort(query.isReverse() ? order.reversed() : order);
+        return results;
     }
 }

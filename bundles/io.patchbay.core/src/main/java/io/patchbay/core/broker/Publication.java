@@ -1,9 +1,9 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.session.Identity;
-import io.patchbay.core.cluster.Outpost;
+import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.session.FlowControlled;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.Sender;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.Event;
@@ -16,109 +16,111 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Consumer;
 
 /**
- * What was published, on its way to each subscription that it matches. Made and handed over on the
- * publisher's loop; {@link #isFor} may be asked anywhere.
+ * A publication being dispatched to its matching subscriptions. Confined to the publisher's event
+ * loop, except for {@link #isEligible}, which is thread-safe.
  */
 final class Publication implements Consumer<Subscription> {
     final long id;
-    private final Sender publisher;
-    private final Audience audience;
+    private final FlowControlled publisher;
+    private final SubscriberFilter filter;
     private final Uri topic;
     private final Dict details;
     private Payload payload;
-    private boolean isKept;
+    private boolean isDetached;
     private @Nullable Dict detailsWithTopic;
 
-    /** Where else somebody has subscribed. */
-    private Outpost[] elsewhere = Outpost.NONE;
+    /** The remote realms to forward the event to. */
+    private RemoteRealm[] remoteRealms = RemoteRealm.NONE;
 
-    /** Whether it comes after all that was published before, by whomever. */
+    /** Whether delivery is always queued, which preserves order across publishers. */
     boolean isQueued;
 
-    /** Whether those who subscribe later get it, too. */
+    /** Whether the publisher requested retention. */
     boolean isRetained;
 
-    /** What it is about, so that those who share a subscription know whose it is; or null. */
-    @Nullable String resource;
+    /** The {@code rkey} that selects the shard, or {@code null}. */
+    @Nullable String resourceKey;
 
     /**
-     * @param publisher who is slowed down if a subscriber does not keep up
-     * @param details what all subscribers are told
+     * @param publisher the target of back-pressure from slow subscribers
+     * @param details the {@code EVENT.Details} common to all subscribers
      */
     Publication(
             long id,
-            Sender publisher,
-            Audience audience,
+            FlowControlled publisher,
+            SubscriberFilter filter,
             Uri topic,
             Dict details,
             Payload payload) {
         this.id = id;
         this.publisher = publisher;
-        this.audience = audience;
+        this.filter = filter;
         this.topic = topic;
         this.details = details;
         this.payload = payload;
     }
 
-    /** Brings an event to all subscribers, in the order of publication. */
+    /** Delivers the event to the subscription's local subscribers, preserving publication order. */
     @Override
     public void accept(Subscription subscription) {
-        addElsewhere(subscription.elsewhere());
-        LoopGroup[] targets = subscription.groups();
+        addRemoteRealms(subscription.remoteRealms());
+        PerLoopSubscribers[] targets = subscription.groups();
         if (targets.length == 0) {
             return;
         }
-        boolean stays = !isQueued && targets.length == 1 && targets[0].home == publisher.state();
-        Payload carried = stays ? payload : kept();
+        boolean isSameLoop =
+                !isQueued && targets.length == 1 && targets[0].loopState == publisher.loopState();
+        Payload eventPayload = isSameLoop ? payload : detachedPayload();
         var event =
-                new Outgoing(
-                        new Event(subscription.id(), id, details(subscription.match()), carried),
-                        resource == null ? null : subscription.shardOf(resource));
-        for (LoopGroup target : targets) {
+                new EncodedEvent(
+                        new Event(
+                                subscription.id(), id, details(subscription.match()), eventPayload),
+                        resourceKey == null ? null : subscription.shardOf(resourceKey));
+        for (PerLoopSubscribers target : targets) {
             Runnable delivery = () -> target.deliver(event, this);
             if (isQueued) {
-                target.home.enqueue(publisher, carried.length(), delivery);
+                target.loopState.enqueue(publisher, eventPayload.length(), delivery);
             } else {
-                target.home.run(publisher, carried.length(), delivery);
+                target.loopState.run(publisher, eventPayload.length(), delivery);
             }
         }
     }
 
-    void addElsewhere(Outpost[] outposts) {
-        if (outposts.length > 0) {
-            elsewhere = Outpost.union(elsewhere, outposts);
+    void addRemoteRealms(RemoteRealm[] additional) {
+        if (additional.length > 0) {
+            remoteRealms = RemoteRealm.union(remoteRealms, additional);
         }
     }
 
-    /** Whether {@link #forward} sends it to anybody. On the publisher's loop. */
-    boolean isWantedElsewhere() {
-        return elsewhere.length > 0;
+    /** Returns whether {@link #forward} has any target. */
+    boolean hasRemoteRealms() {
+        return remoteRealms.length > 0;
     }
 
     /**
-     * Sends it once to each other node where somebody may want it. On the publisher's loop.
+     * Forwards the event once to each target node.
      *
-     * @param options what the other nodes must know
+     * @param options the options of the inter-node PUBLISH message
      */
     void forward(RouterSession session, Dict options) {
-        if (isWantedElsewhere()) {
-            var message = new Publish(id, options, topic, kept());
-            for (Outpost outpost : elsewhere) {
-                outpost.publish(session, message, isQueued);
+        if (hasRemoteRealms()) {
+            var message = new Publish(id, options, topic, detachedPayload());
+            for (RemoteRealm remoteRealm : remoteRealms) {
+                remoteRealm.publish(session, message, isQueued);
             }
         }
     }
 
-    /** The payload, free to be kept. On the publisher's loop. */
-    Payload kept() {
-        if (!isKept) {
-            payload = payload.kept();
-            isKept = true;
+    /** Returns the payload, detaching it from the transport buffer on first use. */
+    Payload detachedPayload() {
+        if (!isDetached) {
+            payload = payload.detach();
+            isDetached = true;
         }
         return payload;
     }
 
-    /** What those are told who asked for it by that policy. On the publisher's loop. */
+    /** Returns the {@code EVENT.Details} for a subscription with the given match policy. */
     Dict details(MatchPolicy match) {
         if (match == MatchPolicy.EXACT) {
             return details;
@@ -129,42 +131,55 @@ final class Publication implements Consumer<Subscription> {
         return detailsWithTopic;
     }
 
-    /** What those are told who keep it for others: also whether it is retained here. */
-    Dict keptDetails(MatchPolicy match) {
+    /** Returns the details for a publish tap, which include the {@code retain} flag. */
+    Dict tapDetails(MatchPolicy match) {
         return isRetained ? details(match).with("retain", true) : details(match);
     }
 
-    Sender publisher() {
+    FlowControlled publisher() {
         return publisher;
     }
 
     /**
-     * What those get who subscribe later.
+     * Creates the retained event.
      *
-     * @param published when, as {@link io.patchbay.core.cluster.Moment}
-     * @param lifetime in nanoseconds; 0 for ever
+     * @param publishedMicros the publication time from {@link io.patchbay.core.cluster.WallClock}
+     * @param ttlNanos the time to live, or 0 for no expiry
      */
-    RetainedEvent retained(long published, long lifetime, long bytes) {
-        long deadline = publisher.state().loop().nanoTime() + lifetime;
+    RetainedEvent toRetainedEvent(long publishedMicros, long ttlNanos, long bytes) {
+        long deadline = publisher.loopState().loop().nanoTime() + ttlNanos;
         return new RetainedEvent(
-                topic, id, published, details, kept(), audience, deadline, lifetime == 0, bytes);
+                topic,
+                id,
+                publishedMicros,
+                details,
+                detachedPayload(),
+                filter,
+                deadline,
+                ttlNanos == 0,
+                bytes);
     }
 
-    /** What those get who ask for what has been, or null if it was for sessions of this time. */
-    @Nullable PastEvent past(long published, long bytes) {
-        return audience.isLasting()
-                ? new PastEvent(
-                        new Position(published, id), topic, details, kept(), audience, bytes)
+    /** Creates the history entry, or returns {@code null} if the filter lists session IDs. */
+    @Nullable HistoryEvent toHistoryEvent(long publishedMicros, long bytes) {
+        return filter.isSessionIndependent()
+                ? new HistoryEvent(
+                        new EventPosition(publishedMicros, id),
+                        topic,
+                        details,
+                        detachedPayload(),
+                        filter,
+                        bytes)
                 : null;
     }
 
-    /** Whether the subscriber gets the event. */
-    boolean isFor(RouterSession subscriber) {
-        return audience.includes(subscriber);
+    /** Returns whether the session passes the subscriber filter. */
+    boolean isEligible(RouterSession subscriber) {
+        return filter.includes(subscriber);
     }
 
     /** Returns whether a receiver without a session passes the exclude and eligible lists. */
-    boolean isFor(Identity receiver) {
-        return audience.lists().isEmpty() || audience.includes(receiver);
+    boolean isEligible(Identity receiver) {
+        return filter.lists().isEmpty() || filter.includes(receiver);
     }
 }

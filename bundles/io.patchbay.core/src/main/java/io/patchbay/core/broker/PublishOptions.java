@@ -1,7 +1,7 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,44 +9,45 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 
 /**
- * What {@code PUBLISH.Options} ask for. Immutable.
+ * Parsed {@code PUBLISH.Options}. Immutable.
  *
- * @param acknowledge whether the publisher wants an answer
- * @param excludesMe whether the publisher itself is left out
- * @param disclosesMe whether subscribers may know the publisher
- * @param audience who else is left out
- * @param retain whether later subscribers may get the event
- * @param lifetime how long, in nanoseconds; 0 for ever
- * @param resource {@code rkey}, what the event is about; or null
- * @param custom attributes that go to the subscribers as they are
+ * @param acknowledge whether the publisher expects PUBLISHED or ERROR
+ * @param excludesMe whether the publisher is excluded from the event
+ * @param disclosesMe whether to disclose the publisher to subscribers
+ * @param filter the eligible and exclude lists
+ * @param retain whether to retain the event for later subscribers
+ * @param ttlNanos the time to live of the retained event, or 0 for no expiry
+ * @param resourceKey the {@code rkey} that selects the shard, or {@code null}
+ * @param custom attributes passed to subscribers unchanged
  */
 record PublishOptions(
         boolean acknowledge,
         boolean excludesMe,
         boolean disclosesMe,
-        Audience audience,
+        SubscriberFilter filter,
         boolean retain,
-        long lifetime,
-        @Nullable String resource,
+        long ttlNanos,
+        @Nullable String resourceKey,
         Dict custom) {
-    /** The option by which nodes tell each other what subscribers are told. */
+    /** Inter-node option that carries the {@code EVENT.Details}. */
     static final String DETAILS = "details";
 
-    /** The option by which nodes tell each other when an event was published. */
+    /** Inter-node option that carries the publication time in epoch microseconds. */
     static final String PUBLISHED = "published";
 
-    /** The option that says that an event is only for those who subscribe later. */
-    static final String IS_PAST = "past";
+    /** Inter-node option that marks an event to be retained but not dispatched. */
+    static final String RETAIN_ONLY = "past";
 
-    private static final String RESOURCE = "rkey";
-    static final String LIFETIME = "_retained_ttl";
+    private static final String RESOURCE_KEY = "rkey";
+    static final String RETAINED_TTL = "_retained_ttl";
     static final String RETAIN = "retain";
 
     static final PublishOptions NONE =
-            new PublishOptions(false, true, false, Audience.EVERYBODY, false, 0, null, Dict.EMPTY);
+            new PublishOptions(
+                    false, true, false, SubscriberFilter.ALL, false, 0, null, Dict.EMPTY);
 
     /**
-     * @throws InvalidOption if an option has a value that it cannot have
+     * @throws InvalidOptionException if an option has an invalid value
      */
     static PublishOptions of(Dict options) {
         return options.isEmpty()
@@ -55,37 +56,37 @@ record PublishOptions(
                         options.bool("acknowledge", false),
                         options.bool("exclude_me", true),
                         options.bool("disclose_me", false),
-                        Audience.of(options),
+                        SubscriberFilter.of(options),
                         options.bool(RETAIN, false),
-                        lifetime(options),
-                        options.string(RESOURCE),
-                        options.custom().without(LIFETIME));
+                        parseTtlNanos(options),
+                        options.string(RESOURCE_KEY),
+                        options.custom().without(RETAINED_TTL));
     }
 
     /**
-     * The options of the same event on another node.
+     * Builds the options for forwarding the event to another node.
      *
-     * @param asked what these were made from
-     * @param details what subscribers are told
-     * @param published when, for an event that is retained
+     * @param original the options sent by the publisher
+     * @param details the {@code EVENT.Details}
+     * @param publishedMicros the publication time, used only for retained events
      */
-    Dict forwarded(Dict asked, Dict details, long published) {
-        if (details.isEmpty() && !retain && resource == null && audience == Audience.EVERYBODY) {
+    Dict forwarded(Dict original, Dict details, long publishedMicros) {
+        if (details.isEmpty() && !retain && resourceKey == null && filter == SubscriberFilter.ALL) {
             return Dict.EMPTY;
         }
         var options = new LinkedHashMap<String, Object>();
-        asked.asMap()
+        original.asMap()
                 .forEach(
                         (key, value) -> {
-                            if (Audience.isList(key)
+                            if (SubscriberFilter.isFilterOption(key)
                                     || key.equals(RETAIN)
-                                    || key.equals(RESOURCE)
-                                    || key.equals(LIFETIME)) {
+                                    || key.equals(RESOURCE_KEY)
+                                    || key.equals(RETAINED_TTL)) {
                                 options.put(key, value);
                             }
                         });
         if (retain) {
-            options.put(PUBLISHED, published);
+            options.put(PUBLISHED, publishedMicros);
         }
         if (!details.isEmpty()) {
             options.put(DETAILS, details.asMap());
@@ -93,11 +94,13 @@ record PublishOptions(
         return Dict.of(options);
     }
 
-    private static long lifetime(Dict options) {
-        long seconds = options.integer(LIFETIME, 0);
+    private static long parseTtlNanos(Dict options) {
+        long seconds = options.integer(RETAINED_TTL, 0);
         if (seconds < 0 || seconds > Integer.MAX_VALUE) {
-            throw new InvalidOption(
-                    LIFETIME, seconds, "seconds up to " + Integer.MAX_VALUE + ", or 0 for ever");
+            throw new InvalidOptionException(
+                    RETAINED_TTL,
+                    seconds,
+                    "seconds up to " + Integer.MAX_VALUE + ", or 0 for no expiry");
         }
         return Duration.ofSeconds(seconds).toNanos();
     }

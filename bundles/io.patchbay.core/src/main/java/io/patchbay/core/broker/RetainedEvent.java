@@ -11,54 +11,55 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 
 /**
- * An event that the broker keeps for those who subscribe later. Immutable.
+ * An event retained for later subscribers. Immutable.
  *
- * @param published when, as {@link io.patchbay.core.cluster.Moment}
- * @param details what all subscribers are told
- * @param payload kept
- * @param audience who would have got it when it was published
- * @param deadline when it expires, by the clock of the loops
- * @param isLasting whether it never does
- * @param bytes how much it counts
+ * @param publishedMicros the publication time from {@link io.patchbay.core.cluster.WallClock}
+ * @param details the {@code EVENT.Details} common to all subscribers
+ * @param payload the payload, detached from the transport buffer
+ * @param filter the subscriber filter of the publication
+ * @param deadline the expiry time in event-loop nanoseconds
+ * @param neverExpires whether the deadline is ignored
+ * @param bytes the estimated size
  */
 record RetainedEvent(
         Uri topic,
         long publication,
-        long published,
+        long publishedMicros,
         Dict details,
         Payload payload,
-        Audience audience,
+        SubscriberFilter filter,
         long deadline,
-        boolean isLasting,
+        boolean neverExpires,
         long bytes) {
 
-    /** Whether it was not for everybody. */
-    boolean isPartial() {
-        return !audience.lists().isEmpty();
+    /** Returns whether the event has an eligible or exclude list. */
+    boolean isFiltered() {
+        return !filter.lists().isEmpty();
     }
 
     boolean isExpired(long now) {
-        return !isLasting && now - deadline >= 0;
+        return !neverExpires && now - deadline >= 0;
     }
 
-    /** Whether it was published after that one; all nodes agree about that. */
+    /** Compares by publication time and then ID, which gives the same order on all nodes. */
     boolean isLaterThan(RetainedEvent other) {
-        return published > other.published
-                || (published == other.published && publication > other.publication);
+        return publishedMicros > other.publishedMicros
+                || (publishedMicros == other.publishedMicros && publication > other.publication);
     }
 
     /**
-     * As one node tells another that was not there when it was published.
+     * Returns the message that transfers this event to a newly connected node.
      *
-     * @param now by the clock of the loops
+     * @param now the event-loop time in nanoseconds
      */
-    Publish message(long now) {
-        var options = new LinkedHashMap<String, Object>(audience.options());
+    Publish toSyncMessage(long now) {
+        var options = new LinkedHashMap<String, Object>(filter.options());
         options.put(PublishOptions.RETAIN, true);
-        options.put(PublishOptions.PUBLISHED, published);
-        options.put(PublishOptions.IS_PAST, true);
-        if (!isLasting) {
-            options.put(PublishOptions.LIFETIME, Duration.ofNanos(deadline - now).toSeconds() + 1);
+        options.put(PublishOptions.PUBLISHED, publishedMicros);
+        options.put(PublishOptions.RETAIN_ONLY, true);
+        if (!neverExpires) {
+            options.put(
+                    PublishOptions.RETAINED_TTL, Duration.ofNanos(deadline - now).toSeconds() + 1);
         }
         if (!details.isEmpty()) {
             options.put(PublishOptions.DETAILS, details.asMap());
@@ -66,15 +67,15 @@ record RetainedEvent(
         return new Publish(publication, Dict.of(options), topic, payload);
     }
 
-    /** What a subscriber of the subscription gets. */
-    Event event(Subscription subscription) {
-        Dict told = details.with("retained", true);
+    /** Returns the EVENT message for the given subscription. */
+    Event toEvent(Subscription subscription) {
+        Dict eventDetails = details.with("retained", true);
         return new Event(
                 subscription.id(),
                 publication,
                 subscription.match() == MatchPolicy.EXACT
-                        ? told
-                        : told.with("topic", topic.toString()),
+                        ? eventDetails
+                        : eventDetails.with("topic", topic.toString()),
                 payload);
     }
 }

@@ -15,13 +15,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The events that a realm retains: of each topic the latest that was for everybody, and those since
- * then that were for some. Reading takes no lock. Any thread. Specification: Advanced Profile,
- * "Event Retention".
+ * The retained events of a realm: per topic, the latest unfiltered event and any newer filtered
+ * events. Thread-safe; reads are lock-free.
+ *
+ * <p>Specification: Advanced Profile, "Event Retention".
  */
 final class RetainedEvents {
-    /** How many events for some are retained of a topic. */
-    private static final int MOST_PARTIAL = 16;
+    private static final int MAX_FILTERED_PER_TOPIC = 16;
 
     private final ConcurrentHashMap<Uri, List<RetainedEvent>> topics = new ConcurrentHashMap<>();
     private final ConcurrentSkipListSet<RetainedEvent> expiring =
@@ -29,9 +29,9 @@ final class RetainedEvents {
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
 
-    private static int compareDeadlines(RetainedEvent one, RetainedEvent other) {
-        int order = Long.signum(one.deadline() - other.deadline());
-        return order == 0 ? Long.compare(one.publication(), other.publication()) : order;
+    private static int compareDeadlines(RetainedEvent first, RetainedEvent other) {
+        int order = Long.signum(first.deadline() - other.deadline());
+        return order == 0 ? Long.compare(first.publication(), other.publication()) : order;
     }
 
     int count() {
@@ -43,52 +43,52 @@ final class RetainedEvents {
     }
 
     /**
-     * Retains an event in place of those that it supersedes. These go even if it is beyond the
-     * bounds itself: nothing is better than what is no longer true. What was superseded by one that
-     * was there sooner, from another node, counts as retained.
+     * Retains an event and removes those it supersedes. They are removed even if the new event
+     * exceeds the limits, so that stale data is never served.
      *
-     * @return whether it is retained
+     * @return {@code true} if the event was retained, or is already superseded by a newer event
+     *     that arrived first from another node
      */
-    boolean retain(RetainedEvent event, Retention bounds) {
+    boolean retain(RetainedEvent event, Retention limits) {
         var isRetained = new boolean[1];
         topics.compute(
                 event.topic(),
                 (topic, before) -> {
-                    if (before != null && isPast(event, before)) {
+                    if (before != null && isSuperseded(event, before)) {
                         isRetained[0] = true;
                         return before;
                     }
                     List<RetainedEvent> after = remaining(before, event);
-                    isRetained[0] = reserve(event, bounds);
+                    isRetained[0] = reserve(event, limits);
                     if (isRetained[0]) {
                         after.add(event);
-                        after.sort((one, other) -> one.isLaterThan(other) ? -1 : 1);
+                        after.sort((first, other) -> first.isLaterThan(other) ? -1 : 1);
                     }
                     return after.isEmpty() ? null : List.copyOf(after);
                 });
         return isRetained[0];
     }
 
-    private static boolean isPast(RetainedEvent event, List<RetainedEvent> present) {
-        return present.stream()
+    private static boolean isSuperseded(RetainedEvent event, List<RetainedEvent> existing) {
+        return existing.stream()
                 .anyMatch(other -> !event.isLaterThan(other) && supersedes(other, event));
     }
 
-    /** All of a topic, the latest first. */
+    /** Returns the topic's retained events, newest first. */
     List<RetainedEvent> all(Uri topic) {
         return topics.getOrDefault(topic, List.of());
     }
 
-    /** What a new event leaves of those before it, the latest first. */
+    /** Releases superseded and surplus events and returns the rest, newest first. */
     private List<RetainedEvent> remaining(
             @Nullable List<RetainedEvent> before, RetainedEvent event) {
         var remaining = new ArrayList<RetainedEvent>();
         if (before != null) {
-            int partial = 1;
+            int filtered = 1;
             for (RetainedEvent old : before) {
                 if (supersedes(event, old)) {
                     release(old);
-                } else if (old.isPartial() && ++partial > MOST_PARTIAL) {
+                } else if (old.isFiltered() && ++filtered > MAX_FILTERED_PER_TOPIC) {
                     release(old);
                 } else {
                     remaining.add(old);
@@ -99,19 +99,19 @@ final class RetainedEvents {
     }
 
     private static boolean supersedes(RetainedEvent event, RetainedEvent old) {
-        return !event.isPartial() || event.audience().lists().equals(old.audience().lists());
+        return !event.isFiltered() || event.filter().lists().equals(old.filter().lists());
     }
 
-    private boolean reserve(RetainedEvent event, Retention bounds) {
-        if (event.bytes() > bounds.eventBytes()) {
+    private boolean reserve(RetainedEvent event, Retention limits) {
+        if (event.bytes() > limits.eventBytes()) {
             return false;
         }
         int events = count.incrementAndGet();
         boolean fits =
-                bytes.addAndGet(event.bytes()) <= bounds.bytes() && events <= bounds.events();
+                bytes.addAndGet(event.bytes()) <= limits.bytes() && events <= limits.events();
         if (!fits) {
             release(event);
-        } else if (!event.isLasting()) {
+        } else if (!event.neverExpires()) {
             expiring.add(event);
         }
         return fits;
@@ -120,22 +120,22 @@ final class RetainedEvents {
     private void release(RetainedEvent event) {
         count.decrementAndGet();
         bytes.addAndGet(-event.bytes());
-        if (!event.isLasting()) {
+        if (!event.neverExpires()) {
             expiring.remove(event);
         }
     }
 
-    /** Drops all of a topic. */
-    void forget(Uri topic) {
+    /** Removes all retained events of a topic. */
+    void remove(Uri topic) {
         topics.computeIfPresent(
                 topic,
-                (same, events) -> {
+                (key, events) -> {
                     events.forEach(this::release);
                     return null;
                 });
     }
 
-    /** Drops what has expired; it is not shown in any case. */
+    /** Frees expired events. Readers skip them even before they are removed. */
     void dropExpired(long now) {
         for (RetainedEvent event : expiring) {
             if (!event.isExpired(now)) {
@@ -159,12 +159,15 @@ final class RetainedEvents {
                 });
     }
 
-    /** The latest of a topic that the session would have got, or null if there is none. */
+    /**
+     * Returns the topic's latest unexpired event for which the session is eligible, or {@code
+     * null}.
+     */
     @Nullable RetainedEvent latest(Uri topic, RouterSession session, long now) {
         List<RetainedEvent> events = topics.get(topic);
         if (events != null) {
             for (RetainedEvent event : events) {
-                if (!event.isExpired(now) && event.audience().includes(session)) {
+                if (!event.isExpired(now) && event.filter().includes(session)) {
                     return event;
                 }
             }
@@ -172,7 +175,7 @@ final class RetainedEvents {
         return null;
     }
 
-    /** The topics of which something is retained, as they come and go. */
+    /** Returns a weakly consistent iterator over the topics with retained events. */
     Iterator<Uri> topics() {
         return topics.keySet().iterator();
     }

@@ -1,6 +1,6 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.core.cluster.Outpost;
+import io.patchbay.core.cluster.RemoteRealm;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,71 +12,74 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The keys by which the subscribers of one subscription share its events. The resource key of an
- * event leads to one of them, on all nodes to the same; where one comes or goes, only the events
- * move that lead to it. Changed under the lock of the registry's entry, read by any thread.
- * Specification: Advanced Profile, "Sharded Subscription".
+ * The shard keys of one subscription. Rendezvous hashing maps a resource key to the same shard on
+ * all nodes; adding or removing a shard remaps only that shard's resources. Writes require the
+ * registry entry lock; reads are thread-safe.
+ *
+ * <p>Specification: Advanced Profile, "Sharded Subscription".
  */
 final class Shards {
-    /** Each event goes through all of them, and each node hears of them. */
-    static final int MOST = 1000;
+    /**
+     * Bounded because each event is hashed against every key, and all keys are advertised to every
+     * node.
+     */
+    static final int MAX_KEYS = 1000;
 
-    private final Map<String, Integer> here = new TreeMap<>();
-    private final Map<Outpost, List<String>> elsewhere = new HashMap<>();
-    private volatile List<String> all = List.of();
+    private final Map<String, Integer> localCounts = new TreeMap<>();
+    private final Map<RemoteRealm, List<String>> remoteKeys = new HashMap<>();
+    private volatile List<String> allKeys = List.of();
 
-    /** Those of this node. */
-    List<String> here() {
-        synchronized (here) {
-            return List.copyOf(here.keySet());
+    List<String> localKeys() {
+        synchronized (localCounts) {
+            return List.copyOf(localCounts.keySet());
         }
     }
 
-    /** Whether a subscriber may come with the key. */
-    boolean takes(String key) {
-        List<String> present = all;
-        return present.size() < MOST || present.contains(key);
+    /** Returns whether the key already exists or there is capacity for it. */
+    boolean accepts(String key) {
+        List<String> snapshot = allKeys;
+        return snapshot.size() < MAX_KEYS || snapshot.contains(key);
     }
 
     /**
-     * One more or less of the subscribers here has the key.
+     * Adjusts the number of local subscribers with the key.
      *
-     * @return whether there are others now
+     * @return whether the set of local keys changed
      */
-    boolean add(String key, int more) {
-        synchronized (here) {
-            int before = here.size();
-            here.merge(key, more, Integer::sum);
-            here.remove(key, 0);
+    boolean adjust(String key, int delta) {
+        synchronized (localCounts) {
+            int before = localCounts.size();
+            localCounts.merge(key, delta, Integer::sum);
+            localCounts.remove(key, 0);
             update();
-            return here.size() != before;
+            return localCounts.size() != before;
         }
     }
 
-    /** Takes over what another node says. */
-    void learn(Outpost outpost, List<String> keys) {
-        synchronized (here) {
+    /** Replaces the keys advertised by another node. */
+    void setRemoteKeys(RemoteRealm remoteRealm, List<String> keys) {
+        synchronized (localCounts) {
             if (keys.isEmpty()) {
-                elsewhere.remove(outpost);
+                remoteKeys.remove(remoteRealm);
             } else {
-                elsewhere.put(outpost, keys);
+                remoteKeys.put(remoteRealm, keys);
             }
             update();
         }
     }
 
     private void update() {
-        var union = new TreeSet<String>(here.keySet());
-        elsewhere.values().forEach(union::addAll);
-        all = new ArrayList<>(union);
+        var union = new TreeSet<String>(localCounts.keySet());
+        remoteKeys.values().forEach(union::addAll);
+        allKeys = new ArrayList<>(union);
     }
 
-    /** The key that a resource key leads to; null if there is none. */
-    @Nullable String of(String resource) {
+    /** Returns the shard key for a resource key, or {@code null} if there are no shards. */
+    @Nullable String select(String resourceKey) {
         String chosen = null;
         long highest = Long.MIN_VALUE;
-        for (String key : all) {
-            long weight = weight(key, resource);
+        for (String key : allKeys) {
+            long weight = weight(key, resourceKey);
             if (chosen == null || weight > highest) {
                 chosen = key;
                 highest = weight;
@@ -85,11 +88,11 @@ final class Shards {
         return chosen;
     }
 
-    /** The same on all nodes. */
-    private static long weight(String key, String resource) {
+    /** Computes the rendezvous weight, which must be identical on all nodes. */
+    private static long weight(String key, String resourceKey) {
         long hash =
                 (key.hashCode() * 0x9e3779b97f4a7c15L)
-                        ^ (resource.hashCode() * 0xd6e8feb86659fd93L);
+                        ^ (resourceKey.hashCode() * 0xd6e8feb86659fd93L);
         hash = (hash ^ hash >>> 32) * 0xd6e8feb86659fd93L;
         return hash ^ hash >>> 32;
     }

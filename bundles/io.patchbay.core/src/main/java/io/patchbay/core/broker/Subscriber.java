@@ -4,15 +4,15 @@ import io.patchbay.core.session.RouterSession;
 
 import org.jspecify.annotations.Nullable;
 
-/** One session's part in a subscription. Lives on the session's loop. */
+/** A session's membership in a subscription. Confined to the session's event loop. */
 public final class Subscriber {
     final RouterSession session;
     final Subscription subscription;
     int index;
     boolean isReplaying;
 
-    /** By which it shares events with others, or null if it gets all. */
-    @Nullable String key;
+    /** The {@code nkey} option, or {@code null} if the subscriber receives all events. */
+    @Nullable String shardKey;
 
     Subscriber(RouterSession session, Subscription subscription) {
         this.session = session;

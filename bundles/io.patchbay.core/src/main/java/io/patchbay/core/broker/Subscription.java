@@ -1,7 +1,7 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.core.cluster.Outpost;
-import io.patchbay.core.cluster.Presence;
+import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.cluster.RouteEntry;
 import io.patchbay.core.session.LoopState;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -14,28 +14,28 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * What is subscribed under one URI or pattern. Its subscribers are kept in one group per loop, so
- * that joining and leaving take no lock on the path of events, and an event is one task per loop.
+ * A subscription to one topic or pattern. Subscribers are grouped by event loop, so that dispatch
+ * is lock-free and needs only one task per event loop.
  */
-public final class Subscription implements Presence.Source {
-    private static final LoopGroup[] NONE = new LoopGroup[0];
+public final class Subscription implements RouteEntry.Source {
+    private static final PerLoopSubscribers[] NONE = new PerLoopSubscribers[0];
 
     private final long id;
     private final MatchPolicy match;
     private final Uri topic;
-    private volatile LoopGroup[] groups = NONE;
+    private volatile PerLoopSubscribers[] groups = NONE;
 
     private final long createdMillis = System.currentTimeMillis();
 
-    private volatile int holders;
+    private volatile int localSubscriberCount;
 
-    /** Whether the realm remembers its events, so that it is there without subscribers. */
-    private volatile boolean isRemembered;
+    /** Whether event history is enabled, which keeps the subscription alive without subscribers. */
+    private volatile boolean historyEnabled;
 
-    /** Where else somebody has subscribed to it. */
-    private volatile Outpost[] elsewhere = Outpost.NONE;
+    /** The remote realms that have subscribers. */
+    private volatile RemoteRealm[] remoteRealms = RemoteRealm.NONE;
 
-    /** Null until somebody shares it. */
+    /** Created lazily for the first shard key. */
     private volatile @Nullable Shards shards;
 
     Subscription(long id, MatchPolicy match, Uri topic) {
@@ -52,7 +52,7 @@ public final class Subscription implements Presence.Source {
         return match;
     }
 
-    /** What was subscribed to: a topic or a pattern. */
+    /** Returns the topic URI or pattern. */
     public Uri topic() {
         return topic;
     }
@@ -61,165 +61,176 @@ public final class Subscription implements Presence.Source {
         return Instant.ofEpochMilli(createdMillis);
     }
 
-    /** The names of the other nodes where there are some. */
-    public List<String> nodes() {
-        return Arrays.stream(elsewhere).map(Outpost::node).sorted().toList();
+    /** Returns the names of the other nodes that have subscribers. */
+    public List<String> remoteNodes() {
+        return Arrays.stream(remoteRealms).map(RemoteRealm::node).sorted().toList();
     }
 
-    /** How many there are on this node. */
+    /** Returns the number of local subscribers. */
     public int subscriberCount() {
-        return holders;
+        return localSubscriberCount;
     }
 
-    /** Not to be changed. */
-    Outpost[] elsewhere() {
-        return elsewhere;
+    /** Returns the internal array, which must not be modified. */
+    RemoteRealm[] remoteRealms() {
+        return remoteRealms;
     }
 
     boolean isEmpty() {
-        return holders == 0 && elsewhere.length == 0 && !isRemembered;
+        return localSubscriberCount == 0 && remoteRealms.length == 0 && !historyEnabled;
     }
 
-    /** Whether nobody is left but on nodes that are gone. */
-    boolean isDeserted() {
-        return holders == 0 && !isRemembered && Arrays.stream(elsewhere).allMatch(Outpost::isGone);
+    /** Returns whether only routes of disconnected nodes remain. */
+    boolean isOrphaned() {
+        return localSubscriberCount == 0
+                && !historyEnabled
+                && Arrays.stream(remoteRealms).allMatch(RemoteRealm::isDisconnected);
     }
 
-    /** Under the lock of the registry's entry. */
-    void remember(boolean on) {
-        isRemembered = on;
-    }
-
-    @Override
-    public Presence presence() {
-        Shards shared = shards;
-        return Presence.ofSubscription(
-                match, topic, holders > 0, shared == null ? List.of() : shared.here());
+    /** Requires the registry entry lock. */
+    void setHistoryEnabled(boolean enabled) {
+        historyEnabled = enabled;
     }
 
     @Override
-    public boolean isHere() {
-        return holders > 0;
+    public RouteEntry localRoute() {
+        Shards current = shards;
+        return RouteEntry.ofSubscription(
+                match,
+                topic,
+                localSubscriberCount > 0,
+                current == null ? List.of() : current.localKeys());
     }
 
-    /** Takes over what another node says. Under the lock of the registry's entry. */
-    void learn(Outpost outpost, Presence heard) {
-        boolean isThere = heard.count() > 0;
-        if (!heard.keys().isEmpty() || shards != null) {
-            shards().learn(outpost, isThere ? heard.keys() : List.of());
+    @Override
+    public boolean hasLocalSessions() {
+        return localSubscriberCount > 0;
+    }
+
+    /** Applies a route advertised by another node. Requires the registry entry lock. */
+    void applyRouteUpdate(RemoteRealm remoteRealm, RouteEntry route) {
+        boolean hasSubscribers = route.count() > 0;
+        if (!route.shardKeys().isEmpty() || shards != null) {
+            shards().setRemoteKeys(remoteRealm, hasSubscribers ? route.shardKeys() : List.of());
         }
-        if (isThere != isOn(outpost)) {
-            elsewhere =
-                    isThere
-                            ? Outpost.with(elsewhere, outpost)
-                            : Outpost.without(elsewhere, outpost);
-            outpost.tally().add(heard, isThere ? 1 : -1);
+        if (hasSubscribers != hasRouteTo(remoteRealm)) {
+            remoteRealms =
+                    hasSubscribers
+                            ? RemoteRealm.with(remoteRealms, remoteRealm)
+                            : RemoteRealm.without(remoteRealms, remoteRealm);
+            remoteRealm.digest().add(route, hasSubscribers ? 1 : -1);
         }
     }
 
     @Override
-    public boolean isOn(Outpost outpost) {
-        return Arrays.asList(elsewhere).contains(outpost);
+    public boolean hasRouteTo(RemoteRealm remoteRealm) {
+        return Arrays.asList(remoteRealms).contains(remoteRealm);
     }
 
-    /** Under the lock of the registry's entry. */
+    /** Requires the registry entry lock. */
     private Shards shards() {
-        Shards known = shards;
-        if (known == null) {
-            shards = known = new Shards();
+        Shards current = shards;
+        if (current == null) {
+            shards = current = new Shards();
         }
-        return known;
+        return current;
     }
 
     /**
-     * One more or less of the subscribers here has the key. Under the lock of the registry's entry.
+     * Adjusts the number of local subscribers with a shard key. Requires the registry entry lock.
      *
-     * @param key null for none
-     * @return whether other nodes must know
+     * @param key the shard key, or {@code null} for none
+     * @return whether the set of keys changed and must be advertised
      */
-    boolean share(@Nullable String key, int more) {
-        return key != null && shards().add(key, more);
+    boolean adjustShardCount(@Nullable String key, int delta) {
+        return key != null && shards().adjust(key, delta);
     }
 
-    /** Whether a subscriber may come with the key. Any thread. */
-    boolean takes(String key) {
-        Shards shared = shards;
-        return shared == null || shared.takes(key);
-    }
-
-    /** The key of those who get events about the resource, or null if nobody shares. */
-    @Nullable String shardOf(String resource) {
-        Shards shared = shards;
-        return shared == null ? null : shared.of(resource);
-    }
-
-    /** One more or less holds this. Under the lock of the registry's entry. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // for that reason
-    int addHolders(int more) {
-        holders += more;
-        return holders;
+    /** Returns whether the shard key already exists or there is capacity for it. Thread-safe. */
+    boolean acceptsShardKey(String key) {
+        Shards current = shards;
+        return current == null || current.accepts(key);
     }
 
     /**
-     * Goes through the subscribers, those of each loop on that loop, one loop after another.
-     *
-     * @param visitor takes the ids of their sessions
-     * @param end runs after that, on the loop where this was called
+     * Returns the shard key for a resource key, or {@code null} if the subscription is not sharded.
      */
-    public void visit(LoopState home, LongConsumer visitor, Runnable end) {
-        visit(groups, 0, visitor, () -> home.loop().execute(end));
+    @Nullable String shardOf(String resourceKey) {
+        Shards current = shards;
+        return current == null ? null : current.select(resourceKey);
     }
 
-    private static void visit(LoopGroup[] groups, int next, LongConsumer visitor, Runnable end) {
+    /** Adjusts and returns the number of local subscribers. Requires the registry entry lock. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // guarded by the entry lock
+    int adjustSubscriberCount(int delta) {
+        localSubscriberCount += delta;
+        return localSubscriberCount;
+    }
+
+    /**
+     * Visits the local subscribers on their own event loops, one event loop at a time.
+     *
+     * @param visitor receives each session ID
+     * @param onComplete runs afterwards on the calling event loop
+     */
+    public void visit(LoopState loopState, LongConsumer visitor, Runnable onComplete) {
+        visit(groups, 0, visitor, () -> loopState.loop().execute(onComplete));
+    }
+
+    private static void visit(
+            PerLoopSubscribers[] groups, int next, LongConsumer visitor, Runnable onComplete) {
         if (next == groups.length) {
-            end.run();
+            onComplete.run();
             return;
         }
-        LoopGroup group = groups[next];
-        group.home
+        PerLoopSubscribers group = groups[next];
+        group.loopState
                 .loop()
                 .execute(
                         () -> {
                             group.visit(visitor);
-                            visit(groups, next + 1, visitor, end);
+                            visit(groups, next + 1, visitor, onComplete);
                         });
     }
 
-    /** Not to be changed. */
-    LoopGroup[] groups() {
+    /** Returns the internal array, which must not be modified. */
+    PerLoopSubscribers[] groups() {
         return groups;
     }
 
     void join(Subscriber subscriber) {
-        group(subscriber.session.state()).add(subscriber);
+        group(subscriber.session.loopState()).add(subscriber);
     }
 
     void leave(Subscriber subscriber) {
-        LoopGroup group = group(subscriber.session.state());
+        PerLoopSubscribers group = group(subscriber.session.loopState());
         group.remove(subscriber);
         if (group.isEmpty()) {
-            drop(group);
+            removeGroup(group);
         }
     }
 
-    private LoopGroup group(LoopState home) {
-        for (LoopGroup group : groups) {
-            if (group.home == home) {
+    private PerLoopSubscribers group(LoopState loopState) {
+        for (PerLoopSubscribers group : groups) {
+            if (group.loopState == loopState) {
                 return group;
             }
         }
-        return open(home);
+        return createGroup(loopState);
     }
 
-    private synchronized LoopGroup open(LoopState home) {
-        LoopGroup[] grown = Arrays.copyOf(groups, groups.length + 1);
-        var group = new LoopGroup(home);
+    private synchronized PerLoopSubscribers createGroup(LoopState loopState) {
+        PerLoopSubscribers[] grown = Arrays.copyOf(groups, groups.length + 1);
+        var group = new PerLoopSubscribers(loopState);
         grown[groups.length] = group;
         groups = grown;
         return group;
     }
 
-    private synchronized void drop(LoopGroup group) {
-        groups = Arrays.stream(groups).filter(other -> other != group).toArray(LoopGroup[]::new);
+    private synchronized void removeGroup(PerLoopSubscribers group) {
+        groups =
+                Arrays.stream(groups)
+                        .filter(other -> other != group)
+                        .toArray(PerLoopSubscribers[]::new);
     }
 }

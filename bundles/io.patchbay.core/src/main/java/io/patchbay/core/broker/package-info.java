@@ -1,4 +1,7 @@
-/** Subscriptions and the delivery of events. Private to the core. */
+/**
+ * The WAMP broker: subscriptions, event delivery, retention and history. Internal to the core
+ * bundle.
+ */
 @NullMarked
 package io.patchbay.core.broker;
 

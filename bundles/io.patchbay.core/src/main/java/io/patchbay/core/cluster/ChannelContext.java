@@ -2,21 +2,24 @@ package io.patchbay.core.cluster;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.transport.BurstBudget;
-import io.patchbay.core.session.Counters;
 import io.patchbay.core.session.Limits;
+import io.patchbay.core.session.RouterCounters;
 import io.patchbay.core.session.SessionContext;
 
 import java.util.List;
 
-/** What those share who represent other nodes here: more may wait for a node than for a client. */
-record ChannelContext(Routes.Host host) implements SessionContext {
+/**
+ * The context of proxy sessions for other nodes, which have a separate, typically larger outbound
+ * limit than clients.
+ */
+record ChannelContext(RoutingProtocol.Host host) implements SessionContext {
     @Override
     public Limits limits() {
         return host.channelLimits();
     }
 
     @Override
-    public Counters counters() {
+    public RouterCounters counters() {
         return host.counters();
     }
 

@@ -1,6 +1,6 @@
 package io.patchbay.core.cluster;
 
-import io.patchbay.core.meta.Inquirer;
+import io.patchbay.core.meta.SurrogateSession;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.session.RouterSession;
@@ -12,7 +12,7 @@ import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.codec.Bytes;
 import io.patchbay.wamp.codec.Format;
 import io.patchbay.wamp.codec.MessageCodec;
-import io.patchbay.wamp.codec.ProtocolViolation;
+import io.patchbay.wamp.codec.ProtocolViolationException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,135 +22,159 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 
 /**
- * Does what the other node says, each time a {@link Word} and what follows it. On the loop of the
- * connection.
+ * Decodes and dispatches frames from a peer, each of which starts with a {@link FrameType} byte.
+ * Confined to the connection's event loop.
  */
 final class ChannelReader {
     private static final Logger LOG = LoggerFactory.getLogger(ChannelReader.class);
 
-    private final Channel channel;
-    private final Routes routes;
-    private final Neighbour neighbour;
-    private final Names names;
-    private final LongMap<Guest> guests = new LongMap<>();
+    private final PeerChannel channel;
+    private final RoutingProtocol protocol;
+    private final PeerNode peerNode;
+    private final SymbolTable symbols;
+    private final LongMap<RemoteCallerSession> remoteCallers = new LongMap<>();
 
-    ChannelReader(Channel channel, Routes routes, Neighbour neighbour, Names names) {
+    ChannelReader(
+            PeerChannel channel, RoutingProtocol protocol, PeerNode peerNode, SymbolTable symbols) {
         this.channel = channel;
-        this.routes = routes;
-        this.neighbour = neighbour;
-        this.names = names;
+        this.protocol = protocol;
+        this.peerNode = peerNode;
+        this.symbols = symbols;
     }
 
-    /** Names are heard in any case; what is of a realm that is not here is of no use. */
+    /**
+     * Handles one frame. Symbol definitions are always recorded; updates for unknown realms are
+     * ignored.
+     */
     void read(byte[] data, int offset, int length) {
-        int kind = data[offset];
-        switch (kind) {
-            case Word.GREETING ->
-                    channel.welcome(
+        int frameType = data[offset];
+        switch (frameType) {
+            case FrameType.INIT ->
+                    channel.onInit(
                             new String(data, offset + 2, length - 2, StandardCharsets.UTF_8));
-            case Word.NAME ->
-                    names.learn(new String(data, offset + 1, length - 1, StandardCharsets.UTF_8));
-            case Word.MESSAGE, Word.QUESTION, Word.ANSWER ->
-                    receiveMessage(kind, data, offset, length);
-            case Word.TOLD -> channel.bulletin().heard(Bytes.getLong(data, offset + 1));
-            case Word.PRESENCE, Word.PAUSE, Word.RESUME, Word.ASK, Word.TALLY, Word.REVIEW -> {
-                Realm realm = routes.realm(names.meaning(Bytes.getInt(data, offset + 1)));
-                if (kind == Word.ASK) {
-                    channel.bulletin().asked(realm);
+            case FrameType.SYMBOL ->
+                    symbols.addInbound(
+                            new String(data, offset + 1, length - 1, StandardCharsets.UTF_8));
+            case FrameType.MESSAGE, FrameType.QUERY, FrameType.QUERY_RESULT ->
+                    receiveMessage(frameType, data, offset, length);
+            case FrameType.SYNC_COMPLETE ->
+                    channel.advertiser().onSyncComplete(Bytes.getLong(data, offset + 1));
+            case FrameType.ROUTE_UPDATE,
+                    FrameType.PAUSE,
+                    FrameType.RESUME,
+                    FrameType.SYNC_REQUEST,
+                    FrameType.ROUTE_DIGEST,
+                    FrameType.VERIFY_ROUTES -> {
+                Realm realm = protocol.realm(symbols.resolve(Bytes.getInt(data, offset + 1)));
+                if (frameType == FrameType.SYNC_REQUEST) {
+                    channel.advertiser().onSyncRequest(realm);
                 } else if (realm != null) {
-                    handle(kind, realm, data, offset + 1 + Integer.BYTES, offset + length);
+                    handle(frameType, realm, data, offset + 1 + Integer.BYTES, offset + length);
                 }
             }
-            default -> LOG.debug("{} sent something unknown, {}", neighbour.node(), kind);
+            default ->
+                    LOG.debug(
+                            "Ignoring frame from node {} with unknown type {}",
+                            peerNode.node(),
+                            frameType);
         }
     }
 
-    private void handle(int kind, Realm realm, byte[] data, int offset, int end) {
-        switch (kind) {
-            case Word.PRESENCE -> {
-                Outpost outpost = neighbour.outpost(realm);
-                PresenceFormat.read(data, offset, end, presence -> learn(outpost, realm, presence));
+    private void handle(int frameType, Realm realm, byte[] data, int offset, int end) {
+        switch (frameType) {
+            case FrameType.ROUTE_UPDATE -> {
+                RemoteRealm remoteRealm = peerNode.remoteRealm(realm);
+                RouteEntryCodec.read(
+                        data, offset, end, route -> applyRouteUpdate(remoteRealm, realm, route));
             }
-            case Word.TALLY ->
-                    channel.comparison()
+            case FrameType.ROUTE_DIGEST ->
+                    channel.antiEntropy()
                             .check(
-                                    neighbour.outpost(realm),
-                                    new Tally.Sum(
+                                    peerNode.remoteRealm(realm),
+                                    new RouteDigest.Snapshot(
                                             Bytes.getLong(data, offset),
                                             Bytes.getLong(data, offset + Long.BYTES)));
-            case Word.REVIEW -> {
-                var truths = new ArrayList<Presence>();
-                PresenceFormat.read(
-                        data, offset, end, entry -> truths.add(Comparison.truth(realm, entry)));
-                channel.writer().tell(realm, truths);
+            case FrameType.VERIFY_ROUTES -> {
+                var actualRoutes = new ArrayList<RouteEntry>();
+                RouteEntryCodec.read(
+                        data,
+                        offset,
+                        end,
+                        entry -> actualRoutes.add(RouteAntiEntropy.actualRoute(realm, entry)));
+                channel.writer().sendRouteState(realm, actualRoutes);
             }
-            case Word.PAUSE -> pause(realm, Bytes.getLong(data, offset));
+            case FrameType.PAUSE -> pause(realm, Bytes.getLong(data, offset));
             default -> resume(Bytes.getLong(data, offset));
         }
     }
 
-    private void learn(Outpost outpost, Realm realm, Presence presence) {
-        boolean isLearned =
-                presence.isRegistration()
-                        ? realm.dealer().learn(outpost, presence)
-                        : realm.broker().learn(outpost, presence);
-        if (!isLearned) {
-            channel.counters().entriesRefused.increment();
+    private void applyRouteUpdate(RemoteRealm remoteRealm, Realm realm, RouteEntry route) {
+        boolean isApplied =
+                route.isRegistration()
+                        ? realm.dealer().applyRouteUpdate(remoteRealm, route)
+                        : realm.broker().applyRouteUpdate(remoteRealm, route);
+        if (!isApplied) {
+            channel.counters().routesRejected.increment();
         }
     }
 
     private void pause(Realm realm, long id) {
-        Guest guest = guests.get(id);
+        RemoteCallerSession remoteCaller = remoteCallers.get(id);
         RouterSession session = realm.session(id);
-        if (guest != null) {
-            guest.holdBack(true);
+        if (remoteCaller != null) {
+            remoteCaller.setPaused(true);
         } else if (session != null) {
             channel.flow().pause(session);
         }
     }
 
     private void resume(long id) {
-        Guest guest = guests.get(id);
-        if (guest != null) {
-            guest.holdBack(false);
+        RemoteCallerSession remoteCaller = remoteCallers.get(id);
+        if (remoteCaller != null) {
+            remoteCaller.setPaused(false);
         } else {
             channel.flow().resume(id);
         }
     }
 
-    private void receiveMessage(int kind, byte[] data, int offset, int length) {
-        Uri serializer = names.meaning(Bytes.getShort(data, offset + 1));
-        Uri place = names.meaning(Bytes.getInt(data, offset + 3));
+    private void receiveMessage(int frameType, byte[] data, int offset, int length) {
+        Uri serializer = symbols.resolve(Bytes.getShort(data, offset + 1));
+        Uri realmUri = symbols.resolve(Bytes.getInt(data, offset + 3));
         long session = Bytes.getLong(data, offset + 7);
-        MessageCodec codec = channel.state().codecs().of(serializer(serializer.toString()));
+        MessageCodec codec = channel.loopState().codecs().of(serializer(serializer.toString()));
         Message message =
-                codec.decodeOwn(data, offset + ChannelWriter.HEAD, length - ChannelWriter.HEAD);
-        Realm realm = routes.realm(place);
-        if (kind == Word.ANSWER) {
-            channel.inquiries().take(message);
+                codec.decodeTrusted(
+                        data,
+                        offset + ChannelWriter.HEADER_BYTES,
+                        length - ChannelWriter.HEADER_BYTES);
+        Realm realm = protocol.realm(realmUri);
+        if (frameType == FrameType.QUERY_RESULT) {
+            channel.pendingRequests().onResponse(message);
         } else if (realm == null) {
-            refuse(kind, place, session, message);
-        } else if (kind == Word.QUESTION) {
-            answer(realm, session, (Message.Call) message);
+            rejectUnknownRealm(frameType, realmUri, session, message);
+        } else if (frameType == FrameType.QUERY) {
+            handleQuery(realm, session, (Message.Call) message);
         } else {
             handle(realm, session, message);
         }
     }
 
     private Format serializer(String name) {
-        Format found = routes.host().serializer(name);
+        Format found = protocol.host().serializer(name);
         if (found == null) {
-            throw new ProtocolViolation("the serializer " + name + " has gone");
+            throw new ProtocolViolationException("serializer " + name + " is no longer available");
         }
         return found;
     }
 
-    /** The realm has gone from this node. */
-    private void refuse(int kind, Uri realm, long session, Message message) {
+    /** Replies with ERROR to a call or query for a realm that no longer exists on this node. */
+    private void rejectUnknownRealm(int frameType, Uri realm, long session, Message message) {
         if (message instanceof Message.Call call) {
             channel.writer()
                     .send(
-                            kind == Word.QUESTION ? Word.ANSWER : Word.MESSAGE,
+                            frameType == FrameType.QUERY
+                                    ? FrameType.QUERY_RESULT
+                                    : FrameType.MESSAGE,
                             realm,
                             session,
                             new Message.Error(
@@ -158,20 +182,26 @@ final class ChannelReader {
                                     call.request(),
                                     Dict.EMPTY,
                                     WampError.NO_SUCH_PROCEDURE,
-                                    Payload.of("the realm has gone")));
+                                    Payload.of("the realm no longer exists")));
         }
     }
 
-    private void answer(Realm realm, long session, Message.Call question) {
-        RouterSession inquirer =
-                Inquirer.open(
+    private void handleQuery(Realm realm, long session, Message.Call query) {
+        RouterSession surrogate =
+                SurrogateSession.open(
                         channel.context(),
-                        channel.state(),
+                        channel.loopState(),
                         realm,
                         channel.info(),
                         session,
-                        answer -> channel.writer().send(Word.ANSWER, realm.uri(), session, answer));
-        realm.meta().answer(inquirer, question);
+                        response ->
+                                channel.writer()
+                                        .send(
+                                                FrameType.QUERY_RESULT,
+                                                realm.uri(),
+                                                session,
+                                                response));
+        realm.meta().handleNodeQuery(surrogate, query);
     }
 
     private void handle(Realm realm, long session, Message message) {
@@ -181,61 +211,65 @@ final class ChannelReader {
                             .receive(
                                     realm,
                                     channel.counters(),
-                                    new Correspondent(channel, realm, session),
+                                    new RemoteFlowControl(channel, realm, session),
                                     m,
                                     channel.index() == 0);
-            case Message.Call m -> realm.dealer().receive(guest(session), m);
-            case Message.Cancel m -> realm.dealer().receive(guest(session), m);
+            case Message.Call m -> realm.dealer().receive(remoteCaller(session), m);
+            case Message.Cancel m -> realm.dealer().receive(remoteCaller(session), m);
             case Message.Yield m -> {
-                RouterSession envoy = asked(realm, m.request());
-                if (envoy != null) {
-                    realm.dealer().yield(envoy, m);
+                RouterSession proxy = findAwaitingProxy(realm, m.request());
+                if (proxy != null) {
+                    realm.dealer().yield(proxy, m);
                 }
             }
             case Message.Error m -> {
-                RouterSession envoy = asked(realm, m.request());
-                if (envoy != null) {
-                    realm.dealer().fail(envoy, m);
+                RouterSession proxy = findAwaitingProxy(realm, m.request());
+                if (proxy != null) {
+                    realm.dealer().fail(proxy, m);
                 }
             }
             case Message.Invocation m -> {
-                RouterSession envoy = asked(realm, m.request());
-                if (envoy != null) {
-                    realm.dealer().takeBack(envoy, m);
+                RouterSession proxy = findAwaitingProxy(realm, m.request());
+                if (proxy != null) {
+                    realm.dealer().onCallReturned(proxy, m);
                 }
             }
             case Message.Welcome m ->
-                    guests.put(session, new Guest(channel, realm, session, m.details()));
-            case Message.Goodbye m -> leave(session);
-            default -> throw new ProtocolViolation("unexpected message " + message.type());
+                    remoteCallers.put(
+                            session, new RemoteCallerSession(channel, realm, session, m.details()));
+            case Message.Goodbye m -> removeRemoteCaller(session);
+            default -> throw new ProtocolViolationException("unexpected message " + message.type());
         }
     }
 
-    private RouterSession guest(long session) {
-        Guest guest = guests.get(session);
-        if (guest == null) {
-            throw new ProtocolViolation("session " + session + " was not introduced");
+    private RouterSession remoteCaller(long session) {
+        RemoteCallerSession remoteCaller = remoteCallers.get(session);
+        if (remoteCaller == null) {
+            throw new ProtocolViolationException("unknown remote caller session " + session);
         }
-        return guest.session();
+        return remoteCaller.session();
     }
 
-    /** Who has made that call; null if nobody waits for its answer any more. */
-    private @Nullable RouterSession asked(Realm realm, long request) {
-        Envoy envoy = neighbour.outpost(realm).envoyAt(channel.index());
-        return envoy == null || !envoy.session().invocations().expectsAnswer(request)
+    /**
+     * Returns the proxy session that forwarded the call, or {@code null} if no response is
+     * expected.
+     */
+    private @Nullable RouterSession findAwaitingProxy(Realm realm, long request) {
+        PeerProxySession proxy = peerNode.remoteRealm(realm).proxyAt(channel.index());
+        return proxy == null || !proxy.session().invocations().expectsResponse(request)
                 ? null
-                : envoy.session();
+                : proxy.session();
     }
 
-    private void leave(long session) {
-        Guest guest = guests.remove(session);
-        if (guest != null) {
-            guest.session().release();
+    private void removeRemoteCaller(long session) {
+        RemoteCallerSession remoteCaller = remoteCallers.remove(session);
+        if (remoteCaller != null) {
+            remoteCaller.session().release();
         }
     }
 
-    /** The other node is gone, and its sessions with it. */
-    void end() {
-        guests.drain(guest -> guest.session().release());
+    /** Releases all remote caller sessions after the peer has disconnected. */
+    void close() {
+        remoteCallers.drain(remoteCaller -> remoteCaller.session().release());
     }
 }

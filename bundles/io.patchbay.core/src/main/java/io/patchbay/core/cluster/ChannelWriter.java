@@ -4,7 +4,7 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.LoopState;
 import io.patchbay.wamp.Message;
-import io.patchbay.wamp.Message.Carrier;
+import io.patchbay.wamp.Message.WithPayload;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.ByteSink;
@@ -18,74 +18,77 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Says things to the other node, each behind its {@link Word}. On the loop of the connection. */
+/**
+ * Encodes and sends frames to a peer, each of which starts with a {@link FrameType} byte. Confined
+ * to the connection's event loop.
+ */
 final class ChannelWriter {
-    /** What precedes a WAMP message: the word, serializer, realm and session. */
-    static final int HEAD = 1 + Short.BYTES + Integer.BYTES + Long.BYTES;
+    /** The size of the header before a WAMP message: frame type, serializer, realm and session. */
+    static final int HEADER_BYTES = 1 + Short.BYTES + Integer.BYTES + Long.BYTES;
 
-    /** What is told of a realm at a time, but for the last entry. */
-    private static final int PART_BYTES = 256 << 10;
+    /** Soft size limit of a route frame, which its last entry may exceed. */
+    private static final int ROUTE_FRAME_BYTES = 256 << 10;
 
     private final Connection connection;
-    private final LoopState state;
-    private final Names names;
+    private final LoopState loopState;
+    private final SymbolTable symbols;
     private final ByteSink sink = new ByteSink();
 
-    /** The serializers that the other node has. */
-    private Set<String> spoken = Set.of();
+    private Set<String> peerSerializers = Set.of();
 
-    /** For payloads that come in no serializer, or in one that the other node has not. */
-    private @Nullable Format common;
+    /** The format for payloads that are not encoded, or whose serializer the peer lacks. */
+    private @Nullable Format fallbackFormat;
 
-    ChannelWriter(Connection connection, LoopState state, Names names) {
+    ChannelWriter(Connection connection, LoopState loopState, SymbolTable symbols) {
         this.connection = connection;
-        this.state = state;
-        this.names = names;
+        this.loopState = loopState;
+        this.symbols = symbols;
     }
 
     /**
-     * @param serializers the names of those of this node
+     * @param serializers the local serializer names, separated by spaces
      */
-    void greet(String serializers) {
+    void sendInit(String serializers) {
         byte[] text = serializers.getBytes(StandardCharsets.UTF_8);
-        connection.send(new byte[] {Word.GREETING, Word.VERSION}, 2, text, 0, text.length);
+        connection.send(
+                new byte[] {FrameType.INIT, FrameType.PROTOCOL_VERSION}, 2, text, 0, text.length);
     }
 
     /**
-     * Nothing else may be said before.
+     * Sets the negotiated serializers. Must be called before sending any frame other than INIT.
      *
-     * @param serializers the names of those of the other node
-     * @param usual one of them
+     * @param serializers the peer's serializer names
+     * @param fallback a format that both nodes support
      */
-    void agree(Set<String> serializers, Format usual) {
-        spoken = serializers;
-        common = usual;
+    void setPeerSerializers(Set<String> serializers, Format fallback) {
+        peerSerializers = serializers;
+        fallbackFormat = fallback;
     }
 
     /**
-     * Sends a message of a session, or for one.
+     * Sends a WAMP message from or to a session.
      *
-     * @return whether the channel takes messages of that size
+     * @return {@code false} if the message exceeds the channel's size limit
      */
     boolean send(Uri realm, long session, Message message) {
-        return send(Word.MESSAGE, realm, session, message);
+        return send(FrameType.MESSAGE, realm, session, message);
     }
 
-    boolean send(int word, Uri realm, long session, Message message) {
+    boolean send(int frameType, Uri realm, long session, Message message) {
         Format format = format(message);
-        MessageCodec codec = state.codecs().of(format);
-        int serializer = number(format.name());
-        int place = number(realm.toString());
+        MessageCodec codec = loopState.codecs().of(format);
+        int serializer = symbolId(format.name());
+        int realmId = symbolId(realm.toString());
         codec.encode(message);
         Payload tail = codec.tail();
-        int length = HEAD + codec.headLength() + tail.length();
+        int length = HEADER_BYTES + codec.headLength() + tail.length();
         if (length > connection.maxMessageBytes()) {
             return false;
         }
         sink.reset();
-        sink.put(word);
+        sink.put(frameType);
         sink.putShort(serializer);
-        sink.putInt(place);
+        sink.putInt(realmId);
         sink.putLong(session);
         sink.put(codec.head(), 0, codec.headLength());
         connection.send(sink.array(), sink.length(), tail.bytes(), tail.offset(), tail.length());
@@ -93,70 +96,70 @@ final class ChannelWriter {
     }
 
     private Format format(Message message) {
-        Format format = message instanceof Carrier carrier ? carrier.payload().format() : null;
-        return format != null && spoken.contains(format.name())
+        Format format = message instanceof WithPayload carrier ? carrier.payload().format() : null;
+        return format != null && peerSerializers.contains(format.name())
                 ? format
-                : Objects.requireNonNull(common);
+                : Objects.requireNonNull(fallbackFormat);
     }
 
-    private int number(String name) {
-        int number = names.number(name);
-        if (number >= 0) {
-            return number;
+    private int symbolId(String name) {
+        int id = symbols.idOf(name);
+        if (id >= 0) {
+            return id;
         }
         byte[] text = name.getBytes(StandardCharsets.UTF_8);
-        connection.send(new byte[] {Word.NAME}, 1, text, 0, text.length);
-        return names.add(name);
+        connection.send(new byte[] {FrameType.SYMBOL}, 1, text, 0, text.length);
+        return symbols.addOutbound(name);
     }
 
-    private void begin(int word, Realm realm) {
-        int place = number(realm.uri().toString());
+    private void beginFrame(int frameType, Realm realm) {
+        int realmId = symbolId(realm.uri().toString());
         sink.reset();
-        sink.put(word);
-        sink.putInt(place);
+        sink.put(frameType);
+        sink.putInt(realmId);
     }
 
     private void flush() {
         connection.send(sink.array(), sink.length(), sink.array(), 0, 0);
     }
 
-    /** Says a word about a session, or about the realm if that is 0. */
-    void signal(int word, Realm realm, long session) {
-        begin(word, realm);
+    /** Sends a control frame for a session, or for the realm if the session ID is 0. */
+    void sendControl(int frameType, Realm realm, long session) {
+        beginFrame(frameType, realm);
         sink.putLong(session);
         flush();
     }
 
-    /** Tells how much there is in a realm of this node. */
-    void tell(Realm realm, Tally.Sum sum) {
-        begin(Word.TALLY, realm);
-        sink.putLong(sum.count());
-        sink.putLong(sum.digest());
+    /** Sends the digest of a realm's local routes. */
+    void sendRouteState(Realm realm, RouteDigest.Snapshot digest) {
+        beginFrame(FrameType.ROUTE_DIGEST, realm);
+        sink.putLong(digest.count());
+        sink.putLong(digest.digest());
         flush();
     }
 
-    /** Tells what there is in a realm of this node. */
-    void tell(Realm realm, List<Presence> presences) {
-        tell(Word.PRESENCE, realm, presences);
+    /** Sends local routes of a realm. */
+    void sendRouteState(Realm realm, List<RouteEntry> routes) {
+        sendRouteState(FrameType.ROUTE_UPDATE, realm, routes);
     }
 
-    void tell(int word, Realm realm, List<Presence> presences) {
-        begin(word, realm);
-        for (Presence presence : presences) {
-            if (sink.length() > PART_BYTES) {
+    void sendRouteState(int frameType, Realm realm, List<RouteEntry> routes) {
+        beginFrame(frameType, realm);
+        for (RouteEntry route : routes) {
+            if (sink.length() > ROUTE_FRAME_BYTES) {
                 flush();
-                begin(word, realm);
+                beginFrame(frameType, realm);
             }
-            PresenceFormat.write(presence, sink);
+            RouteEntryCodec.write(route, sink);
         }
         flush();
     }
 
-    /** Says that all was told that was asked for, so many times. */
-    void told(long asked) {
+    /** Sends SYNC_COMPLETE with the number of sync requests served so far. */
+    void sendSyncComplete(long completedRequests) {
         sink.reset();
-        sink.put(Word.TOLD);
-        sink.putLong(asked);
+        sink.put(FrameType.SYNC_COMPLETE);
+        sink.putLong(completedRequests);
         flush();
     }
 }

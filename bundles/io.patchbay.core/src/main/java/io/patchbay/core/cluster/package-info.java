@@ -1,6 +1,6 @@
 /**
- * The other nodes of the cluster, as realms see them: what they have, and calls and events to and
- * from them. Private to the core.
+ * Inter-node routing: routing table synchronization and the forwarding of calls and events.
+ * Internal to the core bundle.
  */
 @NullMarked
 package io.patchbay.core.cluster;

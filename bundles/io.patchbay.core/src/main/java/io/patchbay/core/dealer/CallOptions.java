@@ -6,26 +6,26 @@ import io.patchbay.core.dealer.balance.JumpConsistentHash;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.Size;
+import io.patchbay.core.session.SizeEstimator;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.Integral;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.IntegerCoercion;
+import io.patchbay.wamp.InvalidOptionException;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashMap;
 
 /**
- * What {@code CALL.Options} ask for, for all of a progressive call. Immutable.
+ * Parsed {@code CALL.Options}, which apply to all chunks of a progressive call. Immutable.
  *
- * @param progress whether more CALLs of the same request follow
- * @param receivesProgress whether the caller takes results in parts
- * @param disclosesMe whether the callee may know the caller
- * @param timeout in milliseconds; 0 for none, negative if nothing was said
- * @param isPartitioned whether the key chooses the callee, whatever the registration's policy
- * @param key {@code rkey}, or {@code _routing_key}
- * @param custom attributes that go to the callee as they are
- * @param size of these, in bytes
+ * @param progress whether more CALL messages with the same request ID follow
+ * @param receivesProgress whether the caller requested progressive results
+ * @param disclosesMe whether to disclose the caller to the callee
+ * @param timeout in milliseconds; 0 for none, negative if unspecified
+ * @param isPartitioned whether the key selects the callee regardless of the invocation policy
+ * @param key the {@code rkey} or {@code _routing_key} option
+ * @param custom attributes passed to the callee unchanged
+ * @param customBytes the estimated size of the custom attributes
  */
 record CallOptions(
         boolean progress,
@@ -35,25 +35,25 @@ record CallOptions(
         boolean isPartitioned,
         @Nullable String key,
         Dict custom,
-        int size) {
-    /** What a callee is told, and nodes tell each other; of no meaning where a client says it. */
+        int customBytes) {
+    /** An invocation detail and inter-node option. Ignored when sent by a client. */
     static final String TRUST_LEVEL = "trustlevel";
 
     static final CallOptions NONE =
             new CallOptions(false, false, false, -1, false, null, Dict.EMPTY, 0);
 
-    /** {@code runmode: "partition"}. */
-    static final Balancer PARTITIONS = new JumpConsistentHash();
+    /** The balancer for {@code runmode: "partition"}. */
+    static final Balancer PARTITION_BALANCER = new JumpConsistentHash();
 
     /**
-     * @throws InvalidOption if an option has a value that it cannot have
+     * @throws InvalidOptionException if an option has an invalid value
      */
     static CallOptions of(Dict options) {
         if (options.isEmpty()) {
             return NONE;
         }
         Dict custom = options.custom();
-        var read =
+        var parsed =
                 new CallOptions(
                         options.bool("progress", false),
                         options.bool("receive_progress", false),
@@ -62,30 +62,30 @@ record CallOptions(
                         isPartitioned(options),
                         key(options),
                         custom,
-                        custom.isEmpty() ? 0 : (int) Size.of(custom.asMap()));
-        if (read.isPartitioned) {
-            read.checkKey();
+                        custom.isEmpty() ? 0 : (int) SizeEstimator.of(custom.asMap()));
+        if (parsed.isPartitioned) {
+            parsed.checkKey();
         }
-        return read;
+        return parsed;
     }
 
-    /** What the call asks for that the callee cannot do, or null. */
-    @Nullable String beyond(RouterSession callee) {
-        if (progress && !callee.can(ClientRole.CALLEE, Feature.PROGRESSIVE_CALL_INVOCATIONS)) {
+    /** Returns the name of a required feature that the callee lacks, or {@code null}. */
+    @Nullable String unsupportedFeature(RouterSession callee) {
+        if (progress && !callee.supports(ClientRole.CALLEE, Feature.PROGRESSIVE_CALL_INVOCATIONS)) {
             return "progressive calls";
         }
         return Passthru.isUsed(custom)
-                        && !callee.can(ClientRole.CALLEE, Feature.PAYLOAD_PASSTHRU_MODE)
+                        && !callee.supports(ClientRole.CALLEE, Feature.PAYLOAD_PASSTHRU_MODE)
                 ? "payload passthru mode"
                 : null;
     }
 
     /**
-     * The options of the same call on another node.
+     * Builds the options for forwarding the call to another node.
      *
-     * @param receivesProgress whether the caller takes results in parts
-     * @param timeout in milliseconds, 0 if it has none
-     * @param trustLevel negative if the callee is not told
+     * @param receivesProgress whether the caller accepts progressive results
+     * @param timeout in milliseconds, or 0 for none
+     * @param trustLevel the caller's trust level, or negative to omit it
      */
     Dict forwarded(boolean receivesProgress, long timeout, int trustLevel) {
         if (this == NONE && timeout == 0 && trustLevel < 0) {
@@ -116,7 +116,7 @@ record CallOptions(
     private static long timeout(Dict options) {
         long timeout = options.integer("timeout", -1);
         if (timeout < 0 && options.has("timeout")) {
-            throw new InvalidOption("timeout", timeout, "milliseconds, or 0 for none");
+            throw new InvalidOptionException("timeout", timeout, "milliseconds, or 0 for none");
         }
         return timeout;
     }
@@ -124,7 +124,7 @@ record CallOptions(
     private static boolean isPartitioned(Dict options) {
         String mode = options.string("runmode");
         if (mode != null && !mode.equals("partition")) {
-            throw new InvalidOption("runmode", mode, "\"partition\"");
+            throw new InvalidOptionException("runmode", mode, "\"partition\"");
         }
         return mode != null;
     }
@@ -135,25 +135,25 @@ record CallOptions(
         if (key == null || key instanceof String) {
             return (String) key;
         }
-        Long number = Integral.of(key);
+        Long number = IntegerCoercion.toLong(key);
         if (number == null) {
-            throw new InvalidOption(name, key, "a string or an integer");
+            throw new InvalidOptionException(name, key, "a string or an integer");
         }
         return number.toString();
     }
 
     /**
-     * @throws InvalidOption if there is no key
+     * @throws InvalidOptionException if there is no key
      */
     void checkKey() {
         if (key == null) {
-            throw new InvalidOption("rkey", null, "a string or an integer that chooses the callee");
+            throw new InvalidOptionException("rkey", null, "a string or an integer routing key");
         }
     }
 
     /**
-     * The hash of the key, the same in every router. Without a key, which a call need not have that
-     * was made before its procedure asked for one, 0.
+     * Returns an FNV-1a based hash of the key, identical on all nodes. Returns 0 without a key,
+     * which can happen if the policy changed after the call was made.
      */
     long routingKey() {
         if (key == null) {

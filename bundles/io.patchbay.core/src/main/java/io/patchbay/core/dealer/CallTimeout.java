@@ -3,7 +3,7 @@ package io.patchbay.core.dealer;
 import io.patchbay.core.session.TimerWheel;
 import io.patchbay.wamp.WampError;
 
-/** The router's watch over one call. On the caller's loop. */
+/** The router-side timeout of one call. Confined to the caller's event loop. */
 final class CallTimeout extends TimerWheel.Deadline {
     private final PendingCall call;
     private final long millis;
@@ -12,24 +12,24 @@ final class CallTimeout extends TimerWheel.Deadline {
         this.call = call;
         this.millis = millis;
         call.caller.counters().timeoutsPending.increment();
-        wheel().set(this, millis);
+        wheel().schedule(this, millis);
     }
 
-    /** Watches the call from now on, if it has a timeout and is not watched. */
-    static void watch(PendingCall call, long millis) {
+    /** Starts the timer if the call has a timeout and no timer yet. */
+    static void start(PendingCall call, long millis) {
         if (millis > 0 && call.timeout == null) {
             call.timeout = new CallTimeout(call, millis);
         }
     }
 
     private TimerWheel wheel() {
-        return call.caller.state().deadlines();
+        return call.caller.loopState().deadlines();
     }
 
-    /** A part of the result has come: the time for the next begins. */
+    /** Restarts the timer after a progressive result. */
     void restart() {
         wheel().cancel(this);
-        wheel().set(this, millis);
+        wheel().schedule(this, millis);
     }
 
     void stop() {
@@ -38,8 +38,8 @@ final class CallTimeout extends TimerWheel.Deadline {
     }
 
     @Override
-    protected void reached() {
+    protected void expire() {
         call.caller.counters().callsTimedOut.increment();
-        Answers.giveUp(call, WampError.TIMEOUT, "no answer came within " + millis + " ms");
+        CallResponder.abort(call, WampError.TIMEOUT, "the call timed out after " + millis + " ms");
     }
 }

@@ -1,10 +1,10 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.api.realm.Feature;
-import io.patchbay.core.cluster.Moment;
+import io.patchbay.core.cluster.WallClock;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.FlowControlled;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.Sender;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Interrupt;
 import io.patchbay.wamp.Message.Invocation;
@@ -14,34 +14,35 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One session's part in a registration. Any thread. */
-public class Callee implements Choice {
+/** A session's membership in a registration. Thread-safe unless noted otherwise. */
+public class Callee implements CallTarget {
     private final Registration registration;
     private final RouterSession session;
     private final boolean disclosesCaller;
     private final boolean disclosesSession;
     private final boolean forwardsTimeout;
-    private final boolean declinesCalls;
+    private final boolean supportsReroute;
     private final @Nullable AtomicInteger load;
-    private long created = Moment.now();
+    private long registeredMicros = WallClock.nowMicros();
 
     /**
-     * @param options of its REGISTER
-     * @param weighed whether its load is counted
+     * @param options the options of the REGISTER message
+     * @param trackLoad whether to count in-flight calls
      */
     Callee(
             Registration registration,
             RouterSession session,
             RegisterOptions options,
-            boolean weighed) {
+            boolean trackLoad) {
         this.registration = registration;
         this.session = session;
         this.disclosesCaller = options.disclosesCaller();
         this.disclosesSession = options.disclosesSession();
         this.forwardsTimeout =
-                options.forwardsTimeout() && session.can(ClientRole.CALLEE, Feature.CALL_TIMEOUT);
-        this.declinesCalls = session.can(ClientRole.CALLEE, Feature.CALL_REROUTE);
-        this.load = weighed ? new AtomicInteger() : null;
+                options.forwardsTimeout()
+                        && session.supports(ClientRole.CALLEE, Feature.CALL_TIMEOUT);
+        this.supportsReroute = session.supports(ClientRole.CALLEE, Feature.CALL_REROUTE);
+        this.load = trackLoad ? new AtomicInteger() : null;
     }
 
     public Registration registration() {
@@ -52,86 +53,88 @@ public class Callee implements Choice {
         return session;
     }
 
-    /** Whether it wants to know who calls. */
+    /** Returns whether the callee requested caller disclosure. */
     boolean disclosesCaller() {
         return disclosesCaller;
     }
 
-    /** Whether it wants to know all about the sessions that call. */
+    /** Returns whether the callee requested the caller's full session details. */
     boolean disclosesSession() {
         return disclosesSession;
     }
 
-    /** Whether it watches over the timeout of its calls by itself. */
+    /** Returns whether the callee enforces call timeouts itself. */
     boolean forwardsTimeout() {
         return forwardsTimeout;
     }
 
-    /** When it registered, as {@link Moment}. */
-    long created() {
-        return created;
+    /** Returns the registration time from {@link WallClock}. */
+    long registeredMicros() {
+        return registeredMicros;
     }
 
-    /** It counts as one that registered then. Before anybody knows it. */
-    void predate(long moment) {
-        created = moment;
+    /** Overrides the registration time. Must be called before other threads can see this callee. */
+    void backdate(long micros) {
+        registeredMicros = micros;
     }
 
     /**
-     * Whether it may leave a call to another callee. Specification: Advanced Profile, "Call
-     * Re-Routing".
+     * Returns whether the callee may decline a call to have it rerouted.
+     *
+     * <p>Specification: Advanced Profile, "Call Re-Routing".
      */
-    boolean declinesCalls() {
-        return declinesCalls && session.home().offers(Feature.CALL_REROUTE);
+    boolean supportsReroute() {
+        return supportsReroute && session.joinedRealm().isEnabled(Feature.CALL_REROUTE);
     }
 
-    /** Whether it takes no more calls for now as it is busy with as many as it wants. */
+    /** Returns whether the callee has reached its concurrency limit. */
     boolean isBusy() {
         return false;
     }
 
-    /** Whether a call is likely to be taken. */
-    boolean takesCalls() {
-        return session.takesCalls();
+    /** Returns whether the callee is likely to accept a call. */
+    boolean acceptsCalls() {
+        return session.acceptsCalls();
     }
 
     @Override
-    public Callee towards(RouterSession caller) {
+    public Callee calleeFor(RouterSession caller) {
         return this;
     }
 
-    /** Who is slowed down if the caller does not keep up with its answers. */
-    Sender answering(RouterSession caller) {
+    /** Returns the target of back-pressure when the caller reads results too slowly. */
+    FlowControlled resultFlowControl(RouterSession caller) {
         return session;
     }
 
-    /** A call could not be taken. On the session's loop. */
-    void refused() {}
+    /** Records that a call could not be delivered. Runs on the callee's event loop. */
+    void onCallRejected() {}
 
-    /** Whether its session still has this registration. On the session's loop. */
-    boolean isHeld() {
+    /** Returns whether the session still has this registration. Runs on the callee's event loop. */
+    boolean isRegistered() {
         return session.registrations().get(registration.id()) == this;
     }
 
     /**
-     * What it is told about a call, but for {@code progress}. Caller's loop.
+     * Builds the {@code INVOCATION.Details}, except for {@code progress}. Runs on the caller's
+     * event loop.
      *
-     * @param timeout of the call in milliseconds, 0 if it has none
+     * @param timeout the call timeout in milliseconds, or 0 for none
      */
     Dict details(PendingCall call, long timeout) {
         return InvocationDetails.of(call, timeout);
     }
 
     /**
-     * Sends it a call, or more of one. On the session's loop.
+     * Sends an INVOCATION for a call or a further chunk of it. Runs on the callee's event loop.
      *
-     * @return whether it takes messages of that size
+     * @return {@code false} if the message exceeds the callee's size limit
      */
     boolean send(PendingCall call, long invocation, Dict details, Payload payload) {
         return session.send(new Invocation(invocation, registration.id(), details, payload));
     }
 
-    /** Tells it that the answer to a call is not wanted. On the session's loop. */
+    /** Sends INTERRUPT. Runs on the callee's event loop. */
     void interrupt(PendingCall call, Dict options) {
         session.send(new Interrupt(call.invocation, options));
     }
@@ -141,29 +144,29 @@ public class Callee implements Choice {
         return load == null ? 0 : load.get();
     }
 
-    /** A call is on its way here, and counts until it has {@link #ended}. */
-    void began() {
+    /** Counts a call as in flight until {@link #onCallEnded} is called. */
+    void onCallStarted() {
         if (load != null) {
             load.incrementAndGet();
         }
     }
 
-    /** Whether it matters how many calls it is busy with. */
-    boolean isCounted() {
+    /** Returns whether in-flight calls are counted. */
+    boolean tracksLoad() {
         return load != null;
     }
 
     /**
-     * Whether it is rid of a call that is canceled that way, and not only its caller: who has not
-     * heard that an answer is unwanted is still busy with it.
+     * Returns whether canceling in this mode frees the callee immediately. A callee that receives
+     * no INTERRUPT is still working on the call.
      */
     final boolean isFreedBy(CancelMode mode) {
-        return !isCounted()
+        return !tracksLoad()
                 || (mode != CancelMode.SKIP
-                        && session.can(ClientRole.CALLEE, Feature.CALL_CANCELING));
+                        && session.supports(ClientRole.CALLEE, Feature.CALL_CANCELING));
     }
 
-    void ended() {
+    void onCallEnded() {
         if (load != null) {
             load.decrementAndGet();
         }

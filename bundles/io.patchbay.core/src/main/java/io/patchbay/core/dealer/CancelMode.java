@@ -1,15 +1,19 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 
-/** {@code CANCEL.Options.mode}. Specification: Advanced Profile, "Call Canceling". */
+/**
+ * The values of {@code CANCEL.Options.mode}.
+ *
+ * <p>Specification: Advanced Profile, "Call Canceling".
+ */
 enum CancelMode {
-    /** The caller gets its ERROR at once, the callee hears nothing. */
+    /** The caller receives ERROR immediately; the callee is not interrupted. */
     SKIP("skip"),
-    /** The callee is interrupted and the caller gets what the callee answers. */
+    /** The callee is interrupted and its response is forwarded to the caller. */
     KILL("kill"),
-    /** The callee is interrupted and the caller gets its ERROR at once. */
+    /** The callee is interrupted and the caller receives ERROR immediately. */
     KILL_NO_WAIT("killnowait");
 
     private final String wireName;
@@ -29,6 +33,6 @@ enum CancelMode {
                 return candidate;
             }
         }
-        throw new InvalidOption("mode", mode, "\"skip\", \"kill\" or \"killnowait\"");
+        throw new InvalidOptionException("mode", mode, "\"skip\", \"kill\" or \"killnowait\"");
     }
 }

@@ -4,15 +4,15 @@ import io.patchbay.api.access.Action;
 import io.patchbay.api.access.Decision;
 import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.realm.Feature;
-import io.patchbay.core.cluster.Outpost;
-import io.patchbay.core.cluster.Presence;
+import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.cluster.RouteEntry;
 import io.patchbay.core.registry.Registry;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
-import io.patchbay.core.session.Request;
+import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Call;
@@ -23,21 +23,22 @@ import io.patchbay.wamp.Message.Unregister;
 import io.patchbay.wamp.Message.Yield;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.ProtocolViolation;
+import io.patchbay.wamp.codec.ProtocolViolationException;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dealer of one realm. Does no I/O and holds no thread: each method runs on the loop of the
- * session that it is given and crosses to the loop of the other side by itself. Specification:
- * Basic Profile, "Remote Procedure Calls"; Advanced Profile, "Advanced RPC".
+ * The WAMP dealer of one realm. It performs no I/O and owns no thread: each method runs on the
+ * event loop of the session passed to it and hands off to the other session's event loop as needed.
+ *
+ * <p>Specification: Basic Profile, "Remote Procedure Calls"; Advanced Profile, "Advanced RPC".
  */
 public final class Dealer {
-    /** The option by which nodes tell each other under which pattern a call was routed. */
+    /** Inter-node option that carries the registration pattern matched by a forwarded call. */
     static final String PATTERN = "pattern";
 
     private static final Dict PROGRESS = Dict.of("progress", true);
-    private static final String ENDING = "the router is shutting down";
+    private static final String SHUTTING_DOWN = "the router is shutting down";
 
     private final Registry<Registration> registry;
     private final Registrations registrations;
@@ -63,42 +64,44 @@ public final class Dealer {
         registrations.unregister(session, message);
     }
 
-    /** What a call of the procedure goes to, or null. Any thread. */
+    /** Returns the best matching registration for a procedure, or {@code null}. Thread-safe. */
     public @Nullable Registration find(Uri procedure) {
         return registrations.find(procedure);
     }
 
     /**
-     * Takes a registration from a session, which is told if it understands that. On the session's
-     * loop. Specification: Advanced Profile, "Registration Revocation".
+     * Revokes a session's registration and notifies the client if it supports revocation. Runs on
+     * the session's event loop.
      *
-     * @param reason what it is told, or null
-     * @return whether the session held it
+     * <p>Specification: Advanced Profile, "Registration Revocation".
+     *
+     * @param reason the reason sent to the client, or {@code null}
+     * @return whether the session had the registration
      */
     public boolean revoke(RouterSession session, long registration, @Nullable String reason) {
         return registrations.revoke(session, registration, reason);
     }
 
-    /** A CALL with a request id of its own. */
+    /** Handles a CALL with a new request ID. */
     public void call(RouterSession caller, Call message) {
-        var request = Request.of(caller, message);
-        if (!request.isValid(message.procedure())
-                || !request.isAllowed(Action.CALL, message.procedure())
-                || !hasRoom(caller, request)) {
+        var validator = RequestValidator.of(caller, message);
+        if (!validator.isValid(message.procedure())
+                || !validator.isAllowed(Action.CALL, message.procedure())
+                || !checkCapacity(caller, validator)) {
             return;
         }
         CallOptions options = CallOptions.of(message.options());
-        if (mayAsk(caller, message, options, request)
-                && hasRoom(caller, options, request)
-                && !caller.home().meta().answer(caller, request, message)) {
+        if (checkOptions(caller, message, options, validator)
+                && checkCapacity(caller, options, validator)
+                && !caller.joinedRealm().meta().tryHandle(caller, validator, message)) {
             Registration registration = registrations.find(message.procedure());
-            Callee callee = registration == null ? null : registration.pick(caller, options);
+            Callee callee = registration == null ? null : registration.select(caller, options);
             if (callee == null) {
-                request.refuse(
+                validator.reject(
                         WampError.NO_SUCH_PROCEDURE,
                         "no procedure '" + message.procedure() + "' is registered");
             } else {
-                route(caller, message, options, callee, request);
+                route(caller, message, options, callee, validator);
             }
         }
     }
@@ -108,56 +111,64 @@ public final class Dealer {
             Call message,
             CallOptions options,
             Callee chosen,
-            Request request) {
-        Callee callee = chosen.registration().able(chosen, caller, options);
+            RequestValidator validator) {
+        Callee callee = chosen.registration().selectCapable(chosen, caller, options);
         if (callee == null) {
-            request.refuse(
+            validator.reject(
                     WampError.FEATURE_NOT_SUPPORTED,
-                    "the callee does not take " + options.beyond(chosen.session()));
+                    "the callee does not support " + options.unsupportedFeature(chosen.session()));
         } else {
             var call = new PendingCall(caller, message, options, callee);
             caller.calls().open(call);
             caller.counters().callsOpened.increment();
-            Routing.begin(call, message.payload());
+            CallScheduler.schedule(call, message.payload());
         }
     }
 
-    private static boolean hasRoom(RouterSession caller, Request request) {
+    private static boolean checkCapacity(RouterSession caller, RequestValidator validator) {
         if (caller.isDraining()) {
-            return request.refuse(WampError.UNAVAILABLE, ENDING);
+            return validator.reject(WampError.UNAVAILABLE, SHUTTING_DOWN);
         }
-        return caller.calls().size() < caller.limits().pendingCalls()
-                || request.refuse(
+        return caller.calls().size() < caller.limits().maxPendingCalls()
+                || validator.reject(
                         WampError.UNAVAILABLE,
-                        caller.calls().size() + " calls of this session wait for their answer");
+                        "pending call limit reached: this session has "
+                                + caller.calls().size()
+                                + " pending calls");
     }
 
-    private static boolean hasRoom(RouterSession caller, CallOptions options, Request request) {
-        long held = caller.calls().optionsBytes();
-        return options.size() == 0
-                || held <= caller.limits().outboundBytes()
-                || request.refuse(
+    private static boolean checkCapacity(
+            RouterSession caller, CallOptions options, RequestValidator validator) {
+        long pendingBytes = caller.calls().optionsBytes();
+        return options.customBytes() == 0
+                || pendingBytes <= caller.limits().outboundBytes()
+                || validator.reject(
                         WampError.UNAVAILABLE,
-                        "the options of calls of this session that wait take " + held + " bytes");
+                        "size limit exceeded: the options of this session's pending calls use "
+                                + pendingBytes
+                                + " bytes");
     }
 
-    private static boolean mayAsk(
-            RouterSession caller, Call message, CallOptions options, Request request) {
+    private static boolean checkOptions(
+            RouterSession caller, Call message, CallOptions options, RequestValidator validator) {
         if (options.progress()
-                && !caller.can(ClientRole.CALLER, Feature.PROGRESSIVE_CALL_INVOCATIONS)) {
-            throw new ProtocolViolation(
-                    "received a progressive CALL, which was not announced on both sides");
+                && !caller.supports(ClientRole.CALLER, Feature.PROGRESSIVE_CALL_INVOCATIONS)) {
+            throw new ProtocolViolationException(
+                    "received a progressive CALL, but the feature was not announced by"
+                            + " both client and router");
         }
         Passthru.check(caller, ClientRole.CALLER, options.custom(), message.payload());
-        return !options.disclosesMe() || mayDisclose(caller, message.procedure(), request);
+        return !options.disclosesMe() || mayDisclose(caller, message.procedure(), validator);
     }
 
-    private static boolean mayDisclose(RouterSession caller, Uri procedure, Request request) {
-        return caller.home().callerDisclosure() == Disclosure.NEVER
-                ? request.refuse(
+    private static boolean mayDisclose(
+            RouterSession caller, Uri procedure, RequestValidator validator) {
+        return caller.joinedRealm().callerDisclosure() == Disclosure.NEVER
+                ? validator.reject(
                         WampError.DISCLOSE_ME_DISALLOWED,
-                        "option 'disclose_me' is true, this realm does not disclose callers")
-                : request.isAllowed(
+                        "option 'disclose_me' is not allowed: caller disclosure is"
+                                + " disabled in this realm")
+                : validator.isAllowed(
                         Action.DISCLOSE_CALLER,
                         procedure,
                         MatchPolicy.EXACT,
@@ -165,92 +176,113 @@ public final class Dealer {
     }
 
     /**
-     * A call that another node has sent here, or more of one. It has seen to it that the caller may
-     * make it. On the channel's loop.
+     * Handles a call, or a further chunk of one, that another node has authorized and forwarded.
+     * Runs on the channel's event loop.
      */
-    public void receive(RouterSession guest, Call message) {
-        PendingCall pending = guest.calls().get(message.request());
+    public void receive(RouterSession remoteCaller, Call message) {
+        PendingCall pending = remoteCaller.calls().get(message.request());
         if (pending != null) {
-            proceed(pending, message);
-        } else if (guest.calls().begin(message.request())) {
-            if (guest.isDraining()) {
-                Answers.giveBack(
-                        guest, message.request(), message.payload(), WampError.UNAVAILABLE, ENDING);
+            continueCall(pending, message);
+        } else if (remoteCaller.calls().recordRequestId(message.request())) {
+            if (remoteCaller.isDraining()) {
+                CallResponder.returnToOrigin(
+                        remoteCaller,
+                        message.request(),
+                        message.payload(),
+                        WampError.UNAVAILABLE,
+                        SHUTTING_DOWN);
                 return;
             }
             CallOptions options = CallOptions.of(message.options());
-            Registration registration = chosen(message);
-            Callee callee = registration == null ? null : registration.pickHere(guest, options);
+            Registration registration = findForwardedRegistration(message);
+            Callee callee =
+                    registration == null ? null : registration.selectLocal(remoteCaller, options);
             if (callee == null) {
-                Answers.giveBack(
-                        guest,
+                CallResponder.returnToOrigin(
+                        remoteCaller,
                         message.request(),
                         message.payload(),
                         WampError.NO_SUCH_PROCEDURE,
-                        Routing.GONE);
+                        CallScheduler.CALLEE_LEFT);
             } else {
-                route(guest, message, options, callee, Request.of(guest, message));
+                route(
+                        remoteCaller,
+                        message,
+                        options,
+                        callee,
+                        RequestValidator.of(remoteCaller, message));
             }
         }
     }
 
-    /** A call that another node could not bring to any of its callees. On the channel's loop. */
-    public void takeBack(RouterSession envoy, Message.Invocation message) {
-        PendingCall call = envoy.invocations().answered(message.request());
+    /**
+     * Reroutes a call that another node returned as undeliverable. Runs on the channel's event
+     * loop.
+     */
+    public void onCallReturned(RouterSession proxy, Message.Invocation message) {
+        PendingCall call = proxy.invocations().complete(message.request());
         if (call != null) {
-            boolean stays = call.caller.state() == envoy.state();
+            boolean isSameLoop = call.caller.loopState() == proxy.loopState();
             Dict reason = message.details();
-            Delivery.handBack(
+            InvocationDispatcher.returnForRerouting(
                     call,
                     call.callee,
-                    stays ? message.payload() : message.payload().kept(),
+                    isSameLoop ? message.payload() : message.payload().detach(),
                     Uri.of(reason.string("error", "")),
                     reason.string("message", ""));
         }
     }
 
-    /** What the other node has chosen; there may be what suits better, of which it cannot know. */
-    private @Nullable Registration chosen(Call message) {
+    /**
+     * Returns the registration selected by the forwarding node, even if there is a better local
+     * match that it has not yet seen.
+     */
+    private @Nullable Registration findForwardedRegistration(Call message) {
         String pattern = message.options().string(PATTERN);
         return pattern == null
                 ? registry.find(MatchPolicy.EXACT, message.procedure())
                 : registry.find(MatchPolicy.of(message.options()), Uri.of(pattern));
     }
 
-    /** The answer to a call that another node has sent here is not wanted, or not now. */
-    public void receive(RouterSession guest, Cancel message) {
-        PendingCall call = guest.calls().get(message.request());
+    /** Cancels a call forwarded by another node. */
+    public void receive(RouterSession remoteCaller, Cancel message) {
+        PendingCall call = remoteCaller.calls().get(message.request());
         if (call != null) {
             String reason = message.options().string("reason", WampError.CANCELED.toString());
             cancel(call, CancelMode.of(message.options()), Uri.of(reason));
         }
     }
 
-    /** Takes over what another node says that it has, if there is room for it. Any thread. */
-    public boolean learn(Outpost outpost, Presence heard) {
-        return registrations.learn(outpost, heard);
+    /**
+     * Applies a registration route advertised by another node. Thread-safe.
+     *
+     * @return {@code false} if the route exceeds the registry's limits
+     */
+    public boolean applyRouteUpdate(RemoteRealm remoteRealm, RouteEntry route) {
+        return registrations.applyRouteUpdate(remoteRealm, route);
     }
 
-    /** Another node has gone: it has nothing of this any more. Any thread. */
-    public void forget(Outpost outpost, Registration registration) {
-        if (registration.isOn(outpost)) {
-            registrations.learn(outpost, registration.absence());
+    /** Removes a disconnected node from the registration. Thread-safe. */
+    public void removeRoute(RemoteRealm remoteRealm, Registration registration) {
+        if (registration.hasRouteTo(remoteRealm)) {
+            registrations.applyRouteUpdate(remoteRealm, registration.withdrawnRoute());
         }
     }
 
     /**
-     * A CALL with the request id of one that is pending, which it continues. Specification:
-     * Advanced Profile, "Progressive Call Invocations".
+     * Handles a CALL that continues a pending progressive call.
+     *
+     * <p>Specification: Advanced Profile, "Progressive Call Invocations".
      */
-    public void proceed(PendingCall call, Call message) {
+    public void continueCall(PendingCall call, Call message) {
         if (!call.expectsMore || !call.procedure.equals(message.procedure())) {
-            throw new ProtocolViolation("request id " + message.request() + " is in use");
+            throw new ProtocolViolationException("request id " + message.request() + " is in use");
         }
         try {
             call.expectsMore = isProgress(message.options());
-            Delivery.proceed(call, call.expectsMore, message.payload());
-        } catch (InvalidOption e) {
-            Answers.giveUp(call, WampError.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+            InvocationDispatcher.continueCall(call, call.expectsMore, message.payload());
+        } catch (InvalidOptionException e) {
+            CallResponder.abort(call, WampError.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
         }
     }
 
@@ -261,17 +293,17 @@ public final class Dealer {
     public void yield(RouterSession callee, Yield message) {
         Dict details = message.options().custom();
         if (Passthru.check(callee, ClientRole.CALLEE, details, message.payload())
-                && !reachesCaller(callee, message)) {
+                && !checkCallerSupportsPassthru(callee, message)) {
             return;
         }
         if (isProgress(message.options())) {
             progress(callee, message, details);
             return;
         }
-        PendingCall call = callee.invocations().answered(message.request());
+        PendingCall call = callee.invocations().complete(message.request());
         if (call != null) {
-            call.callee.ended();
-            Delivery.answer(
+            call.callee.onCallEnded();
+            InvocationDispatcher.respond(
                     call,
                     callee,
                     message.payload(),
@@ -279,46 +311,52 @@ public final class Dealer {
         }
     }
 
-    /** Whether the caller takes payload that only it understands; otherwise its call fails. */
-    private static boolean reachesCaller(RouterSession callee, Yield message) {
-        PendingCall call = callee.invocations().continued(message.request());
-        if (call == null || call.caller.can(ClientRole.CALLER, Feature.PAYLOAD_PASSTHRU_MODE)) {
+    /**
+     * Fails the call and returns {@code false} if the caller does not support payload passthru
+     * mode.
+     */
+    private static boolean checkCallerSupportsPassthru(RouterSession callee, Yield message) {
+        PendingCall call = callee.invocations().findForProgress(message.request());
+        if (call == null
+                || call.caller.supports(ClientRole.CALLER, Feature.PAYLOAD_PASSTHRU_MODE)) {
             return true;
         }
-        String text = "the caller does not take payload passthru mode";
-        Request.of(callee, message).refuse(WampError.FEATURE_NOT_SUPPORTED, text);
-        Delivery.drop(call, call.callee, WampError.FEATURE_NOT_SUPPORTED, text);
+        String text = "the caller does not support payload passthru mode";
+        RequestValidator.of(callee, message).reject(WampError.FEATURE_NOT_SUPPORTED, text);
+        InvocationDispatcher.failWithoutInterrupt(
+                call, call.callee, WampError.FEATURE_NOT_SUPPORTED, text);
         return false;
     }
 
     private static void progress(RouterSession callee, Yield message, Dict custom) {
-        PendingCall call = callee.invocations().continued(message.request());
+        PendingCall call = callee.invocations().findForProgress(message.request());
         if (call == null) {
-            return; // nobody waits for it any more
+            return; // the call has already ended
         }
         if (call.receivesProgress) {
             Dict details = custom.isEmpty() ? PROGRESS : custom.with("progress", true);
-            Delivery.progress(call, callee, details, message.payload());
+            InvocationDispatcher.progress(call, callee, details, message.payload());
         } else {
             callee.counters().resultsDropped.increment();
         }
     }
 
-    /** An ERROR of a callee in answer to an invocation. */
+    /** Handles a callee's ERROR response to an invocation. */
     public void fail(RouterSession callee, Message.Error message) {
         if (message.requestType() != Message.INVOCATION) {
-            throw new ProtocolViolation("received ERROR for request type " + message.requestType());
+            throw new ProtocolViolationException(
+                    "received ERROR for request type " + message.requestType());
         }
-        PendingCall call = callee.invocations().answered(message.request());
+        PendingCall call = callee.invocations().complete(message.request());
         if (call == null) {
             return;
         }
-        call.callee.ended();
-        if (message.error().equals(WampError.UNAVAILABLE) && call.callee.declinesCalls()) {
-            Callee unwilling = call.callee;
-            call.caller.state().run(callee, 0, () -> Routing.decline(call, unwilling));
-        } else if (message.error().isValid(callee.home().uriRule())) {
-            Delivery.answer(
+        call.callee.onCallEnded();
+        if (message.error().equals(WampError.UNAVAILABLE) && call.callee.supportsReroute()) {
+            Callee decliner = call.callee;
+            call.caller.loopState().run(callee, 0, () -> CallScheduler.decline(call, decliner));
+        } else if (message.error().isValid(callee.joinedRealm().uriRule())) {
+            InvocationDispatcher.respond(
                     call,
                     callee,
                     message.payload(),
@@ -330,7 +368,7 @@ public final class Dealer {
                                     message.error(),
                                     payload));
         } else {
-            Delivery.fail(
+            InvocationDispatcher.fail(
                     call,
                     call.callee,
                     WampError.INVALID_URI,
@@ -342,48 +380,51 @@ public final class Dealer {
         CancelMode mode = CancelMode.of(message.options());
         PendingCall call = caller.calls().get(message.request());
         if (call == null) {
-            return; // it has been answered in the meantime
+            return; // the call has already completed
         }
         if (caller.authorize(Action.CANCEL, call.procedure, MatchPolicy.EXACT) != Decision.ALLOW) {
-            caller.counters().refused(WampError.NOT_AUTHORIZED); // no answer is specified for that
+            caller.counters().rejected(WampError.NOT_AUTHORIZED); // CANCEL has no error response
             return;
         }
         cancel(call, mode, WampError.CANCELED);
     }
 
     private static void cancel(PendingCall call, CancelMode mode, Uri reason) {
-        if (call.waiting != null) {
-            Answers.cancel(call);
+        if (call.queue != null) {
+            CallResponder.cancel(call);
             return;
         }
         boolean isInterruptible =
-                call.callee.session().can(ClientRole.CALLEE, Feature.CALL_CANCELING);
-        CancelMode possible = isInterruptible ? mode : CancelMode.SKIP;
-        if (possible != CancelMode.KILL) {
-            Answers.cancel(call);
+                call.callee.session().supports(ClientRole.CALLEE, Feature.CALL_CANCELING);
+        CancelMode effectiveMode = isInterruptible ? mode : CancelMode.SKIP;
+        if (effectiveMode != CancelMode.KILL) {
+            CallResponder.cancel(call);
         }
-        Delivery.cancel(call, possible, reason);
+        InvocationDispatcher.cancel(call, effectiveMode, reason);
     }
 
-    /** Ends a session's part in a registration that it has already forgotten. */
+    /**
+     * Removes a callee from its registration. It must already have been removed from its session.
+     */
     public void leave(Callee callee) {
         registrations.leave(callee);
     }
 
-    /** The session has ended, and its calls and invocations with it. */
+    /** Fails the invocations and cancels the calls of a session that has ended. */
     public void leave(RouterSession session) {
         session.invocations()
-                .end(
+                .drain(
                         call -> {
-                            call.callee.ended();
-                            Delivery.fail(
+                            call.callee.onCallEnded();
+                            InvocationDispatcher.fail(
                                     call, call.callee, WampError.CANCELLED, "the callee has left");
                         });
         session.calls()
                 .drain(
                         call -> {
-                            Answers.forget(call);
-                            Delivery.cancel(call, CancelMode.KILL_NO_WAIT, WampError.CANCELED);
+                            CallResponder.cleanUp(call);
+                            InvocationDispatcher.cancel(
+                                    call, CancelMode.KILL_NO_WAIT, WampError.CANCELED);
                         });
     }
 }

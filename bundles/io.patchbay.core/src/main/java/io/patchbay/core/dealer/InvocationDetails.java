@@ -10,31 +10,31 @@ import io.patchbay.wamp.MatchPolicy;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Makes {@code INVOCATION.Details}; for most calls there are none. */
+/** Builds {@code INVOCATION.Details}, which are empty for most calls. */
 final class InvocationDetails {
     private static final String SESSION_INFO = "_session_info";
 
     private InvocationDetails() {}
 
     /**
-     * All but {@code progress}. Caller's loop.
+     * Builds all details except {@code progress}. Runs on the caller's event loop.
      *
-     * @param timeout of the call in milliseconds, 0 if it has none
+     * @param timeout the call timeout in milliseconds, or 0 for none
      */
     static Dict of(PendingCall call, long timeout) {
         CallOptions options = call.options;
         Callee callee = call.callee;
         boolean isPattern = callee.registration().match() != MatchPolicy.EXACT;
         boolean isDisclosed = isDisclosed(call);
-        boolean isSessionTold =
+        boolean includesSessionInfo =
                 callee.disclosesSession()
-                        && call.caller.home().callerDisclosure() != Disclosure.NEVER;
-        boolean isForwarded = timeout > 0 && callee.forwardsTimeout();
+                        && call.caller.joinedRealm().callerDisclosure() != Disclosure.NEVER;
+        boolean forwardsTimeout = timeout > 0 && callee.forwardsTimeout();
         if (options == CallOptions.NONE
                 && !isPattern
                 && !isDisclosed
-                && !isSessionTold
-                && !isForwarded
+                && !includesSessionInfo
+                && !forwardsTimeout
                 && call.trustLevel < 0) {
             return Dict.EMPTY;
         }
@@ -45,15 +45,15 @@ final class InvocationDetails {
         if (isDisclosed) {
             disclose(call.caller, details);
         }
-        if (isSessionTold) {
+        if (includesSessionInfo) {
             details.put(SESSION_INFO, SessionDetails.of(call.caller));
         } else {
-            details.remove(SESSION_INFO); // nobody but the router tells that
+            details.remove(SESSION_INFO); // prevents spoofing by the caller
         }
         if (call.receivesProgress) {
             details.put("receive_progress", true);
         }
-        if (isForwarded) {
+        if (forwardsTimeout) {
             details.put("timeout", timeout);
         }
         if (call.trustLevel >= 0) {
@@ -62,9 +62,12 @@ final class InvocationDetails {
         return Dict.of(details);
     }
 
-    /** The router itself learns who calls wherever it asks. */
+    /**
+     * Returns whether to disclose the caller. Trusted callees can request disclosure even if the
+     * realm forbids it.
+     */
     private static boolean isDisclosed(PendingCall call) {
-        return switch (call.caller.home().callerDisclosure()) {
+        return switch (call.caller.joinedRealm().callerDisclosure()) {
             case ALWAYS -> true;
             case NEVER -> call.callee.disclosesCaller() && call.callee.session().isTrusted();
             case ON_REQUEST -> call.options.disclosesMe() || call.callee.disclosesCaller();

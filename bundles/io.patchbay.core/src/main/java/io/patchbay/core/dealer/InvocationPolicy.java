@@ -1,15 +1,15 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.core.dealer.balance.Balancer;
-import io.patchbay.core.dealer.balance.First;
+import io.patchbay.core.dealer.balance.FirstBalancer;
 import io.patchbay.core.dealer.balance.JumpConsistentHash;
-import io.patchbay.core.dealer.balance.Last;
+import io.patchbay.core.dealer.balance.LastBalancer;
 import io.patchbay.core.dealer.balance.LeastLoaded;
-import io.patchbay.core.dealer.balance.Random;
+import io.patchbay.core.dealer.balance.RandomBalancer;
 import io.patchbay.core.dealer.balance.RoundRobin;
 import io.patchbay.core.dealer.balance.SampledLeastLoaded;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 
 import java.util.Arrays;
 import java.util.Locale;
@@ -17,15 +17,17 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * {@code REGISTER.Options.invoke}: who of several callees takes a call. Specification: Advanced
- * Profile, "Shared Registration"; those after {@link #ROUNDROBIN} are additions to it.
+ * The values of {@code REGISTER.Options.invoke}, which determine how a callee is selected. The
+ * policies after {@link #ROUNDROBIN} are extensions.
+ *
+ * <p>Specification: Advanced Profile, "Shared Registration".
  */
 public enum InvocationPolicy {
-    /** There is one callee and never another. */
-    SINGLE(new First()),
-    FIRST(new First()),
-    LAST(new Last()),
-    RANDOM(new Random()),
+    /** Allows only one callee. */
+    SINGLE(new FirstBalancer()),
+    FIRST(new FirstBalancer()),
+    LAST(new LastBalancer()),
+    RANDOM(new RandomBalancer()),
     ROUNDROBIN(RoundRobin::new),
     LOAD(LeastLoaded::new),
     QUEUE_LEAST_LOADED(LeastLoaded::new),
@@ -37,30 +39,30 @@ public enum InvocationPolicy {
                     .map(policy -> '"' + policy.wireName() + '"')
                     .collect(Collectors.joining(", "));
 
-    private final Supplier<Balancing> balancing;
+    private final Supplier<BalancerState> balancerState;
 
-    /** One that remembers nothing is shared by all registrations. */
+    /** Creates a policy whose stateless balancer is shared by all registrations. */
     InvocationPolicy(Balancer shared) {
-        var balancing = new Balancing(this, shared, shared);
-        this.balancing = () -> balancing;
+        var balancerState = new BalancerState(this, shared, shared);
+        this.balancerState = () -> balancerState;
     }
 
     InvocationPolicy(Supplier<Balancer> balancer) {
-        this.balancing = () -> new Balancing(this, balancer.get(), balancer.get());
+        this.balancerState = () -> new BalancerState(this, balancer.get(), balancer.get());
     }
 
-    /** The value as it stands in options. */
+    /** Returns the value of the {@code invoke} option. */
     public String wireName() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The policy at work for one registration. */
-    Balancing balancing() {
-        return balancing.get();
+    /** Returns the balancers for one registration. */
+    BalancerState balancerState() {
+        return balancerState.get();
     }
 
-    /** Whether any callee will do, so that those nearby may be preferred. */
-    boolean isIndifferent() {
+    /** Returns whether callees are interchangeable, so that local ones may be preferred. */
+    boolean allowsAnyCallee() {
         return switch (this) {
             case SINGLE, FIRST, LAST, JUMP_CONSISTENT_HASH -> false;
             case RANDOM, ROUNDROBIN, LOAD, QUEUE_LEAST_LOADED, QUEUE_LEAST_LOADED_SAMPLE -> true;
@@ -77,6 +79,6 @@ public enum InvocationPolicy {
                 return policy;
             }
         }
-        throw new InvalidOption("invoke", invoke, "one of " + NAMES);
+        throw new InvalidOptionException("invoke", invoke, "one of " + NAMES);
     }
 }

@@ -4,79 +4,81 @@ import io.patchbay.core.session.RouterSession;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A callee that takes only so many calls at a time. Any thread. */
+/** A callee with a concurrency limit. Thread-safe. */
 final class LimitedCallee extends Callee {
-    private final WaitingCalls waiting;
-    private final int most;
-    private final AtomicInteger calls = new AtomicInteger();
-    private volatile boolean isGone;
+    private final CallQueue queue;
+    private final int maxConcurrency;
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private volatile boolean hasLeft;
 
     /**
-     * @param waiting for those whom this is about
+     * @param queue the call queue shared by the registration's limited callees
      */
     LimitedCallee(
             Registration registration,
             RouterSession session,
             RegisterOptions options,
-            WaitingCalls waiting) {
+            CallQueue queue) {
         super(registration, session, options, false);
-        this.waiting = waiting;
-        this.most = options.concurrency();
+        this.queue = queue;
+        this.maxConcurrency = options.concurrency();
     }
 
-    WaitingCalls waiting() {
-        return waiting;
+    CallQueue queue() {
+        return queue;
     }
 
-    /** It has left its registration, and gets no more calls. */
+    /** Marks the callee as unregistered so that it receives no more queued calls. */
     void leave() {
-        isGone = true;
+        hasLeft = true;
     }
 
-    boolean isGone() {
-        return isGone;
+    boolean hasLeft() {
+        return hasLeft;
     }
 
     @Override
     public int load() {
-        return calls.get();
+        return inFlight.get();
     }
 
     @Override
     boolean isBusy() {
-        return calls.get() >= most;
+        return inFlight.get() >= maxConcurrency;
     }
 
     @Override
-    boolean takesCalls() {
-        return super.takesCalls() && !isBusy();
+    boolean acceptsCalls() {
+        return super.acceptsCalls() && !isBusy();
     }
 
-    /** Makes room for one more call, which counts until it has {@link #ended}. */
-    boolean reserve() {
-        int now = calls.get();
-        while (now < most) {
-            if (calls.compareAndSet(now, now + 1)) {
+    /**
+     * Tries to acquire a permit for one call, which is held until {@link #onCallEnded} is called.
+     */
+    boolean tryAcquire() {
+        int current = inFlight.get();
+        while (current < maxConcurrency) {
+            if (inFlight.compareAndSet(current, current + 1)) {
                 return true;
             }
-            now = calls.get();
+            current = inFlight.get();
         }
         return false;
     }
 
-    /** There is room for a call, and nobody who wants it. */
+    /** Releases a permit that no queued call needs. */
     void release() {
-        calls.decrementAndGet();
+        inFlight.decrementAndGet();
     }
 
-    /** The room of a call goes to the next that waits. */
+    /** Passes the finished call's permit to the next queued call, or releases it. */
     @Override
-    void ended() {
-        waiting.serve(this);
+    void onCallEnded() {
+        queue.assignPermit(this);
     }
 
     @Override
-    boolean isCounted() {
+    boolean tracksLoad() {
         return true;
     }
 }

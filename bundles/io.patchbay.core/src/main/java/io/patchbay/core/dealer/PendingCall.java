@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A call between CALL and its final answer. The caller's loop decides about the answer: whoever
- * closes the call in {@link RouterSession#calls} gives it. All that may change belongs to that
- * loop, but for {@link #invocation}, which belongs to the callee's.
+ * The state of a call until its final response. Only the code that closes the call in {@link
+ * RouterSession#calls} may send that response. Mutable state is confined to the caller's event
+ * loop, except for {@link #invocation}, which is confined to the callee's.
  */
 public final class PendingCall {
     final RouterSession caller;
@@ -23,39 +23,44 @@ public final class PendingCall {
     final long request;
     final CallOptions options;
 
-    /** What the callee is told about the caller; negative if nothing. */
+    /** The caller's trust level, or negative if it is not reported to the callee. */
     final int trustLevel;
 
-    /** Who answers it; another one only while the call has not reached its callee. */
+    /** The selected callee. Changes only when the call is dequeued or rerouted. */
     Callee callee;
 
-    /** Its place among the calls of its caller, or that of what has followed it. */
-    long order;
+    /** The per-caller sequence number of the call or of its latest chunk. */
+    long sequence;
 
-    /** {@code INVOCATION.Details}, but for {@code progress}. Constant once the callee has it. */
+    /**
+     * {@code INVOCATION.Details} without {@code progress}. Constant once the callee has been
+     * invoked.
+     */
     Dict details = Dict.EMPTY;
 
-    /** Whether the callee may answer in parts. Constant like {@link #details}. */
+    /** Whether the callee may send progressive results. Constant like {@link #details}. */
     boolean receivesProgress;
 
-    /** Whether the caller sends more of it. */
+    /** Whether the caller will send further chunks. */
     boolean expectsMore;
 
-    /** Whether no other callee may take it: more has followed, or part of an answer has come. */
-    boolean isBound;
+    /**
+     * Whether rerouting is ruled out by a further chunk, a progressive result or a cancellation.
+     */
+    boolean isPinned;
 
     @Nullable CallTimeout timeout;
 
-    /** INVOCATION.Request, or 0 before it was sent. */
+    /** The {@code INVOCATION.Request} ID, or 0 before the invocation is sent. */
     long invocation;
 
-    /** With whom it waits for a callee that has room. */
-    @Nullable WaitingCalls waiting;
+    /** The queue in which the call waits for a free callee, if any. */
+    @Nullable CallQueue queue;
 
-    /** What it carries, while its callee may leave it to another. */
+    /** The payload, saved while the callee may still decline the call. */
     @Nullable Payload payload;
 
-    /** Who has left it to others. */
+    /** The callees that declined the call. */
     private List<Callee> decliners = List.of();
 
     PendingCall(RouterSession caller, Message.Call message, CallOptions options, Callee callee) {
@@ -66,47 +71,52 @@ public final class PendingCall {
         this.callee = callee;
         this.expectsMore = options.progress();
         this.trustLevel =
-                caller.isGuest()
+                caller.isRemote()
                         ? (int) message.options().integer(CallOptions.TRUST_LEVEL, -1)
                         : caller.trustLevel(procedure, Feature.CALL_TRUSTLEVELS);
     }
 
-    /** After what time it ends; 0 for never. */
+    /** Returns the effective timeout, or 0 for none. */
     long timeoutMillis() {
         return caller.limits().timeoutMillis(options.timeout());
     }
 
-    /** A callee leaves the call to others. */
-    void declinedBy(Callee unwilling) {
+    /** Records that a callee declined the call. */
+    void declinedBy(Callee decliner) {
         decliners = decliners.isEmpty() ? new ArrayList<>(2) : decliners;
-        decliners.add(unwilling);
+        decliners.add(decliner);
     }
 
     /**
-     * Whether the call may go on to that callee. One that was declined may come after later ones:
-     * else it could seldom go anywhere.
+     * Returns whether the call can be rerouted to the candidate. Declined calls are exempt from the
+     * ordering check, which would otherwise prevent most rerouting.
      */
-    boolean mayGoTo(Callee candidate) {
-        return suits(candidate)
+    boolean canRerouteTo(Callee candidate) {
+        return isSupportedBy(candidate)
                 && (decliners.isEmpty()
-                        ? caller.calls().mayGoTo(candidate.session(), this)
+                        ? caller.calls().preservesOrder(candidate.session(), this)
                         : !decliners.contains(candidate));
     }
 
-    /** Whether it can wait for a callee: not in parts, nor behind later calls of its caller. */
-    boolean mayWait() {
+    /**
+     * Returns whether the call can be queued. It must not be progressive and, unless it was
+     * declined, must be the caller's latest call.
+     */
+    boolean canBeQueued() {
         return !options.progress() && (!decliners.isEmpty() || caller.calls().isLatest(this));
     }
 
-    /** Whether it may take the room of that callee. Under the lock of those who wait. */
-    boolean waitsFor(Callee candidate) {
-        return suits(candidate)
+    /**
+     * Returns whether the queued call may use a permit of the candidate. Requires the queue lock.
+     */
+    boolean canBeServedBy(Callee candidate) {
+        return isSupportedBy(candidate)
                 && !decliners.contains(candidate)
                 && (candidate == callee || !candidate.registration().isKeyed(options));
     }
 
-    /** Whether that callee can take what the call asks for. */
-    private boolean suits(Callee candidate) {
-        return options.beyond(candidate.session()) == null;
+    /** Returns whether the candidate supports all features that the call requires. */
+    private boolean isSupportedBy(Callee candidate) {
+        return options.unsupportedFeature(candidate.session()) == null;
     }
 }

@@ -1,18 +1,18 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 
 /**
- * What {@code REGISTER.Options} ask for. Immutable.
+ * Parsed {@code REGISTER.Options}. Immutable.
  *
- * @param policy how calls are spread if others register the same
- * @param disclosesCaller whether the callee wants to know who calls
- * @param disclosesSession whether the callee wants to know all about its callers' sessions
- * @param forwardsTimeout whether the callee wants to watch over the timeout of its calls
- * @param isForced whether the callee takes the procedure from those who do not share it
- * @param concurrency how many calls the callee takes at a time; 0 for any number
+ * @param policy the invocation policy
+ * @param disclosesCaller whether the callee requests caller disclosure
+ * @param disclosesSession whether the callee requests the caller's full session details
+ * @param forwardsTimeout whether the callee enforces call timeouts itself
+ * @param isForced whether to replace a conflicting registration
+ * @param concurrency the maximum number of concurrent calls, or 0 for no limit
  */
 record RegisterOptions(
         MatchPolicy match,
@@ -37,7 +37,7 @@ record RegisterOptions(
     private static int concurrency(Dict options) {
         long calls = options.integer("concurrency", 0);
         if (calls < 1 && options.has("concurrency")) {
-            throw new InvalidOption("concurrency", calls, "a number of calls from 1");
+            throw new InvalidOptionException("concurrency", calls, "a positive integer");
         }
         return (int) Math.min(calls, Integer.MAX_VALUE);
     }

@@ -1,10 +1,10 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.core.cluster.Outpost;
-import io.patchbay.core.cluster.Presence;
+import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.cluster.RouteEntry;
 import io.patchbay.core.dealer.balance.Balancer;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -18,39 +18,42 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A procedure, or a pattern of procedures, and those who answer its calls, on all nodes. Read by
- * any thread; callees join and leave under the lock of the registry's entry.
+ * A registered procedure or pattern with its callees on all nodes. Writes require the registry
+ * entry lock; reads are thread-safe.
  */
-public final class Registration implements Presence.Source {
-    private static final Callee[] NOBODY = new Callee[0];
-    private static final Branch[] NOWHERE = new Branch[0];
+public final class Registration implements RouteEntry.Source {
+    private static final Callee[] NO_CALLEES = new Callee[0];
+    private static final RemoteCalleeGroup[] NO_GROUPS = new RemoteCalleeGroup[0];
 
     private final long id;
 
-    /** A {@link Uri} for each of a million would take a tenth of the memory. */
+    /**
+     * Stored as a string, because {@link Uri} objects would account for a tenth of the memory of a
+     * million registrations.
+     */
     private final String procedure;
 
     private final MatchPolicy match;
     private final long createdMillis;
-    private volatile Balancing balancing;
-    private volatile Callee[] callees = NOBODY;
-    private volatile Branch[] branches = NOWHERE;
-    private volatile @Nullable WaitingCalls waiting;
+    private volatile BalancerState balancerState;
+    private volatile Callee[] callees = NO_CALLEES;
+    private volatile RemoteCalleeGroup[] remoteGroups = NO_GROUPS;
+    private volatile @Nullable CallQueue queue;
 
-    /** All who may take a call, by the order that the policy goes by. */
-    private volatile Choice[] choices = NOBODY;
+    /** All local and remote call targets, in policy order. */
+    private volatile CallTarget[] targets = NO_CALLEES;
 
     Registration(long id, Uri procedure, MatchPolicy match, InvocationPolicy policy, long created) {
         this.id = id;
         this.procedure = procedure.toString();
         this.match = match;
         this.createdMillis = created;
-        this.balancing = policy.balancing();
+        this.balancerState = policy.balancerState();
     }
 
-    /** One that only another node has so far. */
-    Registration(long id, Presence heard) {
-        this(id, heard.uri(), heard.match(), heard.policy(), heard.since() / 1000);
+    /** Creates a registration from a route advertised by another node. */
+    Registration(long id, RouteEntry route) {
+        this(id, route.uri(), route.match(), route.policy(), route.registeredMicros() / 1000);
     }
 
     public long id() {
@@ -66,82 +69,85 @@ public final class Registration implements Presence.Source {
     }
 
     public InvocationPolicy policy() {
-        return balancing.policy();
+        return balancerState.policy();
     }
 
     public Instant created() {
         return Instant.ofEpochMilli(createdMillis);
     }
 
-    /** Those of this node, in the order in which they registered. */
+    /** Returns the local callees in registration order. */
     public List<Callee> callees() {
         return List.of(callees);
     }
 
-    /** How many there are on all nodes. */
+    /** Returns the number of callees on all nodes. */
     public int calleeCount() {
         int count = callees.length;
-        for (Branch branch : branches) {
-            count += branch.count();
+        for (RemoteCalleeGroup group : remoteGroups) {
+            count += group.count();
         }
         return count;
     }
 
-    /** The names of the other nodes that have callees. */
-    public List<String> nodes() {
-        return Arrays.stream(branches).map(branch -> branch.outpost().node()).sorted().toList();
+    /** Returns the names of the other nodes that have callees. */
+    public List<String> remoteNodes() {
+        return Arrays.stream(remoteGroups)
+                .map(group -> group.remoteRealm().node())
+                .sorted()
+                .toList();
     }
 
     public boolean isEmpty() {
-        return callees.length == 0 && branches.length == 0;
+        return callees.length == 0 && remoteGroups.length == 0;
     }
 
-    /** Whether nobody is left but on nodes that are gone. */
-    boolean isDeserted() {
+    /** Returns whether only routes of disconnected nodes remain. */
+    boolean isOrphaned() {
         return callees.length == 0
-                && Arrays.stream(branches).allMatch(branch -> branch.outpost().isGone());
+                && Arrays.stream(remoteGroups)
+                        .allMatch(group -> group.remoteRealm().isDisconnected());
     }
 
-    /** Another takes its place: what was known of other nodes is known no more. */
-    void desert() {
-        for (Branch branch : branches) {
-            branch.outpost().tally().add(absence(), -branch.count());
+    /** Subtracts the remote routes from their digests before this registration is replaced. */
+    void discardRemoteRoutes() {
+        for (RemoteCalleeGroup group : remoteGroups) {
+            group.remoteRealm().digest().add(withdrawnRoute(), -group.count());
         }
     }
 
-    boolean isWeighed() {
-        return balancing.balancer().weighs();
+    boolean tracksLoad() {
+        return balancerState.balancer().usesLoad();
     }
 
-    /** Whether there is more than one who may take a call. */
-    boolean hasOthers() {
-        return choices.length > 1;
+    boolean hasMultipleTargets() {
+        return targets.length > 1;
     }
 
     Callee join(RouterSession session, RegisterOptions options) {
-        return join(callee(session, options));
+        return join(newCallee(session, options));
     }
 
-    private Callee callee(RouterSession session, RegisterOptions options) {
+    private Callee newCallee(RouterSession session, RegisterOptions options) {
         if (options.concurrency() == 0) {
-            return new Callee(this, session, options, isWeighed());
+            return new Callee(this, session, options, tracksLoad());
         }
-        WaitingCalls others = waiting;
-        if (others == null) {
-            waiting = others = new WaitingCalls();
+        CallQueue callQueue = queue;
+        if (callQueue == null) {
+            queue = callQueue = new CallQueue();
         }
-        return new LimitedCallee(this, session, options, others);
+        return new LimitedCallee(this, session, options, callQueue);
     }
 
     /**
-     * A callee joins that takes the procedure from all who have it. Those of this node have to
-     * leave; those of others do when they hear of it, as it counts as the one that came first.
+     * Adds a callee that supersedes all others. Local callees must be removed separately. The new
+     * callee is backdated so that other nodes revoke theirs when they receive the route update.
      */
-    Callee takeOver(RouterSession session, RegisterOptions options) {
-        follow(options.policy());
-        Callee callee = callee(session, options);
-        for (Branch branch : branches) {
-            callee.predate(Math.min(callee.created(), branch.since() - 1));
+    Callee forceJoin(RouterSession session, RegisterOptions options) {
+        adoptPolicy(options.policy());
+        Callee callee = newCallee(session, options);
+        for (RemoteCalleeGroup group : remoteGroups) {
+            callee.backdate(Math.min(callee.registeredMicros(), group.registeredMicros() - 1));
         }
         return join(callee);
     }
@@ -150,266 +156,275 @@ public final class Registration implements Presence.Source {
         Callee[] grown = Arrays.copyOf(callees, callees.length + 1);
         grown[callees.length] = callee;
         callees = grown;
-        arrange();
-        serveWaiting();
+        rebuildTargets();
+        dispatchQueuedCalls();
         return callee;
     }
 
-    /** Whether it was there. */
+    /** Removes a callee and returns whether it was present. */
     boolean leave(Callee leaving) {
-        var left = new ArrayList<>(Arrays.asList(callees));
-        if (!left.remove(leaving)) {
+        var remaining = new ArrayList<>(Arrays.asList(callees));
+        if (!remaining.remove(leaving)) {
             return false;
         }
-        callees = left.toArray(NOBODY);
-        arrange();
+        callees = remaining.toArray(NO_CALLEES);
+        rebuildTargets();
         if (leaving instanceof LimitedCallee limited) {
             limited.leave();
-            limited.waiting().abandon(leaving, call -> !isWorthWaiting(call));
+            limited.queue().rerouteMatching(leaving, call -> !canServeLater(call));
         }
         return true;
     }
 
-    /** Whether there is a callee that may have room for the call one day. */
-    boolean isWorthWaiting(PendingCall call) {
+    /** Returns whether a concurrency-limited local callee could eventually serve the call. */
+    boolean canServeLater(PendingCall call) {
         for (Callee callee : callees) {
-            if (callee instanceof LimitedCallee && call.waitsFor(callee)) {
+            if (callee instanceof LimitedCallee && call.canBeServedBy(callee)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Gives room that callees have to calls that wait for it. */
-    void serveWaiting() {
-        if (waiting != null) {
+    /** Assigns free permits to queued calls. */
+    void dispatchQueuedCalls() {
+        if (queue != null) {
             for (Callee callee : callees) {
                 while (callee instanceof LimitedCallee limited
-                        && limited.reserve()
-                        && limited.waiting().serve(limited)) {}
+                        && limited.tryAcquire()
+                        && limited.queue().assignPermit(limited)) {}
             }
         }
     }
 
-    /** When the callee of this node registered by whom the policy goes, in microseconds. */
-    long since() {
-        Callee[] present = callees;
-        if (present.length == 0) {
+    /**
+     * Returns the registration time of the newest local callee for the {@code last} policy and of
+     * the oldest otherwise, or 0 if there is none.
+     */
+    long registeredMicros() {
+        Callee[] candidates = callees;
+        if (candidates.length == 0) {
             return 0;
         }
-        int decisive = policy() == InvocationPolicy.LAST ? present.length - 1 : 0;
-        return present[decisive].created();
+        int index = policy() == InvocationPolicy.LAST ? candidates.length - 1 : 0;
+        return candidates[index].registeredMicros();
     }
 
     /**
-     * What this node has. Procedures that the router itself answers are on each node, and no
-     * business of others.
+     * Returns the local route. Reserved procedures exist on every node and are advertised with a
+     * count of 0.
      */
     @Override
-    public Presence presence() {
+    public RouteEntry localRoute() {
         Uri uri = procedure();
         int count = uri.isReserved() ? 0 : callees.length;
-        return new Presence(true, match, uri, policy(), count, since());
+        return new RouteEntry(true, match, uri, policy(), count, registeredMicros());
     }
 
     @Override
-    public boolean isHere() {
+    public boolean hasLocalSessions() {
         return callees.length > 0;
     }
 
     @Override
-    public boolean isOn(Outpost outpost) {
-        for (Branch branch : branches) {
-            if (branch.outpost() == outpost) {
+    public boolean hasRouteTo(RemoteRealm remoteRealm) {
+        for (RemoteCalleeGroup group : remoteGroups) {
+            if (group.remoteRealm() == remoteRealm) {
                 return true;
             }
         }
         return false;
     }
 
-    /** What a node says that has nothing of it. */
-    Presence absence() {
-        return new Presence(true, match, procedure(), policy(), 0, 0);
+    /** Returns a route entry without callees. */
+    RouteEntry withdrawnRoute() {
+        return new RouteEntry(true, match, procedure(), policy(), 0, 0);
     }
 
     /**
-     * Takes over what another node says that it has.
+     * Applies a route advertised by another node.
      *
-     * @return whether the callees of this node have to go, because the other one had the procedure
-     *     first and does not share it with them
+     * @return whether the local callees must be revoked because a conflicting remote registration
+     *     is older
      */
-    boolean learn(Outpost outpost, Presence heard) {
-        var others = new ArrayList<Branch>(branches.length + 1);
-        int known = 0;
-        for (Branch branch : branches) {
-            if (branch.outpost() == outpost) {
-                known = branch.count();
+    boolean applyRouteUpdate(RemoteRealm remoteRealm, RouteEntry route) {
+        var groups = new ArrayList<RemoteCalleeGroup>(remoteGroups.length + 1);
+        int previousCount = 0;
+        for (RemoteCalleeGroup group : remoteGroups) {
+            if (group.remoteRealm() == remoteRealm) {
+                previousCount = group.count();
             } else {
-                others.add(branch);
+                groups.add(group);
             }
         }
-        outpost.tally().add(heard, heard.count() - known);
-        if (heard.count() > 0) {
-            others.add(new Branch(this, outpost, heard));
+        remoteRealm.digest().add(route, route.count() - previousCount);
+        if (route.count() > 0) {
+            groups.add(new RemoteCalleeGroup(this, remoteRealm, route));
         }
-        branches = others.toArray(NOWHERE);
-        boolean isOutdone =
-                !others.isEmpty() && follow(Collections.min(others, Branch::compareAge));
-        arrange();
-        return isOutdone;
+        remoteGroups = groups.toArray(NO_GROUPS);
+        boolean isSuperseded =
+                !groups.isEmpty()
+                        && adoptPolicy(Collections.min(groups, RemoteCalleeGroup::compareAge));
+        rebuildTargets();
+        return isSuperseded;
     }
 
-    private boolean follow(Branch eldest) {
-        if (callees.length > 0 && !eldest.isBefore(since())) {
+    private boolean adoptPolicy(RemoteCalleeGroup oldest) {
+        if (callees.length > 0 && !oldest.isBefore(registeredMicros())) {
             return false;
         }
-        boolean isShared = policy() == eldest.policy() && policy() != InvocationPolicy.SINGLE;
-        follow(eldest.policy());
+        boolean isShared = policy() == oldest.policy() && policy() != InvocationPolicy.SINGLE;
+        adoptPolicy(oldest.policy());
         return callees.length > 0 && !isShared;
     }
 
-    private void follow(InvocationPolicy changed) {
-        if (changed != policy()) {
-            balancing = changed.balancing();
+    private void adoptPolicy(InvocationPolicy newPolicy) {
+        if (newPolicy != policy()) {
+            balancerState = newPolicy.balancerState();
         }
     }
 
-    private void arrange() {
-        choices = branches.length == 0 ? callees : Arrangement.of(this, callees, branches);
+    private void rebuildTargets() {
+        targets = remoteGroups.length == 0 ? callees : CalleeOrder.of(this, callees, remoteGroups);
     }
 
     /**
-     * The callee for a call: whom the policy chooses or, if that one takes no calls at the moment,
-     * the next that does.
+     * Selects a callee by policy, falling back to the next available one if it does not currently
+     * accept calls.
      *
-     * @throws InvalidOption if the policy goes by a key and the call has none
+     * @throws InvalidOptionException if the policy requires a routing key and the call has none
      */
-    @Nullable Callee pick(RouterSession caller, CallOptions options) {
-        Choice[] present = present(caller, options);
-        Balancer balancer = balancing.balancer();
+    @Nullable Callee select(RouterSession caller, CallOptions options) {
+        CallTarget[] candidates = candidates(caller, options);
+        Balancer balancer = balancerState.balancer();
         if (balancer.isKeyed()) {
             options.checkKey();
         }
-        Callee picked = pick(present, balancer, caller, options);
-        return picked != null && picked.isBusy() && present != choices
-                ? pick(choices, balancer, caller, options)
-                : picked;
+        Callee selected = select(candidates, balancer, caller, options);
+        return selected != null && selected.isBusy() && candidates != targets
+                ? select(targets, balancer, caller, options)
+                : selected;
     }
 
-    /** The callee of this node for a call that another node has sent here. */
-    @Nullable Callee pickHere(RouterSession caller, CallOptions options) {
-        Balancer balancer = balancing.incoming();
+    /** Selects a local callee for a call forwarded by another node. */
+    @Nullable Callee selectLocal(RouterSession caller, CallOptions options) {
+        Balancer balancer = balancerState.incoming();
         if (isKeyed(options)) {
-            // The key leads to the same callee from all nodes.
-            Choice[] all = choices;
+            // Hash over all targets so that a key maps to the same callee on every node.
+            CallTarget[] all = targets;
             if (all.length > 0 && all[choose(all, balancer, options)] instanceof Callee callee) {
                 return callee;
             }
         }
-        return pick(callees, balancer, caller, options);
+        return select(callees, balancer, caller, options);
     }
 
-    private Choice[] present(RouterSession caller, CallOptions options) {
-        Choice[] all = choices;
-        Callee[] here = callees;
-        return all != here
-                        && here.length > 0
+    private CallTarget[] candidates(RouterSession caller, CallOptions options) {
+        CallTarget[] all = targets;
+        Callee[] local = callees;
+        return all != local
+                        && local.length > 0
                         && !options.isPartitioned()
-                        && policy().isIndifferent()
-                        && caller.prefersOwnCallees()
-                ? here
+                        && policy().allowsAnyCallee()
+                        && caller.prefersLocalCallees()
+                ? local
                 : all;
     }
 
-    /** Whether the key of a call leads to one callee, for which it waits. */
+    /** Returns whether the call is routed by key and therefore waits for one specific callee. */
     boolean isKeyed(CallOptions options) {
-        return options.isPartitioned() || balancing.balancer().isKeyed();
+        return options.isPartitioned() || balancerState.balancer().isKeyed();
     }
 
-    private @Nullable Callee pick(
-            Choice[] present, Balancer balancer, RouterSession caller, CallOptions options) {
-        if (present.length == 0) {
+    private @Nullable Callee select(
+            CallTarget[] candidates, Balancer balancer, RouterSession caller, CallOptions options) {
+        if (candidates.length == 0) {
             return null;
         }
-        int chosen = choose(present, balancer, options);
-        Callee first = present[chosen].towards(caller);
-        if (first != null && (first.takesCalls() || (first.isBusy() && isKeyed(options)))) {
+        int chosen = choose(candidates, balancer, options);
+        Callee first = candidates[chosen].calleeFor(caller);
+        if (first != null && (first.acceptsCalls() || (first.isBusy() && isKeyed(options)))) {
             return first;
         }
-        Callee able = search(present, balancer, chosen, caller, Callee::takesCalls);
-        return able == null ? first : able;
+        Callee available = search(candidates, balancer, chosen, caller, Callee::acceptsCalls);
+        return available == null ? first : available;
     }
 
     /**
-     * The callee that was chosen or, if it cannot do what the call asks for, the next that can;
-     * null if there is none, or if the key of the call leads to this one.
+     * Returns the chosen callee if it supports the call's features, otherwise the next one that
+     * does. Returns {@code null} if there is none or the routing key rules out an alternative.
      */
-    @Nullable Callee able(Callee chosen, RouterSession caller, CallOptions options) {
-        if (options.beyond(chosen.session()) == null) {
+    @Nullable Callee selectCapable(Callee chosen, RouterSession caller, CallOptions options) {
+        if (options.unsupportedFeature(chosen.session()) == null) {
             return chosen;
         }
         return isKeyed(options)
                 ? null
-                : instead(
+                : selectAlternative(
                         chosen,
                         caller,
                         options,
-                        callee -> callee.takesCalls() && options.beyond(callee.session()) == null);
+                        callee ->
+                                callee.acceptsCalls()
+                                        && options.unsupportedFeature(callee.session()) == null);
     }
 
-    /** The first suitable one of those whom the policy tries after one that could not take it. */
-    @Nullable Callee instead(
-            Callee unable, RouterSession caller, CallOptions options, Predicate<Callee> suitable) {
-        Choice[] present = caller.isGuest() ? callees : choices;
-        if (present.length == 0) {
+    /** Returns the first suitable callee in the policy's failover order, or {@code null}. */
+    @Nullable Callee selectAlternative(
+            Callee failedCallee,
+            RouterSession caller,
+            CallOptions options,
+            Predicate<Callee> suitable) {
+        CallTarget[] candidates = caller.isRemote() ? callees : targets;
+        if (candidates.length == 0) {
             return null;
         }
-        Balancer balancer = balancing.balancer();
+        Balancer balancer = balancerState.balancer();
         if (!balancer.isOrdered()) {
-            Choice[] others =
-                    Arrays.stream(present)
-                            .filter(choice -> choice.towards(caller) != unable)
-                            .toArray(Choice[]::new);
+            CallTarget[] others =
+                    Arrays.stream(candidates)
+                            .filter(target -> target.calleeFor(caller) != failedCallee)
+                            .toArray(CallTarget[]::new);
             return others.length == 0
                     ? null
                     : search(others, balancer, choose(others, balancer, options), caller, suitable);
         }
         int index = 0;
-        while (index < present.length && present[index].towards(caller) != unable) {
+        while (index < candidates.length && candidates[index].calleeFor(caller) != failedCallee) {
             index++;
         }
         int next =
-                index == present.length
-                        ? choose(present, balancer, options)
-                        : balancer.next(index, present.length);
+                index == candidates.length
+                        ? choose(candidates, balancer, options)
+                        : balancer.next(index, candidates.length);
         return search(
-                present,
+                candidates,
                 balancer,
                 next,
                 caller,
-                callee -> callee != unable && suitable.test(callee));
+                callee -> callee != failedCallee && suitable.test(callee));
     }
 
-    private static int choose(Choice[] present, Balancer balancer, CallOptions options) {
+    private static int choose(CallTarget[] candidates, Balancer balancer, CallOptions options) {
         if (options.isPartitioned()) {
-            return CallOptions.PARTITIONS.choose(present, options.routingKey());
+            return CallOptions.PARTITION_BALANCER.choose(candidates, options.routingKey());
         }
-        return balancer.choose(present, balancer.isKeyed() ? options.routingKey() : 0);
+        return balancer.choose(candidates, balancer.isKeyed() ? options.routingKey() : 0);
     }
 
     private static @Nullable Callee search(
-            Choice[] present,
+            CallTarget[] candidates,
             Balancer balancer,
             int start,
             RouterSession caller,
             Predicate<Callee> suitable) {
         int index = start;
-        for (int tried = 0; tried < present.length; tried++) {
-            Callee callee = present[index].towards(caller);
+        for (int tried = 0; tried < candidates.length; tried++) {
+            Callee callee = candidates[index].calleeFor(caller);
             if (callee != null && suitable.test(callee)) {
                 return callee;
             }
-            index = balancer.next(index, present.length);
+            index = balancer.next(index, candidates.length);
         }
         return null;
     }

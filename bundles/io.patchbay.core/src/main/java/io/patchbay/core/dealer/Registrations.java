@@ -2,12 +2,12 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.api.access.Action;
 import io.patchbay.api.realm.Feature;
-import io.patchbay.core.cluster.Outpost;
-import io.patchbay.core.cluster.Presence;
+import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.cluster.RouteEntry;
 import io.patchbay.core.meta.MetaEvents;
 import io.patchbay.core.registry.Registry;
 import io.patchbay.core.session.ClientRole;
-import io.patchbay.core.session.Request;
+import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -24,13 +24,14 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What is registered in a realm, and by whom. Requests are handled on the loop of their session.
- * Specification: Basic Profile, "Registering and Unregistering"; Advanced Profile, "Pattern-based
- * Registrations" and "Shared Registration".
+ * Manages the registrations of a realm. Requests run on their session's event loop.
+ *
+ * <p>Specification: Basic Profile, "Registering and Unregistering"; Advanced Profile,
+ * "Pattern-based Registrations" and "Shared Registration".
  */
 final class Registrations {
-    /** A URI, as some clients take no other reason. */
-    private static final String TAKEN = WampError.PROCEDURE_ALREADY_EXISTS.toString();
+    /** A URI, because some clients accept no other kind of revocation reason. */
+    private static final String SUPERSEDED_REASON = WampError.PROCEDURE_ALREADY_EXISTS.toString();
 
     private final Registry<Registration> registry;
 
@@ -39,119 +40,131 @@ final class Registrations {
     }
 
     void register(RouterSession session, Register message) {
-        var request = Request.of(session, message);
+        var validator = RequestValidator.of(session, message);
         RegisterOptions options = RegisterOptions.of(message.options());
-        if (!request.isValid(message.procedure(), options.match())
-                || !request.isUnreserved(message.procedure())
-                || !request.isAllowed(Action.REGISTER, message.procedure(), options.match())
-                || !isEntitled(message.procedure(), options, request)
-                || !hasRoom(session, request)
-                || !isAccepted(message.procedure(), options.match(), request)) {
+        if (!validator.isValid(message.procedure(), options.match())
+                || !validator.isUnreserved(message.procedure())
+                || !validator.isAllowed(Action.REGISTER, message.procedure(), options.match())
+                || !authorizeOptions(message.procedure(), options, validator)
+                || !checkSessionLimit(session, validator)
+                || !checkPatternLimit(message.procedure(), options.match(), validator)) {
             return;
         }
-        var joining = new Joining(session, message.procedure(), options);
+        var operation = new RegisterOperation(session, message.procedure(), options);
         Registration entry =
                 Objects.requireNonNull(
-                        registry.change(options.match(), message.procedure(), joining::join));
-        Callee callee = joining.callee;
+                        registry.compute(options.match(), message.procedure(), operation::join));
+        Callee callee = operation.callee;
         if (callee == null) {
-            refuse(request, entry, options.policy());
+            rejectConflict(validator, entry, options.policy());
         } else {
             session.registrations().put(callee.registration().id(), callee);
             session.send(new Registered(message.request(), callee.registration().id()));
-            joining.outdone.forEach(this::giveWay);
+            operation.superseded.forEach(this::revokeSuperseded);
         }
     }
 
-    /** Whether the session may have what its options ask for. */
-    private static boolean isEntitled(Uri procedure, RegisterOptions options, Request request) {
-        return mayHave(
+    /** Checks the permissions required by the REGISTER options. */
+    private static boolean authorizeOptions(
+            Uri procedure, RegisterOptions options, RequestValidator validator) {
+        return authorizeOption(
                         options.disclosesCaller(),
                         Action.DISCLOSE_CALLER,
                         options,
                         procedure,
-                        request)
-                && mayHave(
+                        validator)
+                && authorizeOption(
                         options.disclosesSession(),
                         Action.DISCLOSE_SESSION_INFO,
                         options,
                         procedure,
-                        request)
-                && mayHave(
-                        options.isForced(), Action.FORCE_REREGISTER, options, procedure, request);
+                        validator)
+                && authorizeOption(
+                        options.isForced(), Action.FORCE_REREGISTER, options, procedure, validator);
     }
 
-    private static boolean mayHave(
-            boolean isAsked, Action what, RegisterOptions options, Uri procedure, Request request) {
-        return !isAsked
-                || request.isAllowed(
-                        what, procedure, options.match(), WampError.OPTION_NOT_ALLOWED);
+    private static boolean authorizeOption(
+            boolean isRequested,
+            Action action,
+            RegisterOptions options,
+            Uri procedure,
+            RequestValidator validator) {
+        return !isRequested
+                || validator.isAllowed(
+                        action, procedure, options.match(), WampError.OPTION_NOT_ALLOWED);
     }
 
-    private static boolean hasRoom(RouterSession session, Request request) {
+    private static boolean checkSessionLimit(RouterSession session, RequestValidator validator) {
         int count = session.registrations().size();
-        return count < session.limits().registrations()
-                || request.refuse(
-                        WampError.UNAVAILABLE, "this session holds " + count + " registrations");
+        return count < session.limits().maxRegistrations()
+                || validator.reject(
+                        WampError.UNAVAILABLE,
+                        "registration limit reached: this session has " + count + " registrations");
     }
 
-    private boolean isAccepted(Uri procedure, MatchPolicy match, Request request) {
+    private boolean checkPatternLimit(
+            Uri procedure, MatchPolicy match, RequestValidator validator) {
         return registry.accepts(match, procedure)
-                || request.refuse(WampError.UNAVAILABLE, Registry.TOO_MANY);
+                || validator.reject(WampError.UNAVAILABLE, Registry.PATTERN_LIMIT_MESSAGE);
     }
 
-    /** What happens to the registry's entry when a session registers. */
-    private static final class Joining {
+    /** The atomic registry update for one REGISTER request. */
+    private static final class RegisterOperation {
         final RouterSession session;
         final Uri procedure;
         final RegisterOptions options;
         @Nullable Callee callee;
-        List<Callee> outdone = List.of();
+        List<Callee> superseded = List.of();
 
-        Joining(RouterSession session, Uri procedure, RegisterOptions options) {
+        RegisterOperation(RouterSession session, Uri procedure, RegisterOptions options) {
             this.session = session;
             this.procedure = procedure;
             this.options = options;
         }
 
         Registration join(@Nullable Registration entry, Registry<Registration>.IdSource ids) {
-            if (entry != null && !entry.isDeserted()) {
-                if (isShared(entry)) {
+            if (entry != null && !entry.isOrphaned()) {
+                if (canShare(entry)) {
                     join(entry, false);
-                } else if (options.isForced() && mayBeTaken(entry)) {
-                    takeOver(entry);
+                } else if (options.isForced() && canReplace(entry)) {
+                    replaceCallees(entry);
                 }
                 return entry;
             }
             if (entry != null) {
-                entry.desert();
+                entry.discardRemoteRoutes();
                 ids.release(entry.id());
             }
-            Registration made = ids.make(this::registration);
-            join(made, true);
-            return made;
+            Registration created = ids.create(this::registration);
+            join(created, true);
+            return created;
         }
 
         private void join(Registration registration, boolean isNew) {
-            joined(registration.join(session, options), isNew);
+            onJoined(registration.join(session, options), isNew);
         }
 
-        /** Nobody takes a procedure from the router itself, or from itself. */
-        private boolean mayBeTaken(Registration entry) {
+        /**
+         * Returns {@code false} if the callees include a trusted session or the registering session
+         * itself.
+         */
+        private boolean canReplace(Registration entry) {
             return session.registrations().get(entry.id()) == null
                     && entry.callees().stream().noneMatch(other -> other.session().isTrusted());
         }
 
-        private void takeOver(Registration entry) {
-            outdone = entry.callees();
-            joined(entry.takeOver(session, options), false);
-            outdone.forEach(callee -> end(callee, session));
+        private void replaceCallees(Registration entry) {
+            superseded = entry.callees();
+            onJoined(entry.forceJoin(session, options), false);
+            superseded.forEach(callee -> removeCallee(callee, session));
         }
 
-        private void joined(Callee joined, boolean isNew) {
-            callee = joined;
-            Registration registration = joined.registration();
-            session.home().neighbours().changed(session.home(), registration, 1);
+        private void onJoined(Callee newCallee, boolean isNew) {
+            callee = newCallee;
+            Registration registration = newCallee.registration();
+            session.joinedRealm()
+                    .peerNodes()
+                    .onRouteChanged(session.joinedRealm(), registration, 1);
             MetaEvents.registered(session, registration, isNew);
         }
 
@@ -160,24 +173,25 @@ final class Registrations {
                     id, procedure, options.match(), options.policy(), System.currentTimeMillis());
         }
 
-        private boolean isShared(Registration entry) {
+        private boolean canShare(Registration entry) {
             return entry.policy() != InvocationPolicy.SINGLE
                     && entry.policy() == options.policy()
                     && session.registrations().get(entry.id()) == null;
         }
     }
 
-    private static void refuse(Request request, Registration entry, InvocationPolicy policy) {
+    private static void rejectConflict(
+            RequestValidator validator, Registration entry, InvocationPolicy policy) {
         if (entry.policy() == InvocationPolicy.SINGLE || entry.policy() == policy) {
-            request.refuse(
+            validator.reject(
                     WampError.PROCEDURE_ALREADY_EXISTS,
-                    "'" + entry.procedure() + "' is registered already");
+                    "'" + entry.procedure() + "' is already registered");
         } else {
-            request.refuse(
+            validator.reject(
                     WampError.INVOCATION_POLICY_CONFLICT,
                     "option 'invoke' is \""
                             + policy.wireName()
-                            + "\", others have registered it with \""
+                            + "\", but the procedure is already registered with \""
                             + entry.policy().wireName()
                             + '"');
         }
@@ -185,12 +199,12 @@ final class Registrations {
 
     void unregister(RouterSession session, Unregister message) {
         Callee callee = session.registrations().get(message.registration());
-        var request = Request.of(session, message);
+        var validator = RequestValidator.of(session, message);
         if (callee == null) {
-            request.refuse(
+            validator.reject(
                     WampError.NO_SUCH_REGISTRATION,
-                    "no registration " + message.registration() + " is held by this session");
-        } else if (request.isAllowed(
+                    "this session has no registration " + message.registration());
+        } else if (validator.isAllowed(
                 Action.UNREGISTER,
                 callee.registration().procedure(),
                 callee.registration().match())) {
@@ -206,7 +220,7 @@ final class Registrations {
             return false;
         }
         leave(callee);
-        if (session.can(ClientRole.CALLEE, Feature.REGISTRATION_REVOCATION)) {
+        if (session.supports(ClientRole.CALLEE, Feature.REGISTRATION_REVOCATION)) {
             Dict details = Dict.of("registration", registration);
             session.send(
                     new Unregistered(0, reason == null ? details : details.with("reason", reason)));
@@ -215,11 +229,11 @@ final class Registrations {
     }
 
     /**
-     * What a call goes to. What the protocol reserves is not taken over by the pattern of an
-     * application.
+     * Returns the best matching registration, or {@code null}. Application patterns never match
+     * reserved procedures.
      */
     @Nullable Registration find(Uri procedure) {
-        Registration found = registry.best(procedure);
+        Registration found = registry.bestMatch(procedure);
         return found == null
                         || found.match() == MatchPolicy.EXACT
                         || !procedure.isReserved()
@@ -228,22 +242,25 @@ final class Registrations {
                 : null;
     }
 
-    /** Takes over what another node says that it has. */
-    boolean learn(Outpost outpost, Presence heard) {
-        if (!registry.accepts(heard.match(), heard.uri())) {
+    /**
+     * Applies a route advertised by another node. Returns {@code false} if it exceeds the
+     * registry's limits.
+     */
+    boolean applyRouteUpdate(RemoteRealm remoteRealm, RouteEntry route) {
+        if (!registry.accepts(route.match(), route.uri())) {
             return false;
         }
-        registry.change(
-                heard.match(),
-                heard.uri(),
+        registry.compute(
+                route.match(),
+                route.uri(),
                 (entry, ids) -> {
-                    if (entry == null && heard.count() == 0) {
+                    if (entry == null && route.count() == 0) {
                         return null;
                     }
                     Registration target =
-                            entry == null ? ids.make(id -> new Registration(id, heard)) : entry;
-                    if (target.learn(outpost, heard)) {
-                        target.callees().forEach(this::giveWay);
+                            entry == null ? ids.create(id -> new Registration(id, route)) : entry;
+                    if (target.applyRouteUpdate(remoteRealm, route)) {
+                        target.callees().forEach(this::revokeSuperseded);
                     }
                     if (!target.isEmpty()) {
                         return target;
@@ -254,30 +271,32 @@ final class Registrations {
         return true;
     }
 
-    /** Another session has the procedure, and does not share it with this one. Any thread. */
-    private void giveWay(Callee callee) {
+    /** Revokes a callee that was superseded by a conflicting registration. Thread-safe. */
+    private void revokeSuperseded(Callee callee) {
         long registration = callee.registration().id();
         RouterSession session = callee.session();
-        session.counters().registrationsOutdone.increment();
-        session.state()
+        session.counters().registrationsSuperseded.increment();
+        session.loopState()
                 .loop()
                 .execute(
                         () -> {
                             if (session.registrations().get(registration) == callee) {
-                                revoke(session, registration, TAKEN);
+                                revoke(session, registration, SUPERSEDED_REASON);
                             }
                         });
     }
 
-    /** Ends a session's part in a registration that it has already forgotten. */
+    /**
+     * Removes a callee from its registration. It must already have been removed from its session.
+     */
     void leave(Callee callee) {
         Registration registration = callee.registration();
-        registry.change(
+        registry.compute(
                 registration.match(),
                 registration.procedure(),
                 (entry, ids) -> {
-                    if (!end(callee, callee.session())) {
-                        return entry; // it was taken from it before
+                    if (!removeCallee(callee, callee.session())) {
+                        return entry; // already removed by a forced registration
                     }
                     if (!registration.isEmpty()) {
                         return registration;
@@ -288,19 +307,19 @@ final class Registrations {
     }
 
     /**
-     * Ends a callee's part in its registration. Under the lock of the registry's entry.
+     * Removes a callee and announces the change. Requires the registry entry lock.
      *
-     * @param by the session on whose loop this is
-     * @return whether it had one
+     * @param initiator the session on whose event loop this runs
+     * @return whether the callee was present
      */
-    private static boolean end(Callee callee, RouterSession by) {
+    private static boolean removeCallee(Callee callee, RouterSession initiator) {
         Registration registration = callee.registration();
         RouterSession session = callee.session();
         if (!registration.leave(callee)) {
             return false;
         }
-        session.home().neighbours().changed(session.home(), registration, -1);
-        MetaEvents.unregistered(by, session, registration);
+        session.joinedRealm().peerNodes().onRouteChanged(session.joinedRealm(), registration, -1);
+        MetaEvents.unregistered(initiator, session, registration);
         return true;
     }
 }

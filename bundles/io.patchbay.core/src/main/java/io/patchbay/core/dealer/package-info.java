@@ -1,4 +1,4 @@
-/** Registrations and the routing of calls. Private to the core. */
+/** The WAMP dealer: registrations and call routing. Internal to the core bundle. */
 @NullMarked
 package io.patchbay.core.dealer;
 

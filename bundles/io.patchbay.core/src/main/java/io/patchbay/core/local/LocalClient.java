@@ -1,19 +1,19 @@
 package io.patchbay.core.local;
 
-import io.patchbay.api.realm.Rights;
+import io.patchbay.api.realm.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Loop;
-import io.patchbay.core.broker.Keeper;
-import io.patchbay.core.broker.Outgoing;
-import io.patchbay.core.cluster.Routes;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.broker.EncodedEvent;
+import io.patchbay.core.broker.PublishTap;
+import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.Features;
 import io.patchbay.core.session.LoopState;
-import io.patchbay.core.session.Outlet;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
@@ -38,41 +38,41 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * The client side of a session inside the router: messages go to and from the session as objects.
- * Its state lives on the session's loop.
+ * The client side of an in-process session. Messages are passed as objects, without serialization.
+ * Mutable state is confined to the session's event loop.
  */
-final class LocalClient implements LocalSession, Outlet {
+final class LocalClient implements LocalSession, SessionOutput {
     private static final Logger LOG = LoggerFactory.getLogger(LocalClient.class);
     private static final Uri RUNTIME_ERROR = Uri.of("wamp.error.runtime_error");
-    private static final WampFailure LEFT =
-            new WampFailure(WampError.CANCELED, Payload.of("the session has left its realm"));
+    private static final WampException SESSION_CLOSED =
+            new WampException(WampError.CANCELED, Payload.of("the session has left its realm"));
 
-    private final Routes.Host host;
+    private final RoutingProtocol.Host host;
     private final RouterSession session;
-    private final LoopState state;
+    private final LoopState loopState;
     private final Map<Long, CompletableFuture<Message>> requests = new HashMap<>();
     private final Map<Long, OngoingCall> calls = new HashMap<>();
     private final Map<Long, List<Listener>> subscriptions = new HashMap<>();
     private final Map<Long, CallHandler> registrations = new HashMap<>();
-    private final Map<Long, CompletionStage<Payload>> answers = new HashMap<>();
-    private final List<Keeper> keepers = new ArrayList<>(0);
+    private final Map<Long, CompletionStage<Payload>> invocations = new HashMap<>();
+    private final List<PublishTap> taps = new ArrayList<>(0);
     private long lastRequest;
     private volatile boolean hasEnded;
 
-    /** What is asked of it waits until it has joined. Any thread. */
+    /** Creates a client. Its requests are queued on the event loop behind the join. Thread-safe. */
     static LocalClient open(
-            Routes.Host host,
-            Loop loop,
+            RoutingProtocol.Host host,
+            EventLoopExecutor loop,
             Realm realm,
             long id,
             Identity identity,
             ConnectionInfo connection,
             Dict attributes) {
-        LoopState state = host.enter(loop);
+        LoopState loopState = host.acquireLoop(loop);
         return new LocalClient(
                 host,
-                state,
-                outlet ->
+                loopState,
+                output ->
                         new RouterSession(
                                 id,
                                 realm,
@@ -81,21 +81,23 @@ final class LocalClient implements LocalSession, Outlet {
                                 Features.LOCAL,
                                 attributes,
                                 host,
-                                state,
-                                outlet));
+                                loopState,
+                                output));
     }
 
     /**
-     * @param session makes the router's side, given this side
+     * @param session creates the router-side session for this client
      */
     private LocalClient(
-            Routes.Host host, LoopState state, Function<Outlet, RouterSession> session) {
+            RoutingProtocol.Host host,
+            LoopState loopState,
+            Function<SessionOutput, RouterSession> session) {
         this.host = host;
-        this.state = state;
+        this.loopState = loopState;
         this.session = session.apply(this);
     }
 
-    /** Joins its realm. On its loop. */
+    /** Joins the realm. Runs on the session's event loop. */
     void join() {
         session.join();
     }
@@ -121,41 +123,45 @@ final class LocalClient implements LocalSession, Outlet {
     }
 
     @Override
-    public Rights rights() {
-        return session.rights();
+    public SessionPermissions permissions() {
+        return session.permissions();
     }
 
     @Override
     public CompletionStage<Payload> call(Uri procedure, Dict options, Payload payload) {
-        Dict whole = options.without("receive_progress");
+        Dict callOptions = options.without("receive_progress");
         return request(
-                id -> new Message.Call(id, whole, procedure, payload),
-                answer -> ((Message.Result) answer).payload());
+                id -> new Message.Call(id, callOptions, procedure, payload),
+                response -> ((Message.Result) response).payload());
     }
 
     @Override
-    public Call begin(Uri procedure, Dict options, Payload payload, PartHandler parts) {
-        var call = new OngoingCall(parts);
-        state.loop().execute(() -> call.start(procedure, options, payload));
+    public Call startCall(
+            Uri procedure, Dict options, Payload payload, ProgressHandler progressHandler) {
+        var call = new OngoingCall(progressHandler);
+        loopState.loop().execute(() -> call.start(procedure, options, payload));
         return call;
     }
 
-    /** A call whose caller waits for more than the end. All but its result is on the loop. */
+    /**
+     * A cancellable call with progressive results. All state except the result is confined to the
+     * event loop.
+     */
     private final class OngoingCall implements Call {
-        private static final Dict AT_ONCE = Dict.of("mode", "killnowait");
+        private static final Dict KILL_NO_WAIT = Dict.of("mode", "killnowait");
 
-        private final CompletableFuture<Message> answer = new CompletableFuture<>();
-        private final CompletionStage<Result> result = answer.thenApply(OngoingCall::result);
-        private final PartHandler parts;
+        private final CompletableFuture<Message> response = new CompletableFuture<>();
+        private final CompletionStage<Result> result = response.thenApply(OngoingCall::result);
+        private final ProgressHandler progressHandler;
         private long request;
 
-        OngoingCall(PartHandler parts) {
-            this.parts = parts;
+        OngoingCall(ProgressHandler progressHandler) {
+            this.progressHandler = progressHandler;
         }
 
-        private static Result result(Message answer) {
-            Message.Result whole = (Message.Result) answer;
-            return new Result(whole.details(), whole.payload());
+        private static Result result(Message response) {
+            Message.Result finalResult = (Message.Result) response;
+            return new Result(finalResult.details(), finalResult.payload());
         }
 
         void start(Uri procedure, Dict options, Payload payload) {
@@ -165,8 +171,8 @@ final class LocalClient implements LocalSession, Outlet {
                         calls.put(id, this);
                         return new Message.Call(id, options, procedure, payload);
                     },
-                    answer);
-            answer.whenComplete((done, failure) -> calls.remove(request));
+                    response);
+            response.whenComplete((done, failure) -> calls.remove(request));
         }
 
         @Override
@@ -176,12 +182,12 @@ final class LocalClient implements LocalSession, Outlet {
 
         @Override
         public void cancel() {
-            state.loop().execute(this::interrupt);
+            loopState.loop().execute(this::interrupt);
         }
 
         private void interrupt() {
-            if (!answer.isDone()) {
-                session.handle(new Message.Cancel(request, AT_ONCE));
+            if (!response.isDone()) {
+                session.handle(new Message.Cancel(request, KILL_NO_WAIT));
             }
         }
     }
@@ -190,23 +196,23 @@ final class LocalClient implements LocalSession, Outlet {
     public CompletionStage<Long> publish(Uri topic, Dict options, Payload payload) {
         Dict acknowledged = options.with("acknowledge", true);
         return request(id -> new Message.Publish(id, acknowledged, topic, payload))
-                .thenApply(answer -> ((Message.Published) answer).publication());
+                .thenApply(response -> ((Message.Published) response).publication());
     }
 
     @Override
     public CompletionStage<Handle> subscribe(Uri topic, Dict options, EventHandler handler) {
         return request(
                 id -> new Message.Subscribe(id, options, topic),
-                answer -> subscribed((Message.Subscribed) answer, handler));
+                response -> subscribed((Message.Subscribed) response, handler));
     }
 
-    private Handle subscribed(Message.Subscribed answer, EventHandler handler) {
-        var listener = new Listener(answer.subscription(), handler);
+    private Handle subscribed(Message.Subscribed response, EventHandler handler) {
+        var listener = new Listener(response.subscription(), handler);
         subscriptions.computeIfAbsent(listener.id, key -> new ArrayList<>(1)).add(listener);
         return listener;
     }
 
-    /** One of those who share a subscription, which ends with the last of them. */
+    /** One handler of a subscription. Releasing the last handler unsubscribes. */
     private final class Listener implements Handle {
         private final long id;
         private final EventHandler handler;
@@ -223,49 +229,52 @@ final class LocalClient implements LocalSession, Outlet {
 
         @Override
         public CompletionStage<Void> release() {
-            var answer = new CompletableFuture<Message>();
-            CompletionStage<Void> released = answer.thenAccept(done -> forget(this));
-            state.loop().execute(() -> unsubscribe(this, answer));
+            var response = new CompletableFuture<Message>();
+            CompletionStage<Void> released = response.thenAccept(done -> removeListener(this));
+            loopState.loop().execute(() -> unsubscribe(this, response));
             return released;
         }
     }
 
     @Override
-    public CompletionStage<Handle> keep(Uri topic, Dict options, EventKeeper handler) {
-        var answer = new CompletableFuture<Handle>();
-        state.loop().execute(() -> keep(new Message.Subscribe(0, options, topic), handler, answer));
-        return answer;
+    public CompletionStage<Handle> tap(Uri topic, Dict options, TapHandler handler) {
+        var response = new CompletableFuture<Handle>();
+        loopState
+                .loop()
+                .execute(() -> keep(new Message.Subscribe(0, options, topic), handler, response));
+        return response;
     }
 
     private void keep(
-            Message.Subscribe message, EventKeeper handler, CompletableFuture<Handle> answer) {
+            Message.Subscribe message, TapHandler handler, CompletableFuture<Handle> response) {
         if (!session.isOpen()) {
-            answer.completeExceptionally(LEFT);
+            response.completeExceptionally(SESSION_CLOSED);
             return;
         }
-        var refusal = new CompletableFuture<Message>();
-        requests.put(message.request(), refusal);
+        var rejection = new CompletableFuture<Message>();
+        requests.put(message.request(), rejection);
         try {
-            Keeper keeper = session.home().broker().keep(session, message, handler);
-            if (keeper == null) {
-                refusal.whenComplete((none, failure) -> answer.completeExceptionally(failure));
+            PublishTap tap = session.joinedRealm().broker().addTap(session, message, handler);
+            if (tap == null) {
+                rejection.whenComplete(
+                        (ignored, failure) -> response.completeExceptionally(failure));
             } else {
-                keepers.add(keeper);
-                answer.complete(new Kept(keeper));
+                taps.add(tap);
+                response.complete(new TapHandle(tap));
             }
         } catch (RuntimeException e) {
-            answer.completeExceptionally(e);
+            response.completeExceptionally(e);
         } finally {
             requests.remove(message.request());
         }
     }
 
-    /** What this session keeps under one topic. */
-    private final class Kept implements Handle {
-        private final Keeper keeper;
+    /** The handle of a publish tap. */
+    private final class TapHandle implements Handle {
+        private final PublishTap tap;
 
-        Kept(Keeper keeper) {
-            this.keeper = keeper;
+        TapHandle(PublishTap tap) {
+            this.tap = tap;
         }
 
         @Override
@@ -276,29 +285,29 @@ final class LocalClient implements LocalSession, Outlet {
         @Override
         public CompletionStage<Void> release() {
             return CompletableFuture.runAsync(
-                    () -> LocalClient.this.release(keeper), state.loop()::execute);
+                    () -> LocalClient.this.release(tap), loopState.loop()::execute);
         }
     }
 
-    private void release(Keeper keeper) {
-        if (keepers.remove(keeper)) {
-            session.home().broker().release(keeper);
+    private void release(PublishTap tap) {
+        if (taps.remove(tap)) {
+            session.joinedRealm().broker().removeTap(tap);
         }
     }
 
-    private void unsubscribe(Listener leaving, CompletableFuture<Message> answer) {
-        boolean isShared = listeners(leaving.id).stream().anyMatch(other -> other != leaving);
+    private void unsubscribe(Listener listener, CompletableFuture<Message> response) {
+        boolean isShared = listeners(listener.id).stream().anyMatch(other -> other != listener);
         if (isShared) {
-            answer.complete(new Message.Unsubscribed(0, Dict.EMPTY));
+            response.complete(new Message.Unsubscribed(0, Dict.EMPTY));
         } else {
-            send(id -> new Message.Unsubscribe(id, leaving.id), answer);
+            send(id -> new Message.Unsubscribe(id, listener.id), response);
         }
     }
 
-    private void forget(Listener leaving) {
-        listeners(leaving.id).remove(leaving);
-        if (listeners(leaving.id).isEmpty()) {
-            subscriptions.remove(leaving.id);
+    private void removeListener(Listener listener) {
+        listeners(listener.id).remove(listener);
+        if (listeners(listener.id).isEmpty()) {
+            subscriptions.remove(listener.id);
         }
     }
 
@@ -310,11 +319,11 @@ final class LocalClient implements LocalSession, Outlet {
     public CompletionStage<Handle> register(Uri procedure, Dict options, CallHandler handler) {
         return request(
                 id -> new Message.Register(id, options, procedure),
-                answer -> registered((Message.Registered) answer, handler));
+                response -> registered((Message.Registered) response, handler));
     }
 
-    private Handle registered(Message.Registered answer, CallHandler handler) {
-        long registration = answer.registration();
+    private Handle registered(Message.Registered response, CallHandler handler) {
+        long registration = response.registration();
         registrations.put(registration, handler);
         return new Handle() {
             @Override
@@ -335,29 +344,29 @@ final class LocalClient implements LocalSession, Outlet {
     }
 
     /**
-     * @param onAnswer makes the result; on the loop, before anything else comes in
+     * @param onResponse maps the response on the event loop, before any later message is handled
      */
     private <T> CompletionStage<T> request(
-            LongFunction<Message> message, Function<Message, T> onAnswer) {
-        var answer = new CompletableFuture<Message>();
-        CompletionStage<T> result = answer.thenApply(onAnswer);
-        state.loop().execute(() -> send(message, answer));
+            LongFunction<Message> message, Function<Message, T> onResponse) {
+        var response = new CompletableFuture<Message>();
+        CompletionStage<T> result = response.thenApply(onResponse);
+        loopState.loop().execute(() -> send(message, response));
         return result;
     }
 
-    private void send(LongFunction<Message> message, CompletableFuture<Message> answer) {
+    private void send(LongFunction<Message> message, CompletableFuture<Message> response) {
         if (!session.isOpen()) {
-            answer.completeExceptionally(LEFT);
+            response.completeExceptionally(SESSION_CLOSED);
             return;
         }
         lastRequest = Ids.next(lastRequest);
         long request = lastRequest;
-        requests.put(request, answer);
+        requests.put(request, response);
         try {
             session.handle(message.apply(request));
         } catch (RuntimeException e) {
             requests.remove(request);
-            answer.completeExceptionally(e);
+            response.completeExceptionally(e);
         }
     }
 
@@ -365,7 +374,7 @@ final class LocalClient implements LocalSession, Outlet {
     public boolean send(ToClient message) {
         switch (message) {
             case Message.Result m when m.details().bool("progress", false) -> deliver(m);
-            case Message.Result m -> complete(m.request(), kept(m));
+            case Message.Result m -> complete(m.request(), detach(m));
             case Message.Error m -> fail(m);
             case Message.Published m -> complete(m.request(), m);
             case Message.Subscribed m -> complete(m.request(), m);
@@ -375,85 +384,86 @@ final class LocalClient implements LocalSession, Outlet {
             case Message.Event m -> deliver(m);
             case Message.Invocation m -> invoke(m);
             case Message.Interrupt m -> interrupt(m.request());
-            default -> {} // for remote clients
+            default -> {} // only relevant to network clients
         }
         return true;
     }
 
-    private static Message.Result kept(Message.Result result) {
-        return new Message.Result(result.request(), result.details(), result.payload().kept());
+    private static Message.Result detach(Message.Result result) {
+        return new Message.Result(result.request(), result.details(), result.payload().detach());
     }
 
-    private void complete(long request, Message answer) {
-        CompletableFuture<Message> waiting = requests.remove(request);
-        if (waiting != null) {
-            waiting.complete(answer);
+    private void complete(long request, Message response) {
+        CompletableFuture<Message> future = requests.remove(request);
+        if (future != null) {
+            future.complete(response);
         }
     }
 
     private void fail(Message.Error error) {
-        CompletableFuture<Message> waiting = requests.remove(error.request());
-        if (waiting != null) {
-            waiting.completeExceptionally(new WampFailure(error.error(), error.payload().kept()));
+        CompletableFuture<Message> future = requests.remove(error.request());
+        if (future != null) {
+            future.completeExceptionally(
+                    new WampException(error.error(), error.payload().detach()));
         }
     }
 
-    private void deliver(Message.Result part) {
-        OngoingCall call = calls.get(part.request());
+    private void deliver(Message.Result result) {
+        OngoingCall call = calls.get(result.request());
         if (call == null) {
             return;
         }
         try {
-            call.parts.onPart(part.details(), part.payload().kept());
+            call.progressHandler.onProgress(result.details(), result.payload().detach());
         } catch (RuntimeException e) {
-            LOG.error("A caller inside the router failed", e);
+            LOG.error("Progress handler of an in-process caller threw an exception", e);
         }
     }
 
     private void deliver(Message.Event event) {
-        Payload payload = event.payload().kept();
+        Payload payload = event.payload().detach();
         for (Listener listener : listeners(event.subscription())) {
             try {
                 listener.handler.onEvent(event.publication(), event.details(), payload);
             } catch (RuntimeException e) {
-                LOG.error("A subscriber inside the router failed", e);
+                LOG.error("Event handler of an in-process subscriber threw an exception", e);
             }
         }
     }
 
     private void invoke(Message.Invocation invocation) {
         CallHandler handler = registrations.get(invocation.registration());
-        Payload payload = invocation.payload().kept();
-        // After the dealer has noted the invocation, which it does when this returns.
-        state.loop().execute(() -> invoke(invocation, handler, payload));
+        Payload payload = invocation.payload().detach();
+        // Deferred because the dealer records the invocation only after this method returns.
+        loopState.loop().execute(() -> invoke(invocation, handler, payload));
     }
 
     private void invoke(
             Message.Invocation invocation, @Nullable CallHandler handler, Payload payload) {
         try {
             if (handler == null) {
-                throw new WampFailure(WampError.NO_SUCH_PROCEDURE, Payload.EMPTY);
+                throw new WampException(WampError.NO_SUCH_PROCEDURE, Payload.EMPTY);
             }
             long request = invocation.request();
-            CompletionStage<Payload> answer = handler.onCall(invocation.details(), payload);
-            answers.put(request, answer);
-            answer.whenComplete(
+            CompletionStage<Payload> response = handler.onCall(invocation.details(), payload);
+            invocations.put(request, response);
+            response.whenComplete(
                     (result, failure) ->
-                            state.loop().execute(() -> answer(request, result, failure)));
+                            loopState.loop().execute(() -> respond(request, result, failure)));
         } catch (RuntimeException e) {
-            answer(invocation.request(), null, e);
+            respond(invocation.request(), null, e);
         }
     }
 
     private void interrupt(long invocation) {
-        CompletionStage<Payload> answer = answers.get(invocation);
-        if (answer != null) {
-            answer.toCompletableFuture().cancel(false);
+        CompletionStage<Payload> response = invocations.get(invocation);
+        if (response != null) {
+            response.toCompletableFuture().cancel(false);
         }
     }
 
-    private void answer(long invocation, @Nullable Payload result, @Nullable Throwable failure) {
-        answers.remove(invocation);
+    private void respond(long invocation, @Nullable Payload result, @Nullable Throwable failure) {
+        invocations.remove(invocation);
         if (!session.isOpen()) {
             return;
         }
@@ -464,14 +474,16 @@ final class LocalClient implements LocalSession, Outlet {
     }
 
     private static Message.Error error(long invocation, @Nullable Throwable failure) {
-        Throwable cause = WampFailure.cause(failure);
-        if (cause instanceof WampFailure wamp) {
+        Throwable cause = WampException.unwrap(failure);
+        if (cause instanceof WampException wamp) {
             return error(invocation, wamp.error(), wamp.payload());
         }
         if (cause instanceof CancellationException) {
             return error(invocation, WampError.CANCELED, Payload.EMPTY);
         }
-        LOG.error("A procedure inside the router failed", cause);
+        LOG.error(
+                "In-process procedure failed; returning wamp.error.runtime_error to the caller",
+                cause);
         return error(invocation, RUNTIME_ERROR, Payload.of("the procedure failed"));
     }
 
@@ -480,7 +492,7 @@ final class LocalClient implements LocalSession, Outlet {
     }
 
     @Override
-    public boolean send(Outgoing event) {
+    public boolean send(EncodedEvent event) {
         deliver(event.event());
         return true;
     }
@@ -493,10 +505,10 @@ final class LocalClient implements LocalSession, Outlet {
     @Override
     public Optional<CompletionStage<?>> backPressure(long request) {
         OngoingCall call = calls.get(request);
-        return call == null ? Optional.empty() : call.parts.backPressure();
+        return call == null ? Optional.empty() : call.progressHandler.backPressure();
     }
 
-    /** A client in this process sends from tasks of its own: there is no stream to stop. */
+    /** Does nothing, because an in-process client has no input stream to pause. */
     @Override
     public void pause() {}
 
@@ -510,12 +522,12 @@ final class LocalClient implements LocalSession, Outlet {
 
     @Override
     public void failed(RuntimeException e) {
-        LOG.error("Session {} inside the router ended by a fault", id(), e);
+        LOG.error("Closing in-process session {} after an internal error", id(), e);
         end();
     }
 
     @Override
-    public void tooSlow() {
+    public void closeSlowConsumer() {
         end();
     }
 
@@ -526,7 +538,7 @@ final class LocalClient implements LocalSession, Outlet {
 
     @Override
     public void close() {
-        state.loop().execute(this::end);
+        loopState.loop().execute(this::end);
     }
 
     private void end() {
@@ -535,11 +547,11 @@ final class LocalClient implements LocalSession, Outlet {
         }
         hasEnded = true;
         session.end();
-        List.copyOf(keepers).forEach(this::release);
-        requests.values().forEach(waiting -> waiting.completeExceptionally(LEFT));
+        List.copyOf(taps).forEach(this::release);
+        requests.values().forEach(future -> future.completeExceptionally(SESSION_CLOSED));
         requests.clear();
         subscriptions.clear();
         registrations.clear();
-        host.leave(state.loop());
+        host.releaseLoop(loopState.loop());
     }
 }

@@ -3,15 +3,15 @@ package io.patchbay.core.local;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.MessageClient;
-import io.patchbay.api.session.MessageSession;
+import io.patchbay.api.session.RawSession;
+import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Loop;
-import io.patchbay.core.cluster.Routes;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.Realms;
-import io.patchbay.core.session.Doorman;
+import io.patchbay.core.session.HandshakeService;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Opens sessions inside the router, on one loop unless another one is named. Any thread. */
+/** Opens in-process sessions, on a shared event loop unless another is specified. Thread-safe. */
 public final class LocalRealmSessions implements LocalSessions {
     private static final ConnectionInfo CONNECTION =
             new ConnectionInfo(
@@ -42,45 +42,60 @@ public final class LocalRealmSessions implements LocalSessions {
                     "subscriber", Map.of());
 
     private final Realms realms;
-    private final Doorman doorman;
-    private final Routes.Host host;
-    private final Loop loop;
+    private final HandshakeService handshakeService;
+    private final RoutingProtocol.Host host;
+    private final EventLoopExecutor loop;
 
-    public LocalRealmSessions(Realms realms, Doorman doorman, Routes.Host host, Loop loop) {
+    public LocalRealmSessions(
+            Realms realms,
+            HandshakeService handshakeService,
+            RoutingProtocol.Host host,
+            EventLoopExecutor loop) {
         this.realms = realms;
-        this.doorman = doorman;
+        this.handshakeService = handshakeService;
         this.host = host;
         this.loop = loop;
     }
 
     @Override
     public CompletionStage<LocalSession> join(
-            Uri realm, Dict hello, String answer, ConnectionInfo connection, Optional<Loop> on) {
+            Uri realm,
+            Dict hello,
+            String signature,
+            ConnectionInfo connection,
+            Optional<EventLoopExecutor> requestedLoop) {
         Dict details = hello.with("roles", ROLES);
-        return new LocalApplicant(host, on.orElse(loop), connection, answer)
-                .join(doorman, new Message.Hello(realm, details));
+        return new LocalHandshakeClient(host, requestedLoop.orElse(loop), connection, signature)
+                .join(handshakeService, new Message.Hello(realm, details));
     }
 
     @Override
     public Optional<Session> find(Uri realm, long id) {
-        return realms.find(realm).map(home -> home.session(id));
+        return realms.find(realm).map(found -> found.session(id));
     }
 
     @Override
-    public Watch watch(RealmListener listener) {
+    public ListenerRegistration watch(RealmListener listener) {
         return realms.watch(listener);
     }
 
     @Override
-    public Optional<MessageSession> open(
-            Uri realm, Identity identity, Dict roles, Loop loop, MessageClient client) {
+    public Optional<RawSession> open(
+            Uri realm,
+            Identity identity,
+            Dict roles,
+            EventLoopExecutor loop,
+            RawSessionHandler client) {
         return realms.find(realm)
-                .map(home -> Postbox.open(host, home, identity, CONNECTION, roles, loop, client));
+                .map(
+                        found ->
+                                LocalRawSession.open(
+                                        host, found, identity, CONNECTION, roles, loop, client));
     }
 
     @Override
     public Optional<LocalSession> open(Uri realm, Identity identity) {
-        return realms.find(realm).map(home -> open(home, identity));
+        return realms.find(realm).map(found -> open(found, identity));
     }
 
     private LocalSession open(Realm realm, Identity identity) {

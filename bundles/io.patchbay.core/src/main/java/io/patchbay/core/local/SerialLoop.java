@@ -1,6 +1,6 @@
 package io.patchbay.core.local;
 
-import io.patchbay.api.transport.Loop;
+import io.patchbay.api.transport.EventLoopExecutor;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -10,25 +10,25 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The loop of the sessions that live inside the router: one thread of its own. Any thread. */
-public final class SerialLoop implements Loop {
+/** The single-threaded event loop for in-process sessions. Thread-safe. */
+public final class SerialLoop implements EventLoopExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(SerialLoop.class);
 
     private final ScheduledThreadPoolExecutor executor;
     private volatile @Nullable Thread thread;
 
     public SerialLoop(String name) {
-        executor = new ScheduledThreadPoolExecutor(1, task -> start(name, task));
-        executor.setRejectedExecutionHandler((task, ended) -> {});
+        executor = new ScheduledThreadPoolExecutor(1, task -> newThread(name, task));
+        executor.setRejectedExecutionHandler((task, pool) -> {});
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    private Thread start(String name, Runnable task) {
-        var started = new Thread(task, name);
-        started.setDaemon(true);
-        thread = started;
-        return started;
+    private Thread newThread(String name, Runnable task) {
+        var created = new Thread(task, name);
+        created.setDaemon(true);
+        thread = created;
+        return created;
     }
 
     @Override
@@ -52,18 +52,18 @@ public final class SerialLoop implements Loop {
         return () -> future.cancel(false);
     }
 
-    /** The executor would keep a failure to itself, and not repeat a task that failed. */
+    /** Wraps a task to log exceptions, which the executor would otherwise swallow. */
     private static Runnable guarded(Runnable task) {
         return () -> {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("A task of the router failed", e);
+                LOG.error("Uncaught exception in a task on the in-process event loop", e);
             }
         };
     }
 
-    /** Runs what is there, drops what waits for its time, and ends the thread. */
+    /** Runs the queued tasks, discards delayed ones and stops the thread. */
     public void stop() {
         executor.shutdown();
     }

@@ -1,4 +1,4 @@
-/** Sessions that live inside the router. Private to the core. */
+/** In-process sessions. Internal to the core bundle. */
 @NullMarked
 package io.patchbay.core.local;
 

@@ -1,8 +1,8 @@
 package io.patchbay.core.meta;
 
-import io.patchbay.core.broker.Position;
+import io.patchbay.core.broker.EventPosition;
 import io.patchbay.wamp.Ids;
-import io.patchbay.wamp.Integral;
+import io.patchbay.wamp.IntegerCoercion;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
@@ -16,55 +16,56 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The keyword arguments by which events of the past are asked for. All conditions hold at once.
+ * The parsed keyword arguments of an event history request. An event must satisfy all conditions.
  *
- * @param topic the only one that counts, or null
- * @param isReverse whether the last come first
- * @param limit how many at most
- * @param from what the times say: the first position that counts
- * @param to the first that does not
- * @param borders publications that are borders as well
+ * @param topic the topic to filter by, or {@code null} for all
+ * @param isReverse whether to return the newest events first
+ * @param limit the maximum number of events
+ * @param from the start position from the time arguments, inclusive
+ * @param to the end position from the time arguments, exclusive
+ * @param bounds further bounds given as publication IDs
  */
 record EventFilter(
         @Nullable Uri topic,
         boolean isReverse,
         int limit,
-        Position from,
-        Position to,
-        List<Border> borders) {
-    /** How many events are told at once, whatever is asked for. */
-    private static final int MOST = 1000;
+        EventPosition from,
+        EventPosition to,
+        List<PublicationBound> bounds) {
+    /** The maximum number of events per response, regardless of the requested limit. */
+    private static final int MAX_EVENTS = 1000;
 
-    private static final long MILLI = 1000;
-    private static final int LAST_YEAR = 9999;
+    private static final long MICROS_PER_MILLI = 1000;
+    private static final int MAX_YEAR = 9999;
 
     /**
-     * @param keyword the argument that names the publication
-     * @param isFrom whether events count from there on, or until there
-     * @param isWithin whether the publication itself counts
+     * A range bound given as a publication ID.
+     *
+     * @param keyword the name of the keyword argument
      */
-    record Border(String keyword, long publication, boolean isFrom, boolean isWithin) {}
+    record PublicationBound(
+            String keyword, long publication, boolean isLowerBound, boolean isInclusive) {}
 
     static EventFilter of(MetaCall call) {
-        Position from = Position.FIRST;
-        Position to = Position.LAST;
-        from = Position.later(from, time(call, "from_time", true, from));
-        from = Position.later(from, time(call, "after_time", false, from));
-        to = Position.earlier(to, time(call, "before_time", true, to));
-        to = Position.earlier(to, time(call, "until_time", false, to));
-        var borders = new ArrayList<Border>();
-        add(borders, call, "from_publication", true, true);
-        add(borders, call, "after_publication", true, false);
-        add(borders, call, "before_publication", false, false);
-        add(borders, call, "until_publication", false, true);
-        return new EventFilter(topic(call), isReverse(call), limit(call), from, to, borders);
+        EventPosition from = EventPosition.FIRST;
+        EventPosition to = EventPosition.LAST;
+        from = EventPosition.max(from, timeBound(call, "from_time", true, from));
+        from = EventPosition.max(from, timeBound(call, "after_time", false, from));
+        to = EventPosition.min(to, timeBound(call, "before_time", true, to));
+        to = EventPosition.min(to, timeBound(call, "until_time", false, to));
+        var bounds = new ArrayList<PublicationBound>();
+        add(bounds, call, "from_publication", true, true);
+        add(bounds, call, "after_publication", true, false);
+        add(bounds, call, "before_publication", false, false);
+        add(bounds, call, "until_publication", false, true);
+        return new EventFilter(topic(call), isReverse(call), limit(call), from, to, bounds);
     }
 
     private static @Nullable Uri topic(MetaCall call) {
         return switch (call.get("topic")) {
             case null -> null;
             case String text when Uri.of(text).isValid(UriRule.LOOSE) -> Uri.of(text);
-            case Object other -> throw new InvalidArgument("topic", other, "a URI");
+            case Object other -> throw new InvalidArgumentException("topic", other, "a URI");
         };
     }
 
@@ -72,80 +73,92 @@ record EventFilter(
         return switch (call.get("reverse")) {
             case null -> false;
             case Boolean value -> value;
-            case Object other -> throw new InvalidArgument("reverse", other, "true or false");
+            case Object other ->
+                    throw new InvalidArgumentException("reverse", other, "true or false");
         };
     }
 
     private static int limit(MetaCall call) {
         return switch (call.get("limit")) {
-            case null -> MOST;
-            case Long number when number > 0 -> (int) Math.min(number, MOST);
-            case Object other -> throw new InvalidArgument("limit", other, "a positive integer");
+            case null -> MAX_EVENTS;
+            case Long number when number > 0 -> (int) Math.min(number, MAX_EVENTS);
+            case Object other ->
+                    throw new InvalidArgumentException("limit", other, "a positive integer");
         };
     }
 
     /**
-     * The border that a time makes. Times are compared by the millisecond, as events are told.
+     * Converts a time argument to a position, using the millisecond precision of reported
+     * timestamps.
      *
-     * @param isFirst whether it is before what happened in that millisecond, or behind
+     * @param atStart whether the position precedes rather than follows the events of that
+     *     millisecond
      */
-    private static Position time(MetaCall call, String keyword, boolean isFirst, Position absent) {
+    private static EventPosition timeBound(
+            MetaCall call, String keyword, boolean atStart, EventPosition defaultValue) {
         Object value = call.get(keyword);
         if (value == null) {
-            return absent;
+            return defaultValue;
         }
         long micros = micros(keyword, value);
-        long milli = Math.floorDiv(micros, MILLI);
-        boolean isWhole = milli * MILLI == micros;
-        return new Position((isFirst && isWhole ? milli : milli + 1) * MILLI, 0);
+        long milli = Math.floorDiv(micros, MICROS_PER_MILLI);
+        boolean isAligned = milli * MICROS_PER_MILLI == micros;
+        return new EventPosition((atStart && isAligned ? milli : milli + 1) * MICROS_PER_MILLI, 0);
     }
 
     private static long micros(String keyword, Object value) {
         try {
             if (value instanceof String text) {
                 OffsetDateTime time = OffsetDateTime.parse(text.replace(' ', 'T'));
-                if (time.getYear() >= 0 && time.getYear() <= LAST_YEAR) {
+                if (time.getYear() >= 0 && time.getYear() <= MAX_YEAR) {
                     Instant instant = time.toInstant();
                     return instant.getEpochSecond() * 1_000_000 + instant.getNano() / 1000;
                 }
             }
         } catch (DateTimeParseException e) {
-            // told below
+            // reported below
         }
-        throw new InvalidArgument(keyword, value, "a time as 2006-01-02T15:04:05.000Z");
+        throw new InvalidArgumentException(
+                keyword, value, "a timestamp such as 2006-01-02T15:04:05.000Z");
     }
 
     private static void add(
-            List<Border> borders, MetaCall call, String keyword, boolean isFrom, boolean isWithin) {
+            List<PublicationBound> bounds,
+            MetaCall call,
+            String keyword,
+            boolean isLowerBound,
+            boolean isInclusive) {
         Object value = call.get(keyword);
         if (value == null) {
             return;
         }
-        Long publication = Integral.of(value);
+        Long publication = IntegerCoercion.toLong(value);
         if (publication == null || !Ids.isValid(publication)) {
-            throw new InvalidArgument(keyword, value, "the id of a publication");
+            throw new InvalidArgumentException(keyword, value, "a publication ID");
         }
-        borders.add(new Border(keyword, publication, isFrom, isWithin));
+        bounds.add(new PublicationBound(keyword, publication, isLowerBound, isInclusive));
     }
 
     /**
-     * The same with its {@link #borders} in their places.
+     * Returns a copy whose range is narrowed by the {@link #bounds}.
      *
-     * @param places by publication
+     * @param positions the positions by publication ID
      */
-    EventFilter placed(Map<Long, Position> places) {
-        Position first = from;
-        Position end = to;
-        for (Border border : borders) {
-            Position place = places.get(border.publication);
-            if (place == null) {
-                throw new InvalidArgument(
-                        border.keyword, border.publication, "one that is remembered");
+    EventFilter resolveBounds(Map<Long, EventPosition> positions) {
+        EventPosition first = from;
+        EventPosition end = to;
+        for (PublicationBound bound : bounds) {
+            EventPosition position = positions.get(bound.publication);
+            if (position == null) {
+                throw new InvalidArgumentException(
+                        bound.keyword,
+                        bound.publication,
+                        "the ID of a publication in the event history");
             }
-            if (border.isFrom) {
-                first = Position.later(first, border.isWithin ? place : place.next());
+            if (bound.isLowerBound) {
+                first = EventPosition.max(first, bound.isInclusive ? position : position.next());
             } else {
-                end = Position.earlier(end, border.isWithin ? place.next() : place);
+                end = EventPosition.min(end, bound.isInclusive ? position.next() : position);
             }
         }
         return new EventFilter(topic, isReverse, limit, first, end, List.of());

@@ -1,8 +1,8 @@
 package io.patchbay.core.meta;
 
+import io.patchbay.core.broker.EventPosition;
 import io.patchbay.core.broker.History;
-import io.patchbay.core.broker.PastEvent;
-import io.patchbay.core.broker.Position;
+import io.patchbay.core.broker.HistoryEvent;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 
@@ -17,15 +17,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Events of the past as whoever asked for them is told. */
+/** Formats and merges the results of event history queries. */
 final class EventPage {
-    private static final DateTimeFormatter TIME =
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
 
     /**
-     * By what nodes put their events in order, and end where one of them did; nobody else sees it.
+     * Internal fields for ordering and size-limiting the merged result. They are not sent to
+     * clients.
      */
-    private static final String MOMENT = "moment";
+    private static final String TIMESTAMP_MICROS = "moment";
 
     private static final String BYTES = "bytes";
 
@@ -33,8 +34,8 @@ final class EventPage {
 
     private EventPage() {}
 
-    private static Position position(Map<?, ?> event) {
-        return new Position(number(event, MOMENT), number(event, "publication"));
+    private static EventPosition position(Map<?, ?> event) {
+        return new EventPosition(number(event, TIMESTAMP_MICROS), number(event, "publication"));
     }
 
     private static long number(Map<?, ?> event, String key) {
@@ -42,29 +43,31 @@ final class EventPage {
     }
 
     /**
-     * As one node tells another.
+     * Formats an event for a per-node result, including the internal fields.
      *
-     * @param subscription the id of the subscription, whose policy is {@code match}
+     * @param subscription the ID of the subscription, whose policy is {@code match}
      */
-    static Map<String, Object> told(PastEvent event, long subscription, MatchPolicy match) {
-        long moment = event.position().moment();
-        var told = new LinkedHashMap<String, Object>();
-        told.put(
+    static Map<String, Object> toNodeResult(
+            HistoryEvent event, long subscription, MatchPolicy match) {
+        long timestampMicros = event.position().timestampMicros();
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put(
                 "timestamp",
-                TIME.format(Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(moment))));
-        told.put("subscription", subscription);
-        told.put("publication", event.position().publication());
-        told.put("details", event.details(match).asMap());
+                TIMESTAMP_FORMAT.format(
+                        Instant.ofEpochMilli(TimeUnit.MICROSECONDS.toMillis(timestampMicros))));
+        fields.put("subscription", subscription);
+        fields.put("publication", event.position().publication());
+        fields.put("details", event.details(match).asMap());
         Payload payload = event.payload().decoded();
-        told.put("args", payload.args());
-        told.put("kwargs", payload.kwargs());
-        told.put(MOMENT, moment);
-        told.put(BYTES, event.bytes());
-        return told;
+        fields.put("args", payload.args());
+        fields.put("kwargs", payload.kwargs());
+        fields.put(TIMESTAMP_MICROS, timestampMicros);
+        fields.put(BYTES, event.bytes());
+        return fields;
     }
 
-    /** What all nodes have told, in order and up to the limit. */
-    static Payload of(List<Payload> results, int limit, boolean isReverse) {
+    /** Merges the per-node results in order, up to the count and size limits. */
+    static Payload merge(List<Payload> results, int limit, boolean isReverse) {
         var events = new ArrayList<Map<?, ?>>();
         for (Payload result : results) {
             result.args().forEach(event -> events.add((Map<?, ?>) event));
@@ -73,13 +76,13 @@ final class EventPage {
         var page = new ArrayList<Object>();
         long bytes = 0;
         for (Map<?, ?> event : events) {
-            if (page.size() == limit || bytes >= History.ANSWER_BYTES) {
+            if (page.size() == limit || bytes >= History.MAX_RESULT_BYTES) {
                 break;
             }
             bytes += number(event, BYTES);
-            var told = new LinkedHashMap<Object, Object>(event);
-            told.keySet().removeAll(List.of(MOMENT, BYTES));
-            page.add(told);
+            var fields = new LinkedHashMap<Object, Object>(event);
+            fields.keySet().removeAll(List.of(TIMESTAMP_MICROS, BYTES));
+            page.add(fields);
         }
         return Payload.of(page, Map.of());
     }

@@ -1,10 +1,10 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.realm.Feature;
-import io.patchbay.core.cluster.Outpost;
+import io.patchbay.core.cluster.RemoteRealm;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.Passthru;
-import io.patchbay.core.session.Request;
+import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
@@ -16,18 +16,20 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The procedures of one realm that the router answers itself. They are called, and their calls are
- * authorized, like any other. Specification: Advanced Profile, "Meta API". Any thread.
+ * The meta procedures of one realm. The router implements them, but they are called and authorized
+ * like any other procedure. Thread-safe.
+ *
+ * <p>Specification: Advanced Profile, "Meta API".
  */
 public final class MetaApi {
-    /** Arguments are decoded, which takes many times the memory. */
-    private static final int ARGUMENTS_BYTES = 64 << 10;
+    /** Limited because decoded arguments use many times their encoded size. */
+    private static final int MAX_ARGUMENT_BYTES = 64 << 10;
 
     private final Realm realm;
     private final Map<Uri, Entry> procedures = new HashMap<>();
 
-    /** What only other nodes may ask. */
-    private final Map<Uri, MetaProcedure> questions = new HashMap<>();
+    /** Internal procedures that only other nodes can call. */
+    private final Map<Uri, MetaProcedure> nodeQueries = new HashMap<>();
 
     private final Testaments testaments;
 
@@ -37,9 +39,9 @@ public final class MetaApi {
         this.realm = realm;
         this.testaments = new Testaments(realm);
         var reflection = new ReflectionProcedures(realm);
-        questions.putAll(new Census(realm).questions());
-        questions.putAll(reflection.questions());
-        questions.put(Testaments.ENTRUST, testaments::accept);
+        nodeQueries.putAll(new LocalRegistryQueries(realm).nodeQueries());
+        nodeQueries.putAll(reflection.nodeQueries());
+        nodeQueries.put(Testaments.REPLICATE, testaments::storeReplica);
         add(Feature.SESSION_META_API, "wamp.session.", new SessionProcedures(realm).byName());
         add(Feature.TESTAMENT_META_API, "wamp.session.", testaments.byName());
         add(
@@ -48,9 +50,9 @@ public final class MetaApi {
                 new RegistrationProcedures(realm).byName());
         var subscriptions = new SubscriptionProcedures(realm);
         add(Feature.SUBSCRIPTION_META_API, "wamp.subscription.", subscriptions.byName());
-        EventHistory history = subscriptions.history();
+        EventHistoryProcedures history = subscriptions.history();
         add(Feature.EVENT_HISTORY, "wamp.subscription.", Map.of("get_events", history::getEvents));
-        questions.putAll(history.questions());
+        nodeQueries.putAll(history.nodeQueries());
         add(Feature.REFLECTION, "wamp.", reflection.byName());
     }
 
@@ -65,93 +67,103 @@ public final class MetaApi {
     }
 
     /**
-     * Answers a call, if it is one of these procedures that is called. On the caller's loop.
+     * Handles the call if it targets a meta procedure. Runs on the caller's event loop.
      *
-     * @return whether it is
+     * @return whether the call was handled
      */
-    public boolean answer(RouterSession caller, Request request, Message.Call message) {
+    public boolean tryHandle(
+            RouterSession caller, RequestValidator validator, Message.Call message) {
         MetaProcedure procedure = find(message.procedure());
         if (procedure == null) {
             return false;
         }
         if (message.options().bool("progress", false)) {
-            request.refuse(
+            validator.reject(
                     WampError.FEATURE_NOT_SUPPORTED,
-                    "'" + message.procedure() + "' does not take progressive calls");
+                    "'" + message.procedure() + "' does not support progressive calls");
             return true;
         }
         if (Passthru.isUsed(message.options())) {
-            request.refuse(
+            validator.reject(
                     WampError.FEATURE_NOT_SUPPORTED,
-                    "'" + message.procedure() + "' does not take payload passthru mode");
+                    "'" + message.procedure() + "' does not support payload passthru mode");
             return true;
         }
-        if (message.payload().length() > ARGUMENTS_BYTES) {
-            request.refuse(
+        if (message.payload().length() > MAX_ARGUMENT_BYTES) {
+            validator.reject(
                     WampError.PAYLOAD_SIZE_EXCEEDED,
-                    "the arguments are larger than " + ARGUMENTS_BYTES + " bytes");
+                    "the arguments are larger than " + MAX_ARGUMENT_BYTES + " bytes");
             return true;
         }
-        Combination combination = Combination.BY_PROCEDURE.get(message.procedure().toString());
-        Outpost[] others = combination == null ? Outpost.NONE : realm.neighbours().outposts(realm);
-        if (combination == null || others.length == 0) {
-            answer(procedure, caller, request, message);
+        MergeStrategy mergeStrategy =
+                MergeStrategy.BY_PROCEDURE.get(message.procedure().toString());
+        RemoteRealm[] remoteRealms =
+                mergeStrategy == null ? RemoteRealm.NONE : realm.peerNodes().remoteRealms(realm);
+        if (mergeStrategy == null || remoteRealms.length == 0) {
+            invoke(procedure, caller, validator, message);
         } else {
-            gather(combination, others, procedure, caller, request, message);
+            scatterGather(mergeStrategy, remoteRealms, procedure, caller, validator, message);
         }
         return true;
     }
 
-    private static void answer(
-            MetaProcedure procedure, RouterSession caller, Request request, Message.Call message) {
+    private static void invoke(
+            MetaProcedure procedure,
+            RouterSession caller,
+            RequestValidator validator,
+            Message.Call message) {
         try {
-            procedure.answer(new MetaCall(caller, request, message));
-        } catch (InvalidArgument e) {
-            request.refuse(e.error(), String.valueOf(e.getMessage()));
+            procedure.handle(new MetaCall(caller, validator, message));
+        } catch (InvalidArgumentException e) {
+            validator.reject(e.error(), String.valueOf(e.getMessage()));
         }
     }
 
-    private static void gather(
-            Combination combination,
-            Outpost[] others,
+    private static void scatterGather(
+            MergeStrategy mergeStrategy,
+            RemoteRealm[] remoteRealms,
             MetaProcedure procedure,
             RouterSession caller,
-            Request request,
+            RequestValidator validator,
             Message.Call message) {
         try {
-            Page page = Page.of(new MetaCall(caller, request, message));
-            Gathering.begin(
+            Page page = Page.of(new MetaCall(caller, validator, message));
+            ScatterGatherCall.start(
                     caller,
                     message,
-                    combination,
+                    mergeStrategy,
                     page,
-                    others,
-                    answer -> {
-                        RouterSession inquirer = Inquirer.open(caller, answer);
-                        answer(procedure, inquirer, Request.of(inquirer, message), message);
+                    remoteRealms,
+                    callback -> {
+                        RouterSession surrogate = SurrogateSession.open(caller, callback);
+                        invoke(
+                                procedure,
+                                surrogate,
+                                RequestValidator.of(surrogate, message),
+                                message);
                     });
-        } catch (InvalidArgument e) {
-            request.refuse(e.error(), String.valueOf(e.getMessage()));
+        } catch (InvalidArgumentException e) {
+            validator.reject(e.error(), String.valueOf(e.getMessage()));
         }
     }
 
     /**
-     * Answers what another node asks on behalf of a session there, as far as this node knows. On
-     * the loop of the inquirer.
+     * Handles another node's query using only local state. Runs on the surrogate session's event
+     * loop.
      */
-    public void answer(RouterSession inquirer, Message.Call message) {
-        var request = Request.of(inquirer, message);
-        MetaProcedure question = questions.get(message.procedure());
-        MetaProcedure procedure = question == null ? find(message.procedure()) : question;
+    public void handleNodeQuery(RouterSession surrogate, Message.Call message) {
+        var validator = RequestValidator.of(surrogate, message);
+        MetaProcedure nodeQuery = nodeQueries.get(message.procedure());
+        MetaProcedure procedure = nodeQuery == null ? find(message.procedure()) : nodeQuery;
         if (procedure == null) {
-            request.refuse(WampError.NO_SUCH_PROCEDURE, "this node has no such procedure");
+            validator.reject(WampError.NO_SUCH_PROCEDURE, "this node has no such procedure");
         } else {
-            answer(procedure, inquirer, request, message);
+            invoke(procedure, surrogate, validator, message);
         }
     }
 
     private @Nullable MetaProcedure find(Uri uri) {
         Entry entry = uri.isReserved() ? procedures.get(uri) : null;
-        return entry != null && realm.offers(entry.feature) ? entry.procedure : null;
+        return entry != null && realm.isEnabled(entry.feature) ? entry.procedure : null;
     }
 }

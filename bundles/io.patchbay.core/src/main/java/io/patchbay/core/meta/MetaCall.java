@@ -1,11 +1,11 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.access.Action;
-import io.patchbay.core.session.Request;
+import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
-import io.patchbay.wamp.Integral;
+import io.patchbay.wamp.IntegerCoercion;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -19,27 +19,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A call of a procedure of the router's own: its arguments, and the way to answer it once. Caller's
- * loop only.
+ * A call of a meta procedure, with typed access to its arguments and methods to send its single
+ * response. Confined to the caller's event loop.
  */
 final class MetaCall {
-    static final String TOO_LARGE = "the result is larger than this session accepts";
+    static final String TOO_LARGE = "the result exceeds the caller's maximum message size";
 
     private final RouterSession caller;
-    private final Request request;
+    private final RequestValidator validator;
     private final long id;
     private final List<Object> args;
     private final Map<String, Object> kwargs;
 
-    MetaCall(RouterSession caller, Request request, Message.Call message) {
+    MetaCall(RouterSession caller, RequestValidator validator, Message.Call message) {
         this.caller = caller;
-        this.request = request;
+        this.validator = validator;
         this.id = message.request();
         Payload payload;
         try {
             payload = message.payload().decoded();
         } catch (DecodeLimitException e) {
-            throw new InvalidArgument(
+            throw new InvalidArgumentException(
                     WampError.PAYLOAD_SIZE_EXCEEDED,
                     "payload",
                     message.payload().toString(),
@@ -53,17 +53,16 @@ final class MetaCall {
         return caller;
     }
 
-    /** The call as a request, for whoever examines it. */
-    Request request() {
-        return request;
+    RequestValidator validator() {
+        return validator;
     }
 
-    /** What other nodes are asked in order to answer it. */
-    Message.Call with(Uri question, Payload payload) {
-        return new Message.Call(id, Dict.EMPTY, question, payload);
+    /** Builds an inter-node query with this call's request ID. */
+    Message.Call toNodeQuery(Uri procedure, Payload payload) {
+        return new Message.Call(id, Dict.EMPTY, procedure, payload);
     }
 
-    /** The positional argument, or null if it was not given. */
+    /** Returns a positional argument, or {@code null} if it is absent. */
     @Nullable Object get(int index) {
         return index < args.size() ? args.get(index) : null;
     }
@@ -73,18 +72,18 @@ final class MetaCall {
     }
 
     long id(int index, String name) {
-        Long id = Integral.of(get(index));
+        Long id = IntegerCoercion.toLong(get(index));
         if (id == null || !Ids.isValid(id)) {
-            throw new InvalidArgument(name, get(index), "an id");
+            throw new InvalidArgumentException(name, get(index), "an id");
         }
         return id;
     }
 
-    /** A value of whatever type. */
-    Object wanted(int index, String name) {
+    /** Returns a required positional argument of any type. */
+    Object required(int index, String name) {
         Object value = get(index);
         if (value == null) {
-            throw new InvalidArgument(name, null, "a value");
+            throw new InvalidArgumentException(name, null, "a value");
         }
         return value;
     }
@@ -93,10 +92,10 @@ final class MetaCall {
         if (get(index) instanceof String text) {
             return text;
         }
-        throw new InvalidArgument(name, get(index), "a string");
+        throw new InvalidArgumentException(name, get(index), "a string");
     }
 
-    /** A list of strings, or null if it was not given. */
+    /** Returns a positional argument as a list of strings, or {@code null} if it is absent. */
     @Nullable List<String> strings(int index, String name) {
         Object value = get(index);
         if (value == null) {
@@ -105,10 +104,10 @@ final class MetaCall {
         if (value instanceof List<?> list && list.stream().allMatch(String.class::isInstance)) {
             return list.stream().map(String.class::cast).toList();
         }
-        throw new InvalidArgument(name, value, "a list of strings");
+        throw new InvalidArgumentException(name, value, "a list of strings");
     }
 
-    /** A list of whatever, empty if it was not given. */
+    /** Returns a positional argument as a list, which is empty if the argument is absent. */
     List<Object> list(int index, String name) {
         Object value = get(index);
         if (value == null) {
@@ -117,10 +116,10 @@ final class MetaCall {
         if (value instanceof List<?> list) {
             return new ArrayList<>(list);
         }
-        throw new InvalidArgument(name, value, "a list");
+        throw new InvalidArgumentException(name, value, "a list");
     }
 
-    /** A dictionary, empty if it was not given. */
+    /** Converts an argument to a dictionary, which is empty if the argument is absent. */
     static Dict dict(String name, @Nullable Object value) {
         if (value == null) {
             return Dict.EMPTY;
@@ -128,51 +127,57 @@ final class MetaCall {
         if (value instanceof Map<?, ?> map) {
             return Dict.copyOf(map);
         }
-        throw new InvalidArgument(name, value, "a dictionary");
+        throw new InvalidArgumentException(name, value, "a dictionary");
     }
 
-    /** A dictionary; its values may be null. */
+    /** Returns a required dictionary argument, whose values may be {@code null}. */
     Map<?, ?> dict(int index, String name) {
         if (get(index) instanceof Map<?, ?> map) {
             return map;
         }
-        throw new InvalidArgument(name, get(index), "a dictionary");
+        throw new InvalidArgumentException(name, get(index), "a dictionary");
     }
 
     /**
-     * A keyword argument that is a string, or null if it was not given.
+     * Returns a string keyword argument, or {@code null} if it is absent.
      *
-     * @param longest how many characters it may have
+     * @param maxLength the maximum number of characters
      */
-    @Nullable String string(String keyword, int longest) {
+    @Nullable String string(String keyword, int maxLength) {
         Object value = get(keyword);
         if (value == null) {
             return null;
         }
-        if (value instanceof String text && text.length() <= longest) {
+        if (value instanceof String text && text.length() <= maxLength) {
             return text;
         }
-        throw new InvalidArgument(keyword, value, "a string of at most " + longest + " characters");
+        throw new InvalidArgumentException(
+                keyword, value, "a string of at most " + maxLength + " characters");
     }
 
-    /** Answers with one result, which may be null. */
-    @SuppressWarnings("NullAway") // lists of application values hold nulls
-    void answerWith(@Nullable Object result) {
-        answer(result);
+    /** Responds with a single result, which may be {@code null}. */
+    @SuppressWarnings("NullAway") // payload lists may contain null
+    void respondWith(@Nullable Object result) {
+        respond(result);
     }
 
-    void answer(Object... results) {
+    void respond(Object... results) {
         if (!caller.send(new Message.Result(id, Dict.EMPTY, Payload.of(results)))) {
-            refuse(WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
+            reject(WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
         }
     }
 
-    /** Whether the caller may do that with the URI, and a client may do it at all. */
+    /**
+     * Checks that the URI is valid and unreserved and that the action is authorized. Rejects the
+     * call otherwise.
+     */
     boolean isAllowed(Action action, Uri uri) {
-        return request.isValid(uri) && request.isUnreserved(uri) && request.isAllowed(action, uri);
+        return validator.isValid(uri)
+                && validator.isUnreserved(uri)
+                && validator.isAllowed(action, uri);
     }
 
-    void refuse(Uri error, String text) {
-        request.refuse(error, text);
+    void reject(Uri error, String text) {
+        validator.reject(error, text);
     }
 }

@@ -10,10 +10,11 @@ import io.patchbay.wamp.Uri;
 import java.util.function.Supplier;
 
 /**
- * The events by which the router tells what sessions do in their realm. Each is published on the
- * loop of the session that does it, and costs next to nothing while nobody is subscribed. What
- * happens to an entry of a registry is published while that entry is locked, so that everybody
- * hears of it in the order in which it happened. Specification: Advanced Profile, "Meta API".
+ * Publishes meta events, each on the event loop of the session that caused it. The cost is
+ * negligible without subscribers. Registry events are published under the entry lock, so
+ * subscribers receive them in the order of the changes.
+ *
+ * <p>Specification: Advanced Profile, "Meta API".
  */
 public final class MetaEvents {
     private static final Uri ON_JOIN = Uri.of("wamp.session.on_join");
@@ -33,7 +34,7 @@ public final class MetaEvents {
 
     private MetaEvents() {}
 
-    /** Not of the router's own sessions. */
+    /** Publishes {@code wamp.session.on_join}, except for trusted sessions. */
     public static void joined(RouterSession session) {
         if (session.isTrusted()) {
             return;
@@ -45,7 +46,7 @@ public final class MetaEvents {
                 () -> Payload.of(SessionDetails.of(session)));
     }
 
-    /** Not of the router's own sessions. */
+    /** Publishes {@code wamp.session.on_leave}, except for trusted sessions. */
     public static void left(RouterSession session) {
         if (session.isTrusted()) {
             return;
@@ -62,7 +63,7 @@ public final class MetaEvents {
     }
 
     /**
-     * @param isNew whether there was no such registration before
+     * @param isNew whether the registration was just created
      */
     public static void registered(RouterSession session, Registration registration, boolean isNew) {
         if (isNew) {
@@ -80,21 +81,22 @@ public final class MetaEvents {
     }
 
     /**
-     * The session has left it, and perhaps nobody is left.
+     * Publishes {@code on_unregister}, followed by {@code on_delete} if no callee remains.
      *
-     * @param by the session on whose loop this is: the same, or one that has taken its place
+     * @param initiator the session on whose event loop this runs: the callee or the session that
+     *     replaced it
      */
     public static void unregistered(
-            RouterSession by, RouterSession session, Registration registration) {
+            RouterSession initiator, RouterSession session, Registration registration) {
         Supplier<Payload> ids = ids(session, registration.id());
-        publish(by, Feature.REGISTRATION_META_API, ON_UNREGISTER, ids);
+        publish(initiator, Feature.REGISTRATION_META_API, ON_UNREGISTER, ids);
         if (registration.isEmpty()) {
-            publish(by, Feature.REGISTRATION_META_API, ON_DELETE_REGISTRATION, ids);
+            publish(initiator, Feature.REGISTRATION_META_API, ON_DELETE_REGISTRATION, ids);
         }
     }
 
     /**
-     * @param isNew whether there was no such subscription before
+     * @param isNew whether the subscription was just created
      */
     public static void subscribed(RouterSession session, Subscription subscription, boolean isNew) {
         if (isNew) {
@@ -112,7 +114,7 @@ public final class MetaEvents {
     }
 
     /**
-     * @param isLast whether nobody is subscribed any more
+     * @param isLast whether the last subscriber has left
      */
     public static void unsubscribed(
             RouterSession session, Subscription subscription, boolean isLast) {
@@ -123,13 +125,15 @@ public final class MetaEvents {
         }
     }
 
-    /** The session has described something, or nobody describes it any more. */
-    static void reflected(RouterSession session, Description description, boolean isThere) {
+    /**
+     * Publishes {@code on_define}, or {@code on_undefine} when a URI's last definition is removed.
+     */
+    static void definitionChanged(RouterSession session, ReflectionEntry entry, boolean isDefined) {
         publish(
                 session,
                 Feature.REFLECTION,
-                isThere ? ON_DEFINE : ON_UNDEFINE,
-                () -> Payload.of(description.uri(), description.kind().wireName()));
+                isDefined ? ON_DEFINE : ON_UNDEFINE,
+                () -> Payload.of(entry.uri(), entry.kind().wireName()));
     }
 
     private static Supplier<Payload> ids(RouterSession session, long entry) {
@@ -138,8 +142,8 @@ public final class MetaEvents {
 
     private static void publish(
             RouterSession session, Feature feature, Uri topic, Supplier<Payload> payload) {
-        if (session.home().offers(feature)) {
-            session.home().broker().publishMeta(session, topic, payload);
+        if (session.joinedRealm().isEnabled(feature)) {
+            session.joinedRealm().broker().publishMeta(session, topic, payload);
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.patchbay.core.meta;
 
-/** A procedure that the router answers itself. */
+/** A procedure implemented by the router. */
 interface MetaProcedure {
     /**
-     * Answers a call, now or in later turns of the caller's loop. On that loop.
+     * Handles a call on the caller's event loop. The response may be sent asynchronously.
      *
-     * @throws InvalidArgument if an argument is not what the procedure expects
+     * @throws InvalidArgumentException if an argument is invalid
      */
-    void answer(MetaCall call);
+    void handle(MetaCall call);
 }

@@ -2,7 +2,7 @@ package io.patchbay.core.meta;
 
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Ids;
-import io.patchbay.wamp.Integral;
+import io.patchbay.wamp.IntegerCoercion;
 
 import java.util.Iterator;
 import java.util.function.BooleanSupplier;
@@ -10,12 +10,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Which part of a list of ids is wanted: at most {@code limit} of them, by ascending id, from those
- * that follow {@code after}. Without these keyword arguments it is all.
+ * Pagination arguments: at most {@code limit} IDs greater than {@code after}, in ascending order.
+ * By default, all IDs are selected.
  */
 record Page(int limit, long after) {
-    /** What is looked at in one turn of a loop. */
-    private static final int SLICE = 1000;
+    /** The number of entries processed per event-loop iteration. */
+    private static final int BATCH_SIZE = 1000;
 
     static final Page ALL = new Page(Integer.MAX_VALUE, 0);
 
@@ -25,55 +25,55 @@ record Page(int limit, long after) {
         return new Page((int) Math.min(limit, ALL.limit), Math.min(after, Ids.MAX));
     }
 
-    private static long number(MetaCall call, String keyword, long least, long absent) {
+    private static long number(MetaCall call, String keyword, long min, long defaultValue) {
         Object value = call.get(keyword);
         if (value == null) {
-            return absent;
+            return defaultValue;
         }
-        Long number = Integral.of(value);
-        if (number != null && number >= least) {
+        Long number = IntegerCoercion.toLong(value);
+        if (number != null && number >= min) {
             return number;
         }
-        throw new InvalidArgument(keyword, value, "an integer from " + least);
+        throw new InvalidArgumentException(keyword, value, "an integer of at least " + min);
     }
 
-    /** Where to begin to look for entries by ascending id. */
-    long first() {
+    /** Returns the lowest ID that the page can contain. */
+    long firstId() {
         return after + 1;
     }
 
     /**
-     * Goes through the entries, which begin with {@link #first}, in turns of the caller's loop, so
-     * that however many there are nobody waits for long.
+     * Iterates over entries starting at {@link #firstId}, in batches so that the caller's event
+     * loop is not blocked.
      *
-     * @param wanted which of them count
-     * @param action takes those of this page
-     * @param end runs when all were handed over
+     * @param filter selects the entries that count towards the page
+     * @param action receives each entry of the page
+     * @param onComplete runs after the last entry
      */
     <T> void forEach(
             RouterSession caller,
             Iterator<T> entries,
-            Predicate<? super T> wanted,
+            Predicate<? super T> filter,
             Consumer<? super T> action,
-            Runnable end) {
-        caller.inTurns(
+            Runnable onComplete) {
+        caller.runIncrementally(
                 new BooleanSupplier() {
-                    private int taken;
+                    private int count;
 
                     @Override
                     public boolean getAsBoolean() {
-                        for (int i = 0; i < SLICE && taken < limit && entries.hasNext(); i++) {
+                        for (int i = 0; i < BATCH_SIZE && count < limit && entries.hasNext(); i++) {
                             T entry = entries.next();
-                            if (wanted.test(entry)) {
+                            if (filter.test(entry)) {
                                 action.accept(entry);
-                                taken++;
+                                count++;
                             }
                         }
-                        boolean isEnd = taken == limit || !entries.hasNext();
-                        if (isEnd) {
-                            end.run();
+                        boolean isDone = count == limit || !entries.hasNext();
+                        if (isDone) {
+                            onComplete.run();
                         }
-                        return !isEnd;
+                        return !isDone;
                     }
                 });
     }

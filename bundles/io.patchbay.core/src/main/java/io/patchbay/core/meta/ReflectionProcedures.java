@@ -1,7 +1,7 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.session.Size;
+import io.patchbay.core.session.SizeEstimator;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -15,21 +15,22 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * {@code wamp.reflect.*} and {@code wamp.reflection.*}: what clients say about their procedures,
- * topics and errors. Each node knows what its own sessions say. Specification: Advanced Profile,
- * "Interface Reflection".
+ * Implements {@code wamp.reflect.*} and {@code wamp.reflection.*}, through which clients describe
+ * their procedures, topics and errors. Each node stores the definitions of its own sessions.
+ *
+ * <p>Specification: Advanced Profile, "Interface Reflection".
  */
 final class ReflectionProcedures {
-    /** What other nodes ask: the URIs that are described here, of one kind. */
-    private static final Uri URIS = Uri.of("wamp.reflection.list");
+    /** Inter-node query for the locally defined URIs of one kind. */
+    private static final Uri LIST_QUERY = Uri.of("wamp.reflection.list");
 
-    /** What other nodes ask: what is said here about a URI, in a list. */
-    private static final Uri CONTENT = Uri.of("wamp.reflection.describe");
+    /** Inter-node query for the local definition of a URI, as a list of zero or one elements. */
+    private static final Uri DESCRIBE_QUERY = Uri.of("wamp.reflection.describe");
 
-    private static final int LARGEST = 8 << 10;
+    private static final int MAX_DEFINITION_BYTES = 8 << 10;
 
     private final Realm realm;
-    private final Descriptions descriptions = new Descriptions();
+    private final ReflectionRegistry registry = new ReflectionRegistry();
 
     ReflectionProcedures(Realm realm) {
         this.realm = realm;
@@ -39,61 +40,62 @@ final class ReflectionProcedures {
         var byName = new HashMap<String, MetaProcedure>();
         byName.put("reflect.define", this::define);
         byName.put("reflect.describe", call -> describe(call, kind -> true));
-        for (Reflected wanted : Reflected.values()) {
-            String prefix = "reflection." + wanted.wireName();
-            byName.put(prefix + ".list", call -> list(call, wanted));
-            byName.put(prefix + ".describe", call -> describe(call, kind -> kind == wanted));
+        for (ReflectionKind requestedKind : ReflectionKind.values()) {
+            String prefix = "reflection." + requestedKind.wireName();
+            byName.put(prefix + ".list", call -> list(call, requestedKind));
+            byName.put(prefix + ".describe", call -> describe(call, kind -> kind == requestedKind));
         }
         return byName;
     }
 
-    /** What other nodes may ask. */
-    Map<Uri, MetaProcedure> questions() {
+    /** Returns the inter-node query handlers. */
+    Map<Uri, MetaProcedure> nodeQueries() {
         return Map.of(
-                URIS,
-                call -> call.answer(descriptions.uris(Reflected.of(call.get(0)))),
-                CONTENT,
-                call -> call.answer(content(call.string(0, "uri"))));
+                LIST_QUERY,
+                call -> call.respond(registry.uris(ReflectionKind.of(call.get(0)))),
+                DESCRIBE_QUERY,
+                call -> call.respond(content(call.string(0, "uri"))));
     }
 
     private List<Map<String, Object>> content(String uri) {
-        Description found = descriptions.get(uri);
+        ReflectionEntry found = registry.get(uri);
         return found == null ? List.of() : List.of(found.content());
     }
 
     private void define(MetaCall call) {
         String uri = call.string(0, "uri");
         if (call.get(1) == null) {
-            descriptions.remove(call.caller(), uri);
-            call.answer();
+            registry.remove(call.caller(), uri);
+            call.respond();
             return;
         }
         var content = new LinkedHashMap<String, Object>();
         call.dict(1, "description").forEach((key, value) -> content.put(key.toString(), value));
-        content.put(Description.URI, uri);
-        Reflected kind = Reflected.of(content.get(Description.TYPE));
-        if (!call.isAllowed(kind.provision(), Uri.of(uri))) {
+        content.put(ReflectionEntry.URI, uri);
+        ReflectionKind kind = ReflectionKind.of(content.get(ReflectionEntry.TYPE));
+        if (!call.isAllowed(kind.providerAction(), Uri.of(uri))) {
             return;
         }
-        if (Size.of(content) > LARGEST) {
-            call.refuse(
+        if (SizeEstimator.of(content) > MAX_DEFINITION_BYTES) {
+            call.reject(
                     WampError.PAYLOAD_SIZE_EXCEEDED,
-                    "the description is larger than " + LARGEST + " bytes");
-        } else if (descriptions.put(new Description(call.caller(), kind, uri, content))) {
-            call.answer();
+                    "the description is larger than " + MAX_DEFINITION_BYTES + " bytes");
+        } else if (registry.put(new ReflectionEntry(call.caller(), kind, uri, content))) {
+            call.respond();
         } else {
-            call.refuse(WampError.UNAVAILABLE, "there are too many descriptions");
+            call.reject(
+                    WampError.UNAVAILABLE, "the limit of reflection definitions has been reached");
         }
     }
 
-    private void list(MetaCall call, Reflected kind) {
+    private void list(MetaCall call, ReflectionKind kind) {
         gather(
                 call,
-                URIS,
+                LIST_QUERY,
                 kind.wireName(),
-                descriptions.uris(kind),
+                registry.uris(kind),
                 uris ->
-                        call.answer(
+                        call.respond(
                                 uris.map(Object::toString)
                                         .distinct()
                                         .sorted()
@@ -101,35 +103,39 @@ final class ReflectionProcedures {
                                         .toList()));
     }
 
-    private void describe(MetaCall call, Predicate<Reflected> wanted) {
+    private void describe(MetaCall call, Predicate<ReflectionKind> filter) {
         String uri = call.string(0, "uri");
         gather(
                 call,
-                CONTENT,
+                DESCRIBE_QUERY,
                 uri,
                 content(uri),
                 contents ->
-                        call.answerWith(
-                                contents.filter(content -> isShown(call, wanted, uri, content))
+                        call.respondWith(
+                                contents.filter(content -> isVisible(call, filter, uri, content))
                                         .findFirst()
                                         .orElse(null)));
     }
 
-    private static boolean isShown(
-            MetaCall call, Predicate<Reflected> wanted, String uri, Object content) {
-        Reflected kind = Reflected.of(((Map<?, ?>) content).get(Description.TYPE));
-        return wanted.test(kind) && kind.isVisibleTo(call.caller(), Uri.of(uri));
+    private static boolean isVisible(
+            MetaCall call, Predicate<ReflectionKind> filter, String uri, Object content) {
+        ReflectionKind kind = ReflectionKind.of(((Map<?, ?>) content).get(ReflectionEntry.TYPE));
+        return filter.test(kind) && kind.isVisibleTo(call.caller(), Uri.of(uri));
     }
 
-    /** Asks the other nodes, and puts what is known here before what they say. */
+    /** Queries the other nodes and appends their results to the local ones. */
     private void gather(
-            MetaCall call, Uri question, String about, List<?> here, Consumer<Stream<?>> answer) {
+            MetaCall call,
+            Uri procedure,
+            String argument,
+            List<?> localResults,
+            Consumer<Stream<?>> callback) {
         Runnable resume = call.caller().suspend();
-        Survey.ask(call.caller(), realm, question, Payload.of(about))
+        ClusterQuery.send(call.caller(), realm, procedure, Payload.of(argument))
                 .thenAccept(
-                        survey -> {
+                        query -> {
                             resume.run();
-                            answer.accept(Stream.concat(here.stream(), survey.values()));
+                            callback.accept(Stream.concat(localResults.stream(), query.values()));
                         });
     }
 }

@@ -8,15 +8,19 @@ import io.patchbay.wamp.WampError;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** {@code wamp.registration.*}. Specification: Advanced Profile, "Registration Meta API". */
+/**
+ * Implements {@code wamp.registration.*}.
+ *
+ * <p>Specification: Advanced Profile, "Registration Meta API".
+ */
 final class RegistrationProcedures {
     private final Realm realm;
-    private final Entries<Registration> entries;
+    private final RegistryQueries<Registration> queries;
 
     RegistrationProcedures(Realm realm) {
         this.realm = realm;
-        this.entries =
-                new Entries<>(
+        this.queries =
+                new RegistryQueries<>(
                         realm.dealer().registry(),
                         Registration::id,
                         Registration::match,
@@ -26,37 +30,37 @@ final class RegistrationProcedures {
 
     Map<String, MetaProcedure> byName() {
         return Map.of(
-                "list", entries::list,
-                "lookup", entries::lookup,
+                "list", queries::list,
+                "lookup", queries::lookup,
                 "match", this::match,
                 "get", this::get,
                 "list_callees", this::listCallees,
                 "count_callees", this::countCallees,
                 "remove_callee",
-                        new Revocation(
+                        new RevocationProcedure(
                                         realm.dealer()::revoke,
                                         "registration",
                                         WampError.NO_SUCH_REGISTRATION)
-                                ::answer);
+                                ::handle);
     }
 
-    /** The id of the one that a call would go to, or null. */
+    /** Responds with the ID of the best matching registration, or {@code null}. */
     private void match(MetaCall call) {
         Registration best = realm.dealer().find(Uri.of(call.string(0, "procedure")));
-        call.answerWith(best == null ? null : best.id());
+        call.respondWith(best == null ? null : best.id());
     }
 
     private void get(MetaCall call) {
-        Registration registration = entries.find(call);
+        Registration registration = queries.find(call);
         if (registration != null) {
-            call.answer(details(registration));
+            call.respond(details(registration));
         }
     }
 
     static Map<String, Object> details(Registration registration) {
         var details = new LinkedHashMap<String, Object>();
         details.put("id", registration.id());
-        details.put("created", Entries.time(registration.created()));
+        details.put("created", RegistryQueries.formatTime(registration.created()));
         details.put("uri", registration.procedure().toString());
         details.put("match", registration.match().wireName());
         details.put("invoke", registration.policy().wireName());
@@ -64,18 +68,18 @@ final class RegistrationProcedures {
     }
 
     private void listCallees(MetaCall call) {
-        Registration registration = entries.find(call);
+        Registration registration = queries.find(call);
         if (registration != null) {
-            var selection = new Selection(Page.of(call));
-            registration.callees().forEach(callee -> selection.offer(callee.session().id()));
-            call.answer(selection.ids());
+            var collector = new PageCollector(Page.of(call));
+            registration.callees().forEach(callee -> collector.offer(callee.session().id()));
+            call.respond(collector.ids());
         }
     }
 
     private void countCallees(MetaCall call) {
-        Registration registration = entries.find(call);
+        Registration registration = queries.find(call);
         if (registration != null) {
-            call.answer(registration.calleeCount());
+            call.respond(registration.calleeCount());
         }
     }
 }

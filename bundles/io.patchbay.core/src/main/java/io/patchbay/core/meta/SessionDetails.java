@@ -9,10 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** What is told about a session. Any thread. */
+/** Builds the session details reported by the meta API. Thread-safe. */
 public final class SessionDetails {
-    /** What follows from the session itself and is not for others to change. */
-    public static final Set<String> OWN =
+    /** The keys derived from the session itself, which cannot be modified. */
+    public static final Set<String> RESERVED_KEYS =
             Set.of("session", "authid", "authrole", "authmethod", "authprovider", "transport");
 
     private SessionDetails() {}

@@ -3,7 +3,7 @@ package io.patchbay.core.meta;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.NameList;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.Size;
+import io.patchbay.core.session.SizeEstimator;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.WampError;
 
@@ -17,11 +17,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * {@code wamp.session.*}. The router's own sessions are neither counted nor listed. Specification:
- * Advanced Profile, "Session Meta API".
+ * Implements {@code wamp.session.*}. The router's trusted sessions are neither counted nor listed.
+ *
+ * <p>Specification: Advanced Profile, "Session Meta API".
  */
 final class SessionProcedures {
-    private static final int ATTRIBUTES_BYTES = 16 << 10;
+    private static final int MAX_ATTRIBUTE_BYTES = 16 << 10;
 
     private final Realm realm;
 
@@ -44,11 +45,11 @@ final class SessionProcedures {
     private void count(MetaCall call) {
         var filter = filter(call);
         if (filter == null) {
-            call.answer(realm.sessionCount());
+            call.respond(realm.sessionCount());
             return;
         }
         var count = new int[1];
-        forEach(call, Page.ALL, filter, session -> count[0]++, () -> call.answer(count[0]));
+        forEach(call, Page.ALL, filter, session -> count[0]++, () -> call.respond(count[0]));
     }
 
     private void list(MetaCall call) {
@@ -59,16 +60,16 @@ final class SessionProcedures {
                 Page.of(call),
                 filter == null ? session -> !session.isTrusted() : filter,
                 session -> ids.add(session.id()),
-                () -> call.answer(ids));
+                () -> call.respond(ids));
     }
 
     private void forEach(
             MetaCall call,
             Page page,
-            Predicate<RouterSession> wanted,
+            Predicate<RouterSession> filter,
             Consumer<RouterSession> action,
-            Runnable end) {
-        page.forEach(call.caller(), realm.sessionsFrom(page.first()), wanted, action, end);
+            Runnable onComplete) {
+        page.forEach(call.caller(), realm.sessionsFrom(page.firstId()), filter, action, onComplete);
     }
 
     private static @Nullable Predicate<RouterSession> filter(MetaCall call) {
@@ -83,38 +84,43 @@ final class SessionProcedures {
     private void get(MetaCall call) {
         RouterSession session = find(call);
         if (session != null) {
-            call.answer(SessionDetails.of(session));
+            call.respond(SessionDetails.of(session));
         }
     }
 
-    /** The session that is meant; if there is none, the call has been answered. */
+    /**
+     * Returns the session identified by the first argument, or rejects the call and returns {@code
+     * null}.
+     */
     private @Nullable RouterSession find(MetaCall call) {
         long id = call.id(0, "session");
         RouterSession session = realm.session(id);
         if (session == null) {
-            call.refuse(WampError.NO_SUCH_SESSION, "there is no session " + id);
+            call.reject(WampError.NO_SUCH_SESSION, "there is no session " + id);
         }
         return session;
     }
 
     private void kill(MetaCall call) {
-        Farewell farewell = Farewell.of(call);
+        KillReason killReason = KillReason.of(call);
         RouterSession session = find(call);
         if (session == null) {
             return;
         }
         if (session.id() == call.caller().id()) {
-            call.refuse(WampError.NO_SUCH_SESSION, "there is no other session " + session.id());
+            call.reject(
+                    WampError.NO_SUCH_SESSION, "session " + session.id() + " cannot kill itself");
         } else if (session.isTrusted()) {
-            refuseTrusted(call);
+            rejectTrusted(call);
         } else {
-            farewell.tell(session);
-            call.answer();
+            killReason.kill(session);
+            call.respond();
         }
     }
 
-    private static void refuseTrusted(MetaCall call) {
-        call.refuse(WampError.NOT_AUTHORIZED, "this is a session of the router itself");
+    private static void rejectTrusted(MetaCall call) {
+        call.reject(
+                WampError.NOT_AUTHORIZED, "internal router sessions cannot be killed or modified");
     }
 
     private void killByAuthid(MetaCall call) {
@@ -122,8 +128,8 @@ final class SessionProcedures {
         kill(
                 call,
                 session -> authid.hasPrincipal(session.identity()),
-                Farewell.of(call)::tell,
-                call::answer);
+                KillReason.of(call)::kill,
+                call::respond);
     }
 
     private void killByAuthrole(MetaCall call) {
@@ -131,28 +137,28 @@ final class SessionProcedures {
         kill(
                 call,
                 session -> authrole.hasRole(session.identity()),
-                Farewell.of(call)::tell,
-                killed -> call.answer(killed.size()));
+                KillReason.of(call)::kill,
+                killed -> call.respond(killed.size()));
     }
 
     private void killAll(MetaCall call) {
-        Farewell farewell = Farewell.of(call);
+        KillReason killReason = KillReason.of(call);
         kill(
                 call,
                 session -> true,
                 session -> {
-                    session.leaveUnannounced();
-                    farewell.tell(session);
+                    session.suppressLeaveEvents();
+                    killReason.kill(session);
                 },
-                killed -> call.answer(killed.size()));
+                killed -> call.respond(killed.size()));
     }
 
-    /** All but the caller's own session and those of the router itself. */
+    /** Kills all matching sessions except the caller's and trusted sessions. */
     private void kill(
             MetaCall call,
-            Predicate<RouterSession> wanted,
-            Consumer<RouterSession> end,
-            Consumer<List<Long>> answer) {
+            Predicate<RouterSession> filter,
+            Consumer<RouterSession> terminate,
+            Consumer<List<Long>> onComplete) {
         var killed = new ArrayList<Long>();
         forEach(
                 call,
@@ -160,23 +166,26 @@ final class SessionProcedures {
                 session ->
                         session.id() != call.caller().id()
                                 && !session.isTrusted()
-                                && wanted.test(session),
+                                && filter.test(session),
                 session -> {
                     killed.add(session.id());
-                    end.accept(session);
+                    terminate.accept(session);
                 },
-                () -> answer.accept(killed));
+                () -> onComplete.accept(killed));
     }
 
-    /** An addition to the specification, named and shaped as other routers have it. */
+    /**
+     * Implements {@code modify_details}, an extension with the same name and signature as in other
+     * routers.
+     */
     private void modifyDetails(MetaCall call) {
         Map<?, ?> changes = call.dict(1, "details");
         RouterSession session = find(call);
         if (session != null && session.isTrusted()) {
-            refuseTrusted(call);
+            rejectTrusted(call);
         } else if (session != null) {
             session.modifyAttributes(attributes -> modified(attributes, changes));
-            call.answer();
+            call.respond();
         }
     }
 
@@ -184,8 +193,9 @@ final class SessionProcedures {
         var modified = new LinkedHashMap<>(attributes.asMap());
         changes.forEach(
                 (key, value) -> {
-                    if (SessionDetails.OWN.contains(String.valueOf(key))) {
-                        throw new InvalidArgument("details", key, "no key that identifies it");
+                    if (SessionDetails.RESERVED_KEYS.contains(String.valueOf(key))) {
+                        throw new InvalidArgumentException(
+                                "details", key, "a key that is not reserved");
                     }
                     if (value == null) {
                         modified.remove(String.valueOf(key));
@@ -193,9 +203,9 @@ final class SessionProcedures {
                         modified.put(String.valueOf(key), value);
                     }
                 });
-        if (Size.of(modified) > ATTRIBUTES_BYTES) {
-            throw new InvalidArgument(
-                    "details", changes, "less than " + ATTRIBUTES_BYTES + " bytes in all");
+        if (SizeEstimator.of(modified) > MAX_ATTRIBUTE_BYTES) {
+            throw new InvalidArgumentException(
+                    "details", changes, "at most " + MAX_ATTRIBUTE_BYTES + " bytes in total");
         }
         return Dict.of(modified);
     }

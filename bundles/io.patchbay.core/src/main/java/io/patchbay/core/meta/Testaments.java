@@ -3,8 +3,8 @@ package io.patchbay.core.meta;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.transport.Loop;
-import io.patchbay.core.cluster.Outpost;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.cluster.RemoteRealm;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.IdentityCodec;
@@ -24,29 +24,30 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What sessions of a realm want published when they have ended. That is done by their node, and
- * should that be gone by another one, to which it has entrusted them. Any thread. Specification:
- * Advanced Profile, "Session Testament".
+ * The testaments of a realm: events to publish when a session ends. They are replicated to one
+ * backup node, which publishes them if the session's node fails. Thread-safe.
+ *
+ * <p>Specification: Advanced Profile, "Session Testament".
  */
 public final class Testaments {
-    /** What nodes tell each other: who a session is, and all its testaments. */
-    static final Uri ENTRUST = Uri.of("wamp.session.testaments");
+    /** The inter-node procedure that replicates a session's identity and all its testaments. */
+    static final Uri REPLICATE = Uri.of("wamp.session.testaments");
 
-    /** How long a node that cannot be reached may take to come back. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /** How long an unreachable node has to reconnect before its testaments are published. */
+    private static final Duration RECONNECT_GRACE = Duration.ofSeconds(10);
 
     private final Realm realm;
 
-    /** Those of the sessions of this node. */
-    private final Map<Long, Will> wills = new ConcurrentHashMap<>();
+    /** The testaments of local sessions. */
+    private final Map<Long, SessionTestaments> bySession = new ConcurrentHashMap<>();
 
-    /** Those of sessions of other nodes. */
-    private final Map<Long, Entrusted> entrusted = new ConcurrentHashMap<>();
+    /** The testaments replicated from other nodes. */
+    private final Map<Long, Replica> replicas = new ConcurrentHashMap<>();
 
-    /** Those of nodes that cannot be reached. */
-    private final Map<Long, Entrusted> orphaned = new ConcurrentHashMap<>();
+    /** The replicas whose node is unreachable. */
+    private final Map<Long, Replica> orphaned = new ConcurrentHashMap<>();
 
-    private record Entrusted(Node node, Will will) {}
+    private record Replica(Node node, SessionTestaments sessionTestaments) {}
 
     Testaments(Realm realm) {
         this.realm = realm;
@@ -58,163 +59,193 @@ public final class Testaments {
 
     private void add(MetaCall call) {
         RouterSession session = call.caller();
-        Will.Scope scope = Will.Scope.of(call);
+        SessionTestaments.Scope scope = SessionTestaments.Scope.of(call);
         Dict options = MetaCall.dict("publish_options", call.get("publish_options"));
         Publish message =
-                Will.message(
+                SessionTestaments.message(
                         Uri.of(call.string(0, "topic")),
                         options,
                         call.list(1, "args"),
                         MetaCall.dict("kwargs", call.get(2)));
-        Feature missing = realm.missing(Message.PUBLISH, options);
+        Feature missing = realm.findDisabledFeature(Message.PUBLISH, options);
         if (missing != null) {
-            call.refuse(
-                    WampError.OPTION_NOT_ALLOWED, "this realm is without " + missing.wireName());
-        } else if (!Passthru.isOffered(session, ClientRole.PUBLISHER, options.custom())) {
-            call.refuse(
+            call.reject(
+                    WampError.OPTION_NOT_ALLOWED,
+                    "feature " + missing.wireName() + " is disabled in this realm");
+        } else if (!Passthru.isAllowed(session, ClientRole.PUBLISHER, options.custom())) {
+            call.reject(
                     WampError.FEATURE_NOT_SUPPORTED,
-                    "payload passthru mode was not announced on both sides");
-        } else if (realm.broker().accepts(session, call.request(), message)) {
-            Will will = wills.computeIfAbsent(session.id(), id -> open(session));
-            if (will.add(scope, message)) {
-                entrust(will, call::answer);
+                    "payload passthru mode was not announced by both client and router");
+        } else if (realm.broker().validatePublish(session, call.validator(), message)) {
+            SessionTestaments sessionTestaments =
+                    bySession.computeIfAbsent(session.id(), id -> open(session));
+            if (sessionTestaments.add(scope, message)) {
+                replicate(sessionTestaments, call::respond);
             } else {
-                call.refuse(WampError.UNAVAILABLE, "the testaments of this session take too much");
+                call.reject(
+                        WampError.UNAVAILABLE,
+                        "the testaments of this session exceed the size limit");
             }
         }
     }
 
-    private Will open(RouterSession session) {
-        var will = new Will(session);
-        session.whenEnded(() -> execute(will));
-        return will;
+    private SessionTestaments open(RouterSession session) {
+        var sessionTestaments = new SessionTestaments(session);
+        session.addCloseListener(() -> onSessionClosed(sessionTestaments));
+        return sessionTestaments;
     }
 
     private void flush(MetaCall call) {
-        Will.Scope scope = Will.Scope.of(call);
-        Will will = wills.get(call.caller().id());
-        if (will == null) {
-            call.answer();
+        SessionTestaments.Scope scope = SessionTestaments.Scope.of(call);
+        SessionTestaments sessionTestaments = bySession.get(call.caller().id());
+        if (sessionTestaments == null) {
+            call.respond();
         } else {
-            will.flush(scope);
-            entrust(will, call::answer);
+            sessionTestaments.flush(scope);
+            replicate(sessionTestaments, call::respond);
         }
     }
 
-    /** The session has ended. On its loop. */
-    private void execute(Will will) {
-        wills.remove(will.session().id());
-        if (!will.session().isUnannounced()) {
-            will.execute();
+    /** Publishes the testaments and deletes their replica. Runs on the session's event loop. */
+    private void onSessionClosed(SessionTestaments sessionTestaments) {
+        bySession.remove(sessionTestaments.session().id());
+        if (!sessionTestaments.session().areLeaveEventsSuppressed()) {
+            sessionTestaments.publishAll();
         }
-        if (will.executor != null) {
-            tell(will, will.executor, List.of(), () -> {});
+        if (sessionTestaments.backup != null) {
+            sendReplica(sessionTestaments, sessionTestaments.backup, List.of(), () -> {});
         }
     }
 
     /**
-     * Lets another node know, if there is one. On the session's loop.
+     * Replicates the testaments to a backup node, if one is reachable. Runs on the session's event
+     * loop.
      *
-     * @param then runs when it does
+     * @param onComplete runs when the backup has responded, or immediately if there is none
      */
-    private void entrust(Will will, Runnable then) {
-        Outpost executor = will.executor;
-        if (executor == null || !executor.isThere()) {
-            Outpost[] others =
-                    Arrays.stream(realm.neighbours().outposts(realm))
-                            .filter(Outpost::isThere)
-                            .toArray(Outpost[]::new);
-            executor =
-                    others.length == 0 ? null : others[(int) (will.session().id() % others.length)];
-            will.executor = executor;
+    private void replicate(SessionTestaments sessionTestaments, Runnable onComplete) {
+        RemoteRealm backup = sessionTestaments.backup;
+        if (backup == null || !backup.isReachable()) {
+            RemoteRealm[] reachable =
+                    Arrays.stream(realm.peerNodes().remoteRealms(realm))
+                            .filter(RemoteRealm::isReachable)
+                            .toArray(RemoteRealm[]::new);
+            backup =
+                    reachable.length == 0
+                            ? null
+                            : reachable[
+                                    (int) (sessionTestaments.session().id() % reachable.length)];
+            sessionTestaments.backup = backup;
         }
-        if (executor == null) {
-            then.run();
+        if (backup == null) {
+            onComplete.run();
         } else {
-            tell(will, executor, will.written(), then);
+            sendReplica(sessionTestaments, backup, sessionTestaments.encode(), onComplete);
         }
     }
 
-    /** Where the other node is lost before it has answered, {@link #lost} finds another one. */
-    private void tell(Will will, Outpost executor, List<Object> testaments, Runnable then) {
-        RouterSession session = will.session();
+    /**
+     * Sends the testaments to the backup. If it fails before responding, {@link #onNodeLost}
+     * selects another.
+     */
+    private void sendReplica(
+            SessionTestaments sessionTestaments,
+            RemoteRealm backup,
+            List<Object> testaments,
+            Runnable onComplete) {
+        RouterSession session = sessionTestaments.session();
         Identity identity = session.identity();
-        var question =
+        var request =
                 new Message.Call(
                         1,
                         Dict.EMPTY,
-                        ENTRUST,
+                        REPLICATE,
                         Payload.of(
-                                realm.neighbours().home(),
+                                realm.peerNodes().localNodeName(),
                                 testaments,
                                 IdentityCodec.encode(identity)));
-        executor.inquire(session, question, answer -> session.state().loop().execute(then));
+        backup.query(session, request, response -> session.loopState().loop().execute(onComplete));
     }
 
-    /** Another node entrusts the testaments of one of its sessions, in place of earlier ones. */
-    void accept(MetaCall call) {
-        RouterSession asking = call.caller();
-        orphaned.remove(asking.id());
-        Node node = realm.neighbours().node(call.string(0, "node"));
+    /** Stores the testaments of a remote session, replacing any earlier replica. */
+    void storeReplica(MetaCall call) {
+        RouterSession caller = call.caller();
+        orphaned.remove(caller.id());
+        Node node = realm.peerNodes().node(call.string(0, "node"));
         List<Object> testaments = call.list(1, "testaments");
         if (node == null || testaments.isEmpty()) {
-            entrusted.remove(asking.id());
+            replicas.remove(caller.id());
         } else {
             Identity identity = IdentityCodec.decode(MetaCall.dict("identity", call.get(2)));
-            var will = new Will(Inquirer.open(asking, identity));
-            will.read(testaments);
-            entrusted.put(asking.id(), new Entrusted(node, will));
+            var sessionTestaments = new SessionTestaments(SurrogateSession.open(caller, identity));
+            sessionTestaments.decode(testaments);
+            replicas.put(caller.id(), new Replica(node, sessionTestaments));
         }
-        call.answer();
+        call.respond();
     }
 
     /**
-     * Another node is there. If it was out of reach for a while, it entrusts its testaments anew;
-     * if it has started anew, its sessions are gone.
+     * Handles a newly connected node. After a reconnect its orphaned replicas are discarded,
+     * because it replicates them again. After a restart they are published, because its sessions
+     * have ended.
      */
-    public void reached(Node node) {
+    public void onNodeReachable(Node node) {
         orphaned.forEach(
                 (id, entry) -> {
                     if (entry.node.equals(node)) {
                         orphaned.remove(id, entry);
                     } else if (entry.node.name().equals(node.name())) {
-                        inherit(id, entry);
+                        publishOrphaned(id, entry);
                     }
                 });
-        rearrange();
+        ensureBackup();
     }
 
-    /** Another node cannot be reached, and perhaps is gone. */
-    public void lost(Node node) {
-        entrusted.forEach(
+    /** Marks an unreachable node's replicas as orphaned and starts the grace period. */
+    public void onNodeLost(Node node) {
+        replicas.forEach(
                 (id, entry) -> {
-                    if (entry.node.equals(node) && entrusted.remove(id, entry)) {
+                    if (entry.node.equals(node) && replicas.remove(id, entry)) {
                         orphaned.put(id, entry);
-                        Loop loop = entry.will.session().state().loop();
-                        loop.execute(() -> loop.schedule(() -> inherit(id, entry), PATIENCE));
+                        EventLoopExecutor loop =
+                                entry.sessionTestaments.session().loopState().loop();
+                        loop.execute(
+                                () ->
+                                        loop.schedule(
+                                                () -> publishOrphaned(id, entry), RECONNECT_GRACE));
                     }
                 });
-        rearrange();
+        ensureBackup();
     }
 
-    /** Publishes what another node can no longer publish, unless that is settled. */
-    private void inherit(long session, Entrusted entry) {
+    /**
+     * Publishes an orphaned replica unless it has already been published, discarded or replaced.
+     */
+    private void publishOrphaned(long session, Replica entry) {
         if (orphaned.remove(session, entry)) {
-            entry.will.session().state().loop().execute(entry.will::execute);
+            entry.sessionTestaments
+                    .session()
+                    .loopState()
+                    .loop()
+                    .execute(entry.sessionTestaments::publishAll);
         }
     }
 
-    /** Sessions of this node whose testaments no other node has find one. */
-    private void rearrange() {
-        for (Will will : wills.values()) {
-            will.session().state().loop().execute(() -> rearrange(will));
+    /** Replicates all local testaments that have no reachable backup. */
+    private void ensureBackup() {
+        for (SessionTestaments sessionTestaments : bySession.values()) {
+            sessionTestaments
+                    .session()
+                    .loopState()
+                    .loop()
+                    .execute(() -> ensureBackup(sessionTestaments));
         }
     }
 
-    private void rearrange(Will will) {
-        Outpost executor = will.executor;
-        if (will.session().isOpen() && (executor == null || !executor.isThere())) {
-            entrust(will, () -> {});
+    private void ensureBackup(SessionTestaments sessionTestaments) {
+        RemoteRealm backup = sessionTestaments.backup;
+        if (sessionTestaments.session().isOpen() && (backup == null || !backup.isReachable())) {
+            replicate(sessionTestaments, () -> {});
         }
     }
 }

@@ -1,4 +1,4 @@
-/** The procedures and events by which the router tells about itself. Private to the core. */
+/** Meta procedures and meta events. Internal to the core bundle. */
 @NullMarked
 package io.patchbay.core.meta;
 

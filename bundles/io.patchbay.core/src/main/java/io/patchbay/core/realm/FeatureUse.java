@@ -27,14 +27,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A way in which a client asks for a feature. Asking for progressive invocations where there are
- * none is a violation of the protocol, found by the dealer.
+ * A message or option that requires a feature. Progressive call invocations are not listed: the
+ * dealer treats their unsupported use as a protocol violation.
  *
- * @param type the message that asks for the feature
- * @param option the option that does so, or null if the message itself does
- * @param unused the value of the option that asks for nothing
+ * @param type the message type
+ * @param option the option that requires the feature, or {@code null} if the message itself does
+ * @param defaultValue the option value that does not require the feature
  */
-record FeatureUse(Feature feature, int type, @Nullable String option, Object unused) {
+record FeatureUse(Feature feature, int type, @Nullable String option, Object defaultValue) {
     private static final List<FeatureUse> ALL =
             List.of(
                     option(PATTERN_BASED_SUBSCRIPTION, Message.SUBSCRIBE, "match", "exact"),
@@ -60,52 +60,57 @@ record FeatureUse(Feature feature, int type, @Nullable String option, Object unu
 
     private static final List<String> ROLES = List.of("broker", "dealer");
 
-    private static FeatureUse option(Feature feature, int type, String option, Object unused) {
-        return new FeatureUse(feature, type, option, unused);
+    private static FeatureUse option(
+            Feature feature, int type, String option, Object defaultValue) {
+        return new FeatureUse(feature, type, option, defaultValue);
     }
 
-    /** An option that asks for the feature whatever its value is. */
+    /** Defines a subscriber list option, which requires the feature regardless of its value. */
     private static FeatureUse list(String option) {
         return option(SUBSCRIBER_BLACKWHITE_LISTING, Message.PUBLISH, option, false);
     }
 
     /**
-     * The features that a realm is without where these are off: nothing goes in parts that cannot
-     * be canceled. Specification: Advanced Profile, "Progressive Call Results" and "Progressive
-     * Call Invocations".
+     * Returns the disabled features plus those that depend on them. Progressive calls and results
+     * require call canceling.
+     *
+     * <p>Specification: Advanced Profile, "Progressive Call Results" and "Progressive Call
+     * Invocations".
      */
-    static Set<Feature> impossible(Set<Feature> off) {
-        if (!off.contains(CALL_CANCELING)) {
-            return off;
+    static Set<Feature> withDependents(Set<Feature> disabled) {
+        if (!disabled.contains(CALL_CANCELING)) {
+            return disabled;
         }
-        Set<Feature> impossible = EnumSet.copyOf(off);
-        impossible.add(PROGRESSIVE_CALL_RESULTS);
-        impossible.add(PROGRESSIVE_CALL_INVOCATIONS);
-        return impossible;
+        Set<Feature> result = EnumSet.copyOf(disabled);
+        result.add(PROGRESSIVE_CALL_RESULTS);
+        result.add(PROGRESSIVE_CALL_INVOCATIONS);
+        return result;
     }
 
-    /** One of the features that a message with these options asks for, or null. */
-    static @Nullable Feature asked(Set<Feature> features, int messageType, Dict options) {
+    /** Returns the first of the given features that the message requires, or {@code null}. */
+    static @Nullable Feature findRequested(Set<Feature> features, int messageType, Dict options) {
         for (FeatureUse use : ALL) {
-            if (use.type == messageType && features.contains(use.feature) && use.isMade(options)) {
+            if (use.type == messageType
+                    && features.contains(use.feature)
+                    && use.isRequested(options)) {
                 return use.feature;
             }
         }
         return null;
     }
 
-    private boolean isMade(Dict options) {
+    private boolean isRequested(Dict options) {
         Object value = option == null ? "" : options.get(option);
-        return value != null && !value.equals(unused);
+        return value != null && !value.equals(defaultValue);
     }
 
-    /** {@code WELCOME.Details.roles} of a realm that is without some features. */
-    static Map<String, Object> announced(Set<Feature> without) {
+    /** Builds {@code WELCOME.Details.roles}, omitting the disabled features. */
+    static Map<String, Object> announcedRoles(Set<Feature> disabled) {
         var announced = new HashMap<String, Object>();
         for (String role : ROLES) {
             var features = new HashMap<String, Object>();
             for (Feature feature : Feature.values()) {
-                if (feature.roles().contains(role) && !without.contains(feature)) {
+                if (feature.roles().contains(role) && !disabled.contains(feature)) {
                     features.put(feature.wireName(), true);
                 }
             }

@@ -2,14 +2,14 @@ package io.patchbay.core.realm;
 
 import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.realm.Feature;
-import io.patchbay.api.realm.RealmGuard;
 import io.patchbay.api.realm.RealmRules;
+import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.realm.Retention;
 import io.patchbay.api.session.Identity;
-import io.patchbay.core.broker.Archive;
 import io.patchbay.core.broker.Broker;
-import io.patchbay.core.cluster.Neighbours;
-import io.patchbay.core.cluster.Tally;
+import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.core.cluster.PeerNodes;
+import io.patchbay.core.cluster.RouteDigest;
 import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.meta.MetaApi;
 import io.patchbay.core.session.RouterSession;
@@ -31,43 +31,43 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
-/** A routing domain: its rules, its broker and dealer, and who is in it. Any thread. */
+/** A WAMP realm with its rules, broker, dealer and local sessions. Thread-safe. */
 public final class Realm {
     private final Broker broker;
     private final Dealer dealer;
     private final MetaApi meta;
-    private final Neighbours neighbours;
-    private final Tally tally = new Tally();
+    private final PeerNodes peerNodes;
+    private final RouteDigest routeDigest = new RouteDigest();
     private final NavigableMap<Long, RouterSession> sessions = new ConcurrentSkipListMap<>();
-    private final AtomicInteger own = new AtomicInteger();
+    private final AtomicInteger trustedSessionCount = new AtomicInteger();
     private final Set<String> changedUsers = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean isReviewDue = new AtomicBoolean();
-    private volatile RealmGuard guard;
+    private final AtomicBoolean reauthorizationScheduled = new AtomicBoolean();
+    private volatile RealmSecurity security;
     private volatile RealmRules rules;
-    private volatile Set<Feature> without;
+    private volatile Set<Feature> disabledFeatures;
     private volatile Map<String, Object> announcedRoles;
     private volatile boolean closed;
 
-    Realm(RealmGuard guard, Neighbours neighbours, Archive archive) {
-        this.neighbours = neighbours;
-        this.guard = guard;
-        this.rules = guard.rules();
-        this.without = FeatureUse.impossible(rules.without());
-        this.announcedRoles = FeatureUse.announced(without);
-        this.broker = new Broker(guard.uri(), archive);
-        this.dealer = new Dealer(guard.uri());
+    Realm(RealmSecurity security, PeerNodes peerNodes, EventHistoryStore historyStore) {
+        this.peerNodes = peerNodes;
+        this.security = security;
+        this.rules = security.rules();
+        this.disabledFeatures = FeatureUse.withDependents(rules.disabledFeatures());
+        this.announcedRoles = FeatureUse.announcedRoles(disabledFeatures);
+        this.broker = new Broker(security.uri(), historyStore);
+        this.dealer = new Dealer(security.uri());
         this.meta = new MetaApi(this);
-        remember();
+        applyHistoryRules();
         broker.history().restore();
     }
 
     public Uri uri() {
-        return guard.uri();
+        return security.uri();
     }
 
-    /** Who decides who may come in, and what each may do. */
-    public RealmGuard guard() {
-        return guard;
+    /** Returns the authentication and authorization policy. */
+    public RealmSecurity security() {
+        return security;
     }
 
     public Broker broker() {
@@ -78,17 +78,15 @@ public final class Realm {
         return dealer;
     }
 
-    /** The other nodes of the cluster. */
-    public Neighbours neighbours() {
-        return neighbours;
+    public PeerNodes peerNodes() {
+        return peerNodes;
     }
 
-    /** How much there is of this node. */
-    public Tally tally() {
-        return tally;
+    /** Returns the digest of the local routes. */
+    public RouteDigest routeDigest() {
+        return routeDigest;
     }
 
-    /** The procedures that the router answers itself. */
     public MetaApi meta() {
         return meta;
     }
@@ -97,121 +95,124 @@ public final class Realm {
         return rules.uriRule();
     }
 
-    /** {@code WELCOME.Details.roles}. */
+    /** Returns the value of {@code WELCOME.Details.roles}. */
     public Map<String, Object> announcedRoles() {
         return announcedRoles;
     }
 
-    public boolean offers(Feature feature) {
-        return !without.contains(feature);
+    public boolean isEnabled(Feature feature) {
+        return !disabledFeatures.contains(feature);
     }
 
-    /** A feature that a message with these options asks for and this realm is without, or null. */
-    public @Nullable Feature missing(int messageType, Dict options) {
-        Set<Feature> missing = without;
-        return missing.isEmpty() ? null : FeatureUse.asked(missing, messageType, options);
+    /** Returns a disabled feature that the message requires, or {@code null}. */
+    public @Nullable Feature findDisabledFeature(int messageType, Dict options) {
+        Set<Feature> disabled = disabledFeatures;
+        return disabled.isEmpty() ? null : FeatureUse.findRequested(disabled, messageType, options);
     }
 
     public Disclosure callerDisclosure() {
-        return offered(rules.callerDisclosure(), Feature.CALLER_IDENTIFICATION);
+        return effectiveDisclosure(rules.callerDisclosure(), Feature.CALLER_IDENTIFICATION);
     }
 
     public Disclosure publisherDisclosure() {
-        return offered(rules.publisherDisclosure(), Feature.PUBLISHER_IDENTIFICATION);
+        return effectiveDisclosure(rules.publisherDisclosure(), Feature.PUBLISHER_IDENTIFICATION);
     }
 
-    /** Without the feature no client is disclosed, and none can ask for it. */
-    private Disclosure offered(Disclosure rule, Feature feature) {
-        return rule == Disclosure.ALWAYS && !offers(feature) ? Disclosure.ON_REQUEST : rule;
+    /**
+     * Downgrades {@code ALWAYS} if the feature is disabled. Requests for disclosure are then
+     * rejected too, so no client is disclosed.
+     */
+    private Disclosure effectiveDisclosure(Disclosure rule, Feature feature) {
+        return rule == Disclosure.ALWAYS && !isEnabled(feature) ? Disclosure.ON_REQUEST : rule;
     }
 
     public Retention retention() {
         return rules.retention();
     }
 
-    private void remember() {
-        broker.remember(offers(Feature.EVENT_HISTORY) ? rules.history() : List.of());
+    private void applyHistoryRules() {
+        broker.setHistoryRules(isEnabled(Feature.EVENT_HISTORY) ? rules.history() : List.of());
     }
 
-    /** Puts the guard and its rules in force, for those who are here as well. */
-    void update(RealmGuard changed) {
-        boolean guardsAnew = guard != changed;
-        guard = changed;
-        rules = changed.rules();
-        without = FeatureUse.impossible(rules.without());
-        announcedRoles = FeatureUse.announced(without);
-        remember();
-        if (!offers(Feature.EVENT_RETENTION)) {
-            broker.forgetRetained();
+    /** Applies a new security policy and its rules, including to existing sessions. */
+    void update(RealmSecurity newSecurity) {
+        boolean securityReplaced = security != newSecurity;
+        security = newSecurity;
+        rules = newSecurity.rules();
+        disabledFeatures = FeatureUse.withDependents(rules.disabledFeatures());
+        announcedRoles = FeatureUse.announcedRoles(disabledFeatures);
+        applyHistoryRules();
+        if (!isEnabled(Feature.EVENT_RETENTION)) {
+            broker.clearRetained();
         }
-        if (guardsAnew) {
-            sessions.values().forEach(RouterSession::refreshRights);
+        if (securityReplaced) {
+            sessions.values().forEach(RouterSession::refreshPermissions);
         }
-        sessions.values().forEach(Review::begin);
+        sessions.values().forEach(ReauthorizationTask::start);
     }
 
     /**
-     * What a user may no longer have is taken from its sessions. Those of all who have changed in
-     * the meantime are looked for at one time: they may be many.
+     * Schedules reauthorization of a user's sessions. Changes are batched so that one scan covers
+     * many users.
      */
     void userChanged(String username) {
-        Map.Entry<Long, RouterSession> somebody = sessions.firstEntry();
-        if (somebody != null) {
+        Map.Entry<Long, RouterSession> anySession = sessions.firstEntry();
+        if (anySession != null) {
             changedUsers.add(username);
-            if (isReviewDue.compareAndSet(false, true)) {
-                somebody.getValue().state().loop().execute(this::reviewUsers);
+            if (reauthorizationScheduled.compareAndSet(false, true)) {
+                anySession.getValue().loopState().loop().execute(this::reauthorizeChangedUsers);
             }
         }
     }
 
-    private void reviewUsers() {
-        isReviewDue.set(false);
+    private void reauthorizeChangedUsers() {
+        reauthorizationScheduled.set(false);
         Set<String> changed = Set.copyOf(changedUsers);
         changedUsers.removeAll(changed);
         for (RouterSession session : sessions.values()) {
             Identity identity = session.identity();
             if (identity.authprovider().equals(Identity.REALM_USER)
                     && changed.contains(identity.authid())) {
-                if (session.rights().isAccountReplaced()) {
+                if (session.permissions().isAccountReplaced()) {
                     session.shutDown(
                             WampError.KILLED, Dict.of("message", "the user account was replaced"));
                 } else {
-                    Review.begin(session);
+                    ReauthorizationTask.start(session);
                 }
             }
         }
     }
 
-    /** Ends all sessions, those that are just joining included. */
+    /** Closes all sessions, including those that are joining concurrently. */
     void close() {
         closed = true;
         sessions.values().forEach(session -> session.shutDown(WampError.CLOSE_REALM));
     }
 
     /**
-     * Ends sessions, but none of the router's own.
+     * Kills all matching sessions except trusted ones.
      *
-     * @param details of GOODBYE
-     * @return how many
+     * @param details the GOODBYE details
+     * @return the number of sessions killed
      */
-    public int end(Predicate<? super RouterSession> which, Uri reason, Dict details) {
-        int ended = 0;
+    public int killSessions(Predicate<? super RouterSession> filter, Uri reason, Dict details) {
+        int killed = 0;
         for (RouterSession session : sessions.values()) {
-            if (!session.isTrusted() && which.test(session)) {
+            if (!session.isTrusted() && filter.test(session)) {
                 session.shutDown(reason, details);
-                ended++;
+                killed++;
             }
         }
-        return ended;
+        return killed;
     }
 
-    /** What has changed while the session was being made takes effect on it. */
+    /** Adds a session and applies any realm change that happened since it was created. */
     public void add(RouterSession session) {
         sessions.put(session.id(), session);
         if (session.isTrusted()) {
-            own.incrementAndGet();
+            trustedSessionCount.incrementAndGet();
         }
-        session.refreshRights();
+        session.refreshPermissions();
         if (closed) {
             session.shutDown(WampError.CLOSE_REALM);
         }
@@ -219,22 +220,25 @@ public final class Realm {
 
     public void remove(RouterSession session) {
         if (sessions.remove(session.id(), session) && session.isTrusted()) {
-            own.decrementAndGet();
+            trustedSessionCount.decrementAndGet();
         }
     }
 
-    /** The session of that id, or null. */
+    /** Returns the local session with the given ID, or {@code null}. */
     public @Nullable RouterSession session(long id) {
         return sessions.get(id);
     }
 
-    /** The sessions by ascending id, from that one on; shows those who are here all the while. */
+    /**
+     * Returns a weakly consistent iterator over the sessions in ascending ID order, starting at the
+     * given ID.
+     */
     public Iterator<RouterSession> sessionsFrom(long id) {
         return sessions.tailMap(id, true).values().iterator();
     }
 
-    /** How many there are beside those of the router itself. */
+    /** Returns the number of local sessions, excluding trusted ones. */
     public int sessionCount() {
-        return sessions.size() - own.get();
+        return sessions.size() - trustedSessionCount.get();
     }
 }

@@ -1,11 +1,11 @@
 package io.patchbay.core.realm;
 
 import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.api.realm.RealmGuard;
+import io.patchbay.api.realm.RealmSecurity;
+import io.patchbay.api.session.LocalSessions.ListenerRegistration;
 import io.patchbay.api.session.LocalSessions.RealmListener;
-import io.patchbay.api.session.LocalSessions.Watch;
-import io.patchbay.core.broker.Archive;
-import io.patchbay.core.cluster.Neighbours;
+import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.core.cluster.PeerNodes;
 import io.patchbay.wamp.Uri;
 
 import java.util.Collection;
@@ -18,29 +18,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-/** The realms of this router. Any thread. */
+/** The realms of this router. Thread-safe. */
 public final class Realms {
     private final Map<Uri, Realm> realms = new ConcurrentHashMap<>();
-    private final Neighbours neighbours = new Neighbours(realms.values());
-    private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
+    private final PeerNodes peerNodes = new PeerNodes(realms.values());
+    private final Set<Runnable> loadCallbacks = ConcurrentHashMap.newKeySet();
     private final List<RealmListener> listeners = new CopyOnWriteArrayList<>();
     private final TapRegistry taps = new TapRegistry();
-    private final Archive archive;
-    private volatile boolean known;
+    private final EventHistoryStore historyStore;
+    private volatile boolean loaded;
 
     /**
-     * @param archive where events are kept that outlive a restart
+     * @param historyStore the store for durable event history
      */
-    public Realms(Archive archive) {
-        this.archive = archive;
+    public Realms(EventHistoryStore historyStore) {
+        this.historyStore = historyStore;
     }
 
-    /** More of what the archive has may be readable now. */
+    /** Loads durable event history after a store or serializer has become available. */
     public void restoreEvents() {
         realms.values().forEach(realm -> realm.broker().history().restore());
     }
 
-    /** The realm of that name, which is the same in lower and upper case. */
+    /** Finds a realm by URI, ignoring case. */
     public Optional<Realm> find(Uri uri) {
         Realm found = realms.get(uri);
         return Optional.ofNullable(found == null ? realms.get(lowerCase(uri)) : found);
@@ -50,9 +50,8 @@ public final class Realms {
         return Uri.of(uri.toString().toLowerCase(Locale.ROOT));
     }
 
-    /** The other nodes of the cluster. */
-    public Neighbours neighbours() {
-        return neighbours;
+    public PeerNodes peerNodes() {
+        return peerNodes;
     }
 
     public TapRegistry taps() {
@@ -68,92 +67,96 @@ public final class Realms {
         realms.values().forEach(Realm::close);
     }
 
-    /** Tells the listener at once of all realms, and then of each that comes or goes. */
-    public synchronized Watch watch(RealmListener listener) {
+    /**
+     * Adds a listener. It is notified immediately of all existing realms, and later of each realm
+     * that opens or closes.
+     */
+    public synchronized ListenerRegistration watch(RealmListener listener) {
         realms.keySet().forEach(listener::opened);
         listeners.add(listener);
         return () -> listeners.remove(listener);
     }
 
-    private synchronized void follow(RealmGuard guard) {
-        Realm before = realms.get(guard.uri());
-        if (before == null) {
-            var realm = new Realm(guard, neighbours, archive);
+    private synchronized void createOrUpdate(RealmSecurity security) {
+        Realm existing = realms.get(security.uri());
+        if (existing == null) {
+            var realm = new Realm(security, peerNodes, historyStore);
             taps.addRealm(realm);
-            realms.put(guard.uri(), realm);
-            neighbours.opened(realm);
-            listeners.forEach(listener -> listener.opened(guard.uri()));
+            realms.put(security.uri(), realm);
+            peerNodes.onRealmOpened(realm);
+            listeners.forEach(listener -> listener.opened(security.uri()));
         } else {
-            before.update(guard);
+            existing.update(security);
         }
     }
 
-    private synchronized void drop(RealmGuard guard) {
-        Realm gone = realms.remove(guard.uri());
-        if (gone != null) {
-            gone.close();
-            taps.removeRealm(gone);
-            neighbours.closed(gone);
-            gone.broker().remember(List.of());
-            listeners.forEach(listener -> listener.closed(guard.uri()));
+    private synchronized void remove(RealmSecurity security) {
+        Realm removed = realms.remove(security.uri());
+        if (removed != null) {
+            removed.close();
+            taps.removeRealm(removed);
+            peerNodes.onRealmClosed(removed);
+            removed.broker().setHistoryRules(List.of());
+            listeners.forEach(listener -> listener.closed(security.uri()));
         }
     }
 
-    /** What the directory tells takes effect at once, on those who are in the realms as well. */
-    public RealmDirectory.Listener followingDirectory() {
+    /**
+     * Returns a listener that applies directory changes immediately, including to existing
+     * sessions.
+     */
+    public RealmDirectory.Listener directoryListener() {
         return new RealmDirectory.Listener() {
             @Override
-            public void all(Collection<RealmGuard> guards) {
-                guards.forEach(this::changed);
-                Set<Uri> there = guards.stream().map(RealmGuard::uri).collect(Collectors.toSet());
+            public void onSnapshot(Collection<RealmSecurity> snapshot) {
+                snapshot.forEach(this::changed);
+                Set<Uri> uris =
+                        snapshot.stream().map(RealmSecurity::uri).collect(Collectors.toSet());
                 realms.values().stream()
-                        .filter(realm -> !there.contains(realm.uri()))
-                        .forEach(realm -> removed(realm.guard()));
-                known = true;
-                tellWaiting();
+                        .filter(realm -> !uris.contains(realm.uri()))
+                        .forEach(realm -> removed(realm.security()));
+                loaded = true;
+                runLoadCallbacks();
             }
 
             @Override
-            public void changed(RealmGuard guard) {
-                follow(guard);
+            public void changed(RealmSecurity security) {
+                createOrUpdate(security);
             }
 
             @Override
-            public void removed(RealmGuard guard) {
-                drop(guard);
+            public void removed(RealmSecurity security) {
+                remove(security);
             }
 
             @Override
-            public void userChanged(RealmGuard guard, String username) {
-                find(guard.uri()).ifPresent(realm -> realm.userChanged(username));
+            public void userChanged(RealmSecurity security, String username) {
+                find(security.uri()).ifPresent(realm -> realm.userChanged(username));
             }
         };
     }
 
-    /** Whether a directory has told which realms there are. */
-    public boolean areKnown() {
-        return known;
+    /** Returns whether a directory has delivered its initial snapshot. */
+    public boolean areLoaded() {
+        return loaded;
     }
 
-    /**
-     * Runs a task once a directory has told which realms there are. That may be at once, and on
-     * another thread.
-     */
-    public void whenKnown(Runnable task) {
-        waiting.add(task);
-        if (known) {
-            tellWaiting();
+    /** Runs a task once the realms are loaded, either immediately or later on another thread. */
+    public void whenLoaded(Runnable task) {
+        loadCallbacks.add(task);
+        if (loaded) {
+            runLoadCallbacks();
         }
     }
 
-    /** Forgets a task that has not run. */
-    public void forget(Runnable task) {
-        waiting.remove(task);
+    /** Removes a callback that has not run yet. */
+    public void removeLoadCallback(Runnable task) {
+        loadCallbacks.remove(task);
     }
 
-    private void tellWaiting() {
-        for (Runnable task : waiting) {
-            if (waiting.remove(task)) {
+    private void runLoadCallbacks() {
+        for (Runnable task : loadCallbacks) {
+            if (loadCallbacks.remove(task)) {
                 task.run();
             }
         }

@@ -2,8 +2,8 @@ package io.patchbay.core.realm;
 
 import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.session.LocalSession.EventKeeper;
-import io.patchbay.core.broker.Keeper;
+import io.patchbay.api.session.LocalSession.TapHandler;
+import io.patchbay.core.broker.PublishTap;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
@@ -35,7 +35,7 @@ public final class TapRegistry implements EventTaps {
 
     @Override
     public synchronized Tap openTap(
-            Identity owner, Uri realm, MatchPolicy match, Uri topic, EventKeeper sink) {
+            Identity owner, Uri realm, MatchPolicy match, Uri topic, TapHandler sink) {
         var tap = new RegisteredTap(owner, realm, match, topic, sink);
         taps.add(tap);
         tap.attach();
@@ -69,7 +69,7 @@ public final class TapRegistry implements EventTaps {
         taps.stream().filter(tap -> tap.realmUri.equals(realm)).forEach(RegisteredTap::attach);
     }
 
-    private final class RegisteredTap implements Tap, EventKeeper {
+    private final class RegisteredTap implements Tap, TapHandler {
         private final Identity owner;
         private final Uri realmUri;
         private final MatchPolicy match;
@@ -77,13 +77,12 @@ public final class TapRegistry implements EventTaps {
         private final AtomicBoolean hasWarned = new AtomicBoolean();
 
         /** Null once the tap is suspended. */
-        private volatile @Nullable EventKeeper sink;
+        private volatile @Nullable TapHandler sink;
 
         private volatile @Nullable String error;
-        private @Nullable Keeper keeper;
+        private @Nullable PublishTap publishTap;
 
-        RegisteredTap(
-                Identity owner, Uri realmUri, MatchPolicy match, Uri topic, EventKeeper sink) {
+        RegisteredTap(Identity owner, Uri realmUri, MatchPolicy match, Uri topic, TapHandler sink) {
             this.owner = owner;
             this.realmUri = realmUri;
             this.match = match;
@@ -93,15 +92,15 @@ public final class TapRegistry implements EventTaps {
 
         void attach() {
             Realm realm = realms.get(realmUri);
-            keeper = null;
+            publishTap = null;
             if (realm == null) {
                 error = "there is no realm " + realmUri;
             } else if (!isValidIn(realm)) {
                 error = "cannot subscribe to '" + topic + "': invalid URI";
             } else {
-                keeper = realm.broker().tap(owner, match, topic, this);
+                publishTap = realm.broker().tap(owner, match, topic, this);
                 error =
-                        keeper == null
+                        publishTap == null
                                 ? "cannot subscribe to '" + topic + "': too many wildcard patterns"
                                 : null;
             }
@@ -115,16 +114,16 @@ public final class TapRegistry implements EventTaps {
 
         void remove() {
             Realm realm = realms.get(realmUri);
-            if (taps.remove(this) && realm != null && keeper != null) {
-                realm.broker().release(keeper);
+            if (taps.remove(this) && realm != null && publishTap != null) {
+                realm.broker().removeTap(publishTap);
             }
         }
 
         @Override
-        public CompletionStage<Void> keep(long publication, Dict details, Payload payload) {
-            EventKeeper current = sink;
+        public CompletionStage<Void> onPublish(long publication, Dict details, Payload payload) {
+            TapHandler current = sink;
             if (current != null) {
-                return current.keep(publication, details, payload);
+                return current.onPublish(publication, details, payload);
             }
             rejected.increment();
             if (hasWarned.compareAndSet(false, true)) {

@@ -1,4 +1,4 @@
-/** Realms: their rules, and what and who is in them. Private to the core. */
+/** Realms with their rules and sessions. Internal to the core bundle. */
 @NullMarked
 package io.patchbay.core.realm;
 

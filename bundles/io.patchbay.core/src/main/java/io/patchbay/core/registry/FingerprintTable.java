@@ -9,17 +9,16 @@ import java.lang.invoke.VarHandle;
 import java.util.function.UnaryOperator;
 
 /**
- * A hash table of entries under the fingerprints of texts. Of a large table little is in the
- * processor's caches, and each object on the way to an entry has to be fetched after the one before
- * it; therefore there is none on it, and no text is compared. Reading takes no lock; changes wait
- * for each other. Any thread.
+ * A hash table keyed by string fingerprints. Keys are stored inline and no strings are compared,
+ * which avoids pointer chasing and cache misses in large tables. Thread-safe; reads are lock-free
+ * and writes are serialized.
  */
 final class FingerprintTable<E> {
     private static final VarHandle TAG = MethodHandles.arrayElementVarHandle(byte[].class);
     private static final VarHandle ENTRY = MethodHandles.arrayElementVarHandle(Object[].class);
-    private static final int SMALLEST = 8;
+    private static final int MIN_CAPACITY = 8;
 
-    private volatile Slots slots = new Slots(SMALLEST);
+    private volatile Slots slots = new Slots(MIN_CAPACITY);
     private volatile int size;
 
     int size() {
@@ -27,26 +26,26 @@ final class FingerprintTable<E> {
     }
 
     @Nullable E get(Fingerprint key) {
-        Slots present = slots;
-        return entry(present, present.find(key.one(), key.two()));
+        Slots current = slots;
+        return entry(current, current.find(key.first(), key.second()));
     }
 
-    @SuppressWarnings("unchecked") // nothing else is put in
+    @SuppressWarnings("unchecked") // only values of type E are stored
     private @Nullable E entry(Slots slots, int slot) {
         return slot < 0 ? null : (E) slots.entry(slot);
     }
 
     /**
-     * Changes the entry of a text as one step.
+     * Atomically updates the entry for a key.
      *
-     * @param change takes the entry, or null if there is none; yields the entry to keep, or null to
-     *     drop it
+     * @param remapping maps the current entry, or {@code null} if absent, to the new entry, or
+     *     {@code null} to remove it
      */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock
-    synchronized @Nullable E change(Fingerprint key, UnaryOperator<@Nullable E> change) {
-        int slot = slots.find(key.one(), key.two());
+    @SuppressWarnings("NonAtomicVolatileUpdate") // guarded by this
+    synchronized @Nullable E compute(Fingerprint key, UnaryOperator<@Nullable E> remapping) {
+        int slot = slots.find(key.first(), key.second());
         E before = entry(slots, slot);
-        E after = change.apply(before);
+        E after = remapping.apply(before);
         if (before == null && after != null) {
             size++;
             add(key, slot, after);
@@ -67,35 +66,38 @@ final class FingerprintTable<E> {
             if (slots.isFull()) {
                 slots = slots.copy(capacity());
             }
-            slots.take(key.one(), key.two(), entry);
+            slots.insert(key.first(), key.second(), entry);
         }
     }
 
     private void shrink() {
-        if (slots.capacity() > SMALLEST && size * 8 < slots.capacity()) {
+        if (slots.capacity() > MIN_CAPACITY && size * 8 < slots.capacity()) {
             slots = slots.copy(capacity());
         }
     }
 
-    /** Half of it is in use: small, and yet not full again soon. */
+    /**
+     * Returns the capacity for a load factor of 0.5, which saves memory without forcing another
+     * resize soon.
+     */
     private int capacity() {
-        return Math.max(SMALLEST, size * 2);
+        return Math.max(MIN_CAPACITY, size * 2);
     }
 
     /**
-     * Open addressing. A slot that is taken keeps its key; its entry may be null. Its tag is
-     * written last and read first, and tells mostly by itself that something else is there: as tags
-     * are few bytes, looking for what is not there seldom goes to memory.
+     * Open-addressing storage with linear probing. A used slot keeps its key; a {@code null} entry
+     * is a tombstone. A slot is published by its tag, which is written last and read first. The
+     * compact tag array resolves most unsuccessful lookups without a cache miss.
      */
     private static final class Slots {
-        /** Some bits of each key, and one that a free slot has not. */
+        /** Seven bits of each key, plus a high bit that marks the slot as used. */
         private final byte[] tags;
 
         /** Both halves of the key of each slot. */
         private final long[] keys;
 
         private final @Nullable Object[] entries;
-        private int taken;
+        private int used;
 
         Slots(int capacity) {
             tags = new byte[capacity];
@@ -108,18 +110,20 @@ final class FingerprintTable<E> {
         }
 
         boolean isFull() {
-            return taken * 4L >= entries.length * 3L;
+            return used * 4L >= entries.length * 3L;
         }
 
         /**
-         * Where the key is, or the complement of the free slot where it would be. That slot is not
-         * to be read: something else may be there at any moment.
+         * Returns the key's slot, or the bitwise complement of the free slot where it belongs.
+         * Readers must not access the free slot, because a writer may fill it concurrently.
          */
-        int find(long one, long two) {
-            byte wanted = tag(one);
-            int slot = Fingerprint.place(one, entries.length);
+        int find(long firstHalf, long secondHalf) {
+            byte expectedTag = tag(firstHalf);
+            int slot = Fingerprint.bucket(firstHalf, entries.length);
             for (byte found = tagAt(slot); found != 0; found = tagAt(slot)) {
-                if (found == wanted && keys[2 * slot] == one && keys[2 * slot + 1] == two) {
+                if (found == expectedTag
+                        && keys[2 * slot] == firstHalf
+                        && keys[2 * slot + 1] == secondHalf) {
                     return slot;
                 }
                 slot = slot + 1 == entries.length ? 0 : slot + 1;
@@ -127,8 +131,8 @@ final class FingerprintTable<E> {
             return ~slot;
         }
 
-        private static byte tag(long one) {
-            return (byte) (one | 0x80);
+        private static byte tag(long firstHalf) {
+            return (byte) (firstHalf | 0x80);
         }
 
         private byte tagAt(int slot) {
@@ -143,22 +147,22 @@ final class FingerprintTable<E> {
             ENTRY.setRelease(entries, slot, entry);
         }
 
-        void take(long one, long two, Object entry) {
-            int slot = ~find(one, two);
+        void insert(long firstHalf, long secondHalf, Object entry) {
+            int slot = ~find(firstHalf, secondHalf);
             set(slot, entry);
-            keys[2 * slot] = one;
-            keys[2 * slot + 1] = two;
-            TAG.setRelease(tags, slot, tag(one));
-            taken++;
+            keys[2 * slot] = firstHalf;
+            keys[2 * slot + 1] = secondHalf;
+            TAG.setRelease(tags, slot, tag(firstHalf));
+            used++;
         }
 
-        /** The same without the slots whose entry is null. */
+        /** Returns a rehashed copy without tombstones. */
         Slots copy(int capacity) {
             var copy = new Slots(capacity);
             for (int slot = 0; slot < entries.length; slot++) {
                 Object entry = entry(slot);
                 if (entry != null) {
-                    copy.take(keys[2 * slot], keys[2 * slot + 1], entry);
+                    copy.insert(keys[2 * slot], keys[2 * slot + 1], entry);
                 }
             }
             return copy;

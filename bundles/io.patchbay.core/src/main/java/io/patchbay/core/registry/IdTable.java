@@ -8,63 +8,61 @@ import java.util.NoSuchElementException;
 import java.util.Objects;
 
 /**
- * Entries by id, in order: a tree of short rows, each for a range of ids; a row that gets too long
- * is cut in two. Messages are not routed by it, so that whoever reads may wait for a change, or for
- * another reader, which takes a moment however much there is. Any thread.
+ * A B+ tree of entries ordered by ID. Thread-safe. It is not used for routing, so reads and writes
+ * share one lock, which is held only briefly at any table size.
  */
 final class IdTable<E> {
-    private static final int LONGEST = 32;
+    private static final int MAX_NODE_SIZE = 32;
 
-    /** How much room a full row gets. */
-    private static final int ROOM = 6;
+    private static final int CAPACITY_INCREMENT = 6;
 
-    private Row top = new Row(0);
+    private TreeNode root = new TreeNode(0);
 
     /**
-     * Items by ids in ascending order: entries, or rows of the level below by where their ranges
-     * begin. The first of these has whatever is before the second, so its own id means nothing.
+     * A node with items in ascending ID order: entries in a leaf, otherwise children keyed by their
+     * lower bound. The first child has no lower bound, so its ID is ignored.
      */
-    private static final class Row {
+    private static final class TreeNode {
         final int level;
         int length;
         long[] ids = {};
         @Nullable Object[] items = {};
 
-        Row(int level) {
+        TreeNode(int level) {
             this.level = level;
         }
 
-        /** Where the id is, or else where it belongs, as {@link Arrays#binarySearch} says it. */
+        /** Searches for the ID, with the result convention of {@link Arrays#binarySearch}. */
         int find(long id) {
             return Arrays.binarySearch(ids, 0, length, id);
         }
 
-        /** Which of the rows below has the range of that id. */
-        int index(long id) {
-            int at = Arrays.binarySearch(ids, 1, length, id);
-            return at < 0 ? -at - 2 : at;
+        /** Returns the index of the child whose range contains the ID. */
+        int childIndex(long id) {
+            int position = Arrays.binarySearch(ids, 1, length, id);
+            return position < 0 ? -position - 2 : position;
         }
 
-        Row below(int index) {
-            return (Row) items[index];
+        TreeNode child(int index) {
+            return (TreeNode) items[index];
         }
 
-        void insert(int at, long id, Object item) {
+        void insert(int position, long id, Object item) {
             if (length == ids.length) {
-                resize(length + ROOM);
+                resize(length + CAPACITY_INCREMENT);
             }
-            move(at, at + 1);
-            ids[at] = id;
-            items[at] = item;
+            move(position, position + 1);
+            ids[position] = id;
+            items[position] = item;
             length++;
         }
 
-        void remove(int at) {
-            move(at + 1, at);
+        void remove(int position) {
+            move(position + 1, position);
             length--;
             items[length] = null;
-            if (ids.length - length > 2 * ROOM) {
-                resize(length + ROOM);
+            if (ids.length - length > 2 * CAPACITY_INCREMENT) {
+                resize(length + CAPACITY_INCREMENT);
             }
         }
 
@@ -73,16 +71,16 @@ final class IdTable<E> {
             System.arraycopy(items, from, items, to, length - from);
         }
 
-        /** Takes the second half away, into a row of its own. */
-        Row split() {
-            var half = new Row(level);
+        /** Moves the upper half of the items to a new node and returns it. */
+        TreeNode split() {
+            var sibling = new TreeNode(level);
             int middle = length / 2;
-            half.ids = Arrays.copyOfRange(ids, middle, length);
-            half.items = Arrays.copyOfRange(items, middle, length);
-            half.length = length - middle;
+            sibling.ids = Arrays.copyOfRange(ids, middle, length);
+            sibling.items = Arrays.copyOfRange(items, middle, length);
+            sibling.length = length - middle;
             length = middle;
             resize(middle);
-            return half;
+            return sibling;
         }
 
         private void resize(int capacity) {
@@ -92,112 +90,115 @@ final class IdTable<E> {
     }
 
     synchronized @Nullable E get(long id) {
-        Row row = top;
-        while (row.level > 0) {
-            row = row.below(row.index(id));
+        TreeNode node = root;
+        while (node.level > 0) {
+            node = node.child(node.childIndex(id));
         }
-        int at = row.find(id);
-        return at < 0 ? null : entry(row.items[at]);
+        int position = node.find(id);
+        return position < 0 ? null : entry(node.items[position]);
     }
 
-    @SuppressWarnings("unchecked") // nothing else is put in
+    @SuppressWarnings("unchecked") // only values of type E are stored
     private E entry(@Nullable Object item) {
         return (E) Objects.requireNonNull(item);
     }
 
-    /** Whether the id was free. */
+    /** Adds an entry, or returns {@code false} if the ID is in use. */
     synchronized boolean add(long id, E entry) {
-        boolean isNew = add(top, id, entry);
-        if (top.length > LONGEST) {
-            var above = new Row(top.level + 1);
-            above.insert(0, 0, top);
-            above.insert(1, top.ids[top.length / 2], top.split());
-            top = above;
+        boolean isNew = add(root, id, entry);
+        if (root.length > MAX_NODE_SIZE) {
+            var newRoot = new TreeNode(root.level + 1);
+            newRoot.insert(0, 0, root);
+            newRoot.insert(1, root.ids[root.length / 2], root.split());
+            root = newRoot;
         }
         return isNew;
     }
 
-    /** Leaves the row too long by one, at most. */
-    private static boolean add(Row row, long id, Object entry) {
-        if (row.level == 0) {
-            int at = row.find(id);
-            if (at < 0) {
-                row.insert(-at - 1, id, entry);
+    /**
+     * Inserts into a subtree. The node may overflow by one item, in which case the caller splits
+     * it.
+     */
+    private static boolean add(TreeNode node, long id, Object entry) {
+        if (node.level == 0) {
+            int position = node.find(id);
+            if (position < 0) {
+                node.insert(-position - 1, id, entry);
             }
-            return at < 0;
+            return position < 0;
         }
-        int index = row.index(id);
-        Row below = row.below(index);
-        boolean isNew = add(below, id, entry);
-        if (below.length > LONGEST) {
-            row.insert(index + 1, below.ids[below.length / 2], below.split());
+        int index = node.childIndex(id);
+        TreeNode child = node.child(index);
+        boolean isNew = add(child, id, entry);
+        if (child.length > MAX_NODE_SIZE) {
+            node.insert(index + 1, child.ids[child.length / 2], child.split());
         }
         return isNew;
     }
 
     synchronized void remove(long id) {
-        remove(top, id);
-        while (top.level > 0 && top.length == 1) {
-            top = top.below(0);
+        remove(root, id);
+        while (root.level > 0 && root.length == 1) {
+            root = root.child(0);
         }
     }
 
-    /** Leaves the row empty, if there was nothing else. */
-    private static void remove(Row row, long id) {
-        if (row.level == 0) {
-            int at = row.find(id);
-            if (at >= 0) {
-                row.remove(at);
+    /** Removes from a subtree. The node may become empty, in which case the caller removes it. */
+    private static void remove(TreeNode node, long id) {
+        if (node.level == 0) {
+            int position = node.find(id);
+            if (position >= 0) {
+                node.remove(position);
             }
             return;
         }
-        int index = row.index(id);
-        Row below = row.below(index);
-        remove(below, id);
-        if (below.length == 0) {
-            row.remove(index);
+        int index = node.childIndex(id);
+        TreeNode child = node.child(index);
+        remove(child, id);
+        if (child.length == 0) {
+            node.remove(index);
         }
     }
 
-    /** The entries from that id on; see {@link Registry#from}. */
+    /** Returns an iterator starting at the given ID; see {@link Registry#from}. */
     Iterator<E> from(long id) {
-        return new Walk(id);
+        return new EntryIterator(id);
     }
 
-    private final class Walk implements Iterator<E> {
-        /** Those of one row, as they were when it was reached. */
+    private final class EntryIterator implements Iterator<E> {
+        /** A snapshot of the current leaf. */
         private @Nullable Object[] items = {};
 
-        private int at;
+        private int position;
 
-        /** Where the next row begins; no id is as great as the greatest number. */
-        private long next;
+        /** The lower bound of the next leaf, or {@code Long.MAX_VALUE} if there is none. */
+        private long nextId;
 
-        Walk(long first) {
-            next = first;
+        EntryIterator(long first) {
+            nextId = first;
         }
 
         @Override
         public boolean hasNext() {
-            while (at == items.length && next < Long.MAX_VALUE) {
-                read(next);
+            while (position == items.length && nextId < Long.MAX_VALUE) {
+                loadLeaf(nextId);
             }
-            return at < items.length;
+            return position < items.length;
         }
 
-        private void read(long first) {
+        private void loadLeaf(long first) {
             synchronized (IdTable.this) {
-                next = Long.MAX_VALUE;
-                Row row = top;
-                while (row.level > 0) {
-                    int index = row.index(first);
-                    next = index + 1 < row.length ? row.ids[index + 1] : next;
-                    row = row.below(index);
+                nextId = Long.MAX_VALUE;
+                TreeNode node = root;
+                while (node.level > 0) {
+                    int index = node.childIndex(first);
+                    nextId = index + 1 < node.length ? node.ids[index + 1] : nextId;
+                    node = node.child(index);
                 }
-                int found = row.find(first);
-                items = Arrays.copyOfRange(row.items, found < 0 ? -found - 1 : found, row.length);
+                int found = node.find(first);
+                items = Arrays.copyOfRange(node.items, found < 0 ? -found - 1 : found, node.length);
             }
-            at = 0;
+            position = 0;
         }
 
         @Override
@@ -205,7 +206,7 @@ final class IdTable<E> {
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
-            return entry(items[at++]);
+            return entry(items[position++]);
         }
     }
 }

@@ -9,13 +9,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A map from positive ids to objects: open addressing without boxing, and next to nothing while it
- * is empty. For one thread.
+ * An open-addressing hash map with primitive, positive {@code long} keys. Its arrays are allocated
+ * lazily. Not thread-safe.
  */
 public final class LongMap<V> {
     private static final long[] NO_KEYS = new long[0];
     private static final @Nullable Object[] NO_VALUES = new Object[0];
-    private static final int SMALLEST = 4;
+    private static final int MIN_CAPACITY = 4;
 
     private long[] keys = NO_KEYS;
     private @Nullable Object[] values = NO_VALUES;
@@ -29,12 +29,12 @@ public final class LongMap<V> {
         if (size == 0) {
             return null;
         }
-        return at(slot(key));
+        return valueAt(slot(key));
     }
 
     public void put(long key, V value) {
         if (size * 3 >= keys.length * 2) {
-            resize(Math.max(SMALLEST, keys.length * 2));
+            resize(Math.max(MIN_CAPACITY, keys.length * 2));
         }
         int slot = slot(key);
         if (values[slot] == null) {
@@ -49,33 +49,33 @@ public final class LongMap<V> {
             return null;
         }
         int slot = slot(key);
-        V removed = at(slot);
+        V removed = valueAt(slot);
         if (removed != null) {
-            empty(slot);
+            removeAt(slot);
         }
         return removed;
     }
 
-    /** Removes the value, if it is this very one that is under the key. */
+    /** Removes the entry only if the key maps to this exact instance. */
     public boolean remove(long key, V value) {
         if (size == 0) {
             return false;
         }
         int slot = slot(key);
-        boolean isThere = values[slot] == value;
-        if (isThere) {
-            empty(slot);
+        boolean matches = values[slot] == value;
+        if (matches) {
+            removeAt(slot);
         }
-        return isThere;
+        return matches;
     }
 
-    private void empty(int slot) {
+    private void removeAt(int slot) {
         size--;
-        close(slot);
+        shiftBack(slot);
         shrink();
     }
 
-    /** All values as they are now, in any order. */
+    /** Returns a snapshot of the values in unspecified order. */
     public List<V> values() {
         var all = new ArrayList<V>(size);
         for (Object value : values) {
@@ -108,12 +108,12 @@ public final class LongMap<V> {
         }
     }
 
-    private @Nullable V at(int slot) {
+    private @Nullable V valueAt(int slot) {
         Object value = values[slot];
         return value == null ? null : cast(value);
     }
 
-    @SuppressWarnings("unchecked") // only values of V are put in
+    @SuppressWarnings("unchecked") // only values of type V are stored
     private V cast(Object value) {
         return (V) value;
     }
@@ -127,13 +127,13 @@ public final class LongMap<V> {
         return slot;
     }
 
-    /** Fills a hole by moving up what had to step over it. */
-    private void close(int hole) {
+    /** Closes a gap in the probe sequence by backward-shift deletion. */
+    private void shiftBack(int hole) {
         int mask = keys.length - 1;
         int next = hole + 1 & mask;
         while (values[next] != null) {
-            int home = hash(keys[next]) & mask;
-            if ((next - home & mask) >= (next - hole & mask)) {
+            int idealSlot = hash(keys[next]) & mask;
+            if ((next - idealSlot & mask) >= (next - hole & mask)) {
                 keys[hole] = keys[next];
                 values[hole] = values[next];
                 hole = next;

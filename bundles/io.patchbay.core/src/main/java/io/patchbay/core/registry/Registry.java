@@ -12,26 +12,26 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * What one realm has under its URIs and patterns: subscriptions, or registrations. Matching takes
- * no lock; changes of entries of one policy wait for each other. Where there is no pattern,
- * matching is one look into a hash table. Any thread.
+ * The subscriptions or registrations of a realm, indexed by URI and pattern. Without patterns,
+ * matching is a single hash lookup. Thread-safe; matching is lock-free and updates are serialized
+ * per match policy.
  */
 public final class Registry<E> {
-    /** Why a pattern is not accepted. */
-    public static final String TOO_MANY =
-            "a pattern has up to 57 components, and a realm 256 forms of patterns with as many";
+    public static final String PATTERN_LIMIT_MESSAGE =
+            "wildcard limit exceeded: at most 57 components per pattern, and 256"
+                    + " distinct wildcard layouts per component count in a realm";
 
     private final Uri realm;
     private final FingerprintTable<E> exact = new FingerprintTable<>();
-    private final Prefixes<E> prefixes = new Prefixes<>();
-    private final Wildcards<E> wildcards = new Wildcards<>();
+    private final PrefixIndex<E> prefixes = new PrefixIndex<>();
+    private final WildcardIndex<E> wildcards = new WildcardIndex<>();
     private final IdTable<E> ids = new IdTable<>();
 
     public Registry(Uri realm) {
         this.realm = realm;
     }
 
-    /** The entry that was made under this very policy and URI. */
+    /** Returns the entry with exactly this match policy and URI, or {@code null}. */
     public @Nullable E find(MatchPolicy match, Uri uri) {
         return switch (match) {
             case EXACT -> exact.get(uri.fingerprint());
@@ -40,28 +40,29 @@ public final class Registry<E> {
         };
     }
 
-    /** The entry that has the id. */
+    /** Returns the entry with the given ID, or {@code null}. */
     public @Nullable E get(long id) {
         return ids.get(id);
     }
 
     /**
-     * The one entry that a call of the URI goes to: exact, else the longest prefix, else the
-     * wildcard pattern that has more before its first wildcard, its second, and so on.
-     * Specification: Advanced Profile, "Pattern-based Registrations".
+     * Returns the best match, or {@code null}: the exact entry, then the longest prefix, then the
+     * wildcard pattern with the most components before its first wildcard, its second, and so on.
+     *
+     * <p>Specification: Advanced Profile, "Pattern-based Registrations".
      */
-    public @Nullable E best(Uri uri) {
+    public @Nullable E bestMatch(Uri uri) {
         E found = exact.get(uri.fingerprint());
         if (found == null && hasPatterns()) {
             byte[] text = uri.toBytes();
             found = prefixes.longest(text);
-            found = found == null ? wildcards.best(text) : found;
+            found = found == null ? wildcards.bestMatch(text) : found;
         }
         return found;
     }
 
     /**
-     * Hands over each entry that matches the URI: exact, then prefixes from the shortest, then
+     * Visits all matching entries: the exact entry, prefixes from shortest to longest, then
      * wildcards.
      */
     public void forEachMatch(Uri uri, Consumer<? super E> consumer) {
@@ -81,8 +82,8 @@ public final class Registry<E> {
     }
 
     /**
-     * The entries by ascending id, from that one on. The iterator may be left and used again at any
-     * time; it shows what is there all the while, and may or may not show what comes and goes.
+     * Returns a weakly consistent iterator in ascending ID order, starting at the given ID. It can
+     * be suspended and resumed at any time.
      */
     public Iterator<E> from(long id) {
         return ids.from(id);
@@ -92,28 +93,32 @@ public final class Registry<E> {
         return exact.size() + prefixes.size() + wildcards.size();
     }
 
-    /** Whether an entry may be made under the pattern; those that are there are never refused. */
+    /**
+     * Returns whether the pattern is within the wildcard limits. Existing patterns are always
+     * accepted.
+     */
     public boolean accepts(MatchPolicy match, Uri uri) {
         return match != MatchPolicy.WILDCARD || wildcards.accepts(uri);
     }
 
     /**
-     * Changes the entry of a URI as one step; other changes of it wait.
+     * Atomically updates the entry for a URI. The function runs under the <em>registry entry
+     * lock</em>, which blocks other updates of the entry.
      *
-     * @param change takes the entry, or null if there is none, and a source of its id; yields the
-     *     entry to keep, or null to drop it
+     * @param remapping maps the current entry, or {@code null} if absent, to the new entry, or
+     *     {@code null} to remove it
      */
-    public @Nullable E change(
-            MatchPolicy match, Uri uri, BiFunction<@Nullable E, IdSource, @Nullable E> change) {
+    public @Nullable E compute(
+            MatchPolicy match, Uri uri, BiFunction<@Nullable E, IdSource, @Nullable E> remapping) {
         var source = new IdSource(match, uri);
         return switch (match) {
-            case EXACT -> exact.change(uri.fingerprint(), entry -> change.apply(entry, source));
-            case PREFIX -> prefixes.change(uri, entry -> change.apply(entry, source));
-            case WILDCARD -> wildcards.change(uri, entry -> change.apply(entry, source));
+            case EXACT -> exact.compute(uri.fingerprint(), entry -> remapping.apply(entry, source));
+            case PREFIX -> prefixes.compute(uri, entry -> remapping.apply(entry, source));
+            case WILDCARD -> wildcards.compute(uri, entry -> remapping.apply(entry, source));
         };
     }
 
-    /** Makes the id of a new entry; takes it back when the entry goes. */
+    /** Allocates and releases entry IDs. */
     public final class IdSource {
         private final MatchPolicy match;
         private final Uri uri;
@@ -124,18 +129,18 @@ public final class Registry<E> {
         }
 
         /**
-         * Makes an entry with an id of its own. The id follows from realm, policy and URI, so that
-         * every node of a cluster finds the same without asking; only when two entries of a realm
-         * collide, the later one steps aside.
+         * Creates an entry with a unique ID. The ID is a hash of realm, match policy and URI, so
+         * all nodes derive it without coordination. On a collision within the realm, the next free
+         * ID is used.
          */
-        public E make(LongFunction<E> factory) {
+        public E create(LongFunction<E> factory) {
             long id = hash(realm.toString(), " ", match.wireName(), " ", uri.toString());
-            E made = factory.apply(id);
-            while (!ids.add(id, made)) {
+            E created = factory.apply(id);
+            while (!ids.add(id, created)) {
                 id = Ids.next(id);
-                made = factory.apply(id);
+                created = factory.apply(id);
             }
-            return made;
+            return created;
         }
 
         public void release(long id) {

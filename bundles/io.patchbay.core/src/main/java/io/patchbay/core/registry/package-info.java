@@ -1,4 +1,4 @@
-/** What is subscribed and registered under which URI. Private to the core. */
+/** URI and pattern indexes for subscriptions and registrations. Internal to the core bundle. */
 @NullMarked
 package io.patchbay.core.registry;
 

@@ -2,7 +2,7 @@ package io.patchbay.core.session;
 
 import java.util.Locale;
 
-/** What a client may be, as HELLO announces it. */
+/** A client role announced in HELLO. */
 public enum ClientRole {
     PUBLISHER,
     SUBSCRIBER,

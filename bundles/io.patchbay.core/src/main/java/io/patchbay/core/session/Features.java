@@ -8,17 +8,17 @@ import static io.patchbay.api.realm.Feature.PROGRESSIVE_CALL_RESULTS;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.wamp.Dict;
 
-/** What a client can do in each of its roles. Immutable. */
+/** The features that a client supports in each role. Immutable. */
 public final class Features {
     public static final Features NONE = new Features(new long[ClientRole.values().length]);
 
-    /** What a client inside the router can do. */
+    /** The features of an in-process client. */
     public static final Features LOCAL =
             NONE.with(PAYLOAD_PASSTHRU_MODE)
                     .with(ClientRole.CALLER, PROGRESSIVE_CALL_RESULTS)
                     .with(ClientRole.CALLEE, CALL_CANCELING);
 
-    /** One for each role, with a bit for each feature. */
+    /** One feature bit mask per role. */
     private final long[] masks;
 
     private Features(long[] masks) {
@@ -29,16 +29,16 @@ public final class Features {
         return (masks[role.ordinal()] & bit(feature)) != 0;
     }
 
-    /** These features, and more in one role. */
-    public Features with(ClientRole role, Feature... more) {
+    /** Returns a copy with features added to one role. */
+    public Features with(ClientRole role, Feature... additional) {
         long[] changed = masks.clone();
-        for (Feature feature : more) {
+        for (Feature feature : additional) {
             changed[role.ordinal()] |= bit(feature);
         }
         return new Features(changed);
     }
 
-    /** These features, and one more in every role. */
+    /** Returns a copy with a feature added to every role. */
     public Features with(Feature feature) {
         Features changed = this;
         for (ClientRole role : ClientRole.values()) {
@@ -48,8 +48,8 @@ public final class Features {
     }
 
     /**
-     * What {@code HELLO.Details.roles} announce. A callee that cannot be interrupted takes and
-     * gives nothing in parts, as the specification says.
+     * Parses {@code HELLO.Details.roles}. As the specification requires, progressive calls and
+     * results are disabled for a callee without call canceling.
      */
     public static Features of(Dict roles) {
         long[] masks = NONE.masks.clone();
@@ -64,7 +64,7 @@ public final class Features {
     }
 
     private static long mask(Dict features) {
-        // The section about progressive invocations spells it with two l.
+        // The specification's section on progressive invocations uses this alternative spelling.
         long mask = features.bool("call_cancelling", false) ? bit(CALL_CANCELING) : 0;
         for (Feature feature : Feature.values()) {
             mask |= features.bool(feature.wireName(), false) ? bit(feature) : 0;

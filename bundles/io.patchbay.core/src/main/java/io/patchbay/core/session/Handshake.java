@@ -1,25 +1,25 @@
 package io.patchbay.core.session;
 
+import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.auth.Conversation;
 import io.patchbay.api.auth.Principal;
-import io.patchbay.api.realm.Admission;
-import io.patchbay.api.realm.Admission.Refused;
-import io.patchbay.api.realm.Login;
+import io.patchbay.api.realm.JoinDecision;
+import io.patchbay.api.realm.JoinDecision.Rejected;
+import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Hello;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.ProtocolViolation;
+import io.patchbay.wamp.codec.ProtocolViolationException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,98 +34,109 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** From HELLO to WELCOME or ABORT, for one client. Client's loop only. */
+/**
+ * The opening handshake of one client, from HELLO to WELCOME or ABORT. Confined to the client's
+ * event loop.
+ */
 public final class Handshake {
     private static final Logger LOG = LoggerFactory.getLogger(Handshake.class);
 
-    /** Why somebody does not come in, or has to leave. */
-    public static final String ISOLATED = "this node reaches too few others of its cluster";
+    /** The ABORT or GOODBYE message used while this node is isolated. */
+    public static final String ISOLATED =
+            "this node is isolated: too few cluster nodes are reachable";
 
-    private final Doorman doorman;
-    private final Applicant applicant;
+    private final HandshakeService service;
+    private final HandshakeClient client;
     private final Hello hello;
     private final long id = Ids.random();
     private @Nullable Realm realm;
-    private @Nullable Login login;
-    private @Nullable Conversation conversation;
+    private @Nullable LoginAttempt login;
+    private @Nullable AuthExchange exchange;
     private String method = "";
-    private List<String> offered = List.of();
+    private List<String> offeredMethods = List.of();
     private Features features = Features.NONE;
     private boolean challenged;
-    private @Nullable Runnable waiting;
+    private @Nullable Runnable realmsLoadedCallback;
 
-    Handshake(Doorman doorman, Applicant applicant, Hello hello) {
-        this.doorman = doorman;
-        this.applicant = applicant;
+    Handshake(HandshakeService service, HandshakeClient client, Hello hello) {
+        this.service = service;
+        this.client = client;
         this.hello = hello;
     }
 
     /**
-     * Begins.
+     * Starts the handshake.
      *
-     * @throws ProtocolViolation if HELLO is none
+     * @throws ProtocolViolationException if HELLO is malformed
      */
     public void start() {
         Dict roles;
         try {
             roles = hello.details().dict("roles");
             features = Features.of(roles);
-            offered = offered();
-        } catch (InvalidOption e) {
-            throw new ProtocolViolation("HELLO: " + e.getMessage());
+            offeredMethods = parseOfferedMethods();
+        } catch (InvalidOptionException e) {
+            throw new ProtocolViolationException("HELLO: " + e.getMessage());
         }
         if (Stream.of(ClientRole.values()).noneMatch(role -> roles.has(role.wireName()))) {
-            throw new ProtocolViolation("HELLO announces none of the client roles");
+            throw new ProtocolViolationException("HELLO announces none of the client roles");
         }
         if (!hello.realm().isValid(UriRule.LOOSE)) {
-            applicant.abort(WampError.INVALID_URI, "'" + hello.realm() + "' is not a valid realm");
+            client.abort(WampError.INVALID_URI, "'" + hello.realm() + "' is not a valid realm");
             return;
         }
         findRealm();
     }
 
-    /** A realm that is not there may still come while the router starts. */
+    /**
+     * Looks up the realm. During startup, waits for the realms to load before treating it as
+     * missing.
+     */
     private void findRealm() {
-        waiting = null;
-        boolean known = doorman.knowsRealms();
-        Optional<Realm> found = doorman.realm(hello);
+        realmsLoadedCallback = null;
+        boolean loaded = service.areRealmsLoaded();
+        Optional<Realm> found = service.realm(hello);
         if (found.isPresent()) {
-            enter(found.get());
-        } else if (known) {
-            ask(() -> doorman.request(hello, applicant.info()), isThere -> enterRequested());
+            join(found.get());
+        } else if (loaded) {
+            runAsyncStep(
+                    () -> service.autoCreateRealm(hello, client.info()),
+                    exists -> joinAutoCreatedRealm());
         } else {
-            waiting = () -> applicant.loop().execute(this::findRealmAgain);
-            doorman.whenRealmsAreKnown(waiting);
+            realmsLoadedCallback = () -> client.loop().execute(this::retryFindRealm);
+            service.whenRealmsLoaded(realmsLoadedCallback);
         }
     }
 
-    private void enterRequested() {
-        doorman.realm(hello)
+    private void joinAutoCreatedRealm() {
+        service.realm(hello)
                 .ifPresentOrElse(
-                        this::enter,
+                        this::join,
                         () ->
-                                applicant.abort(
+                                client.abort(
                                         WampError.NO_SUCH_REALM,
                                         "there is no realm '" + hello.realm() + "'"));
     }
 
-    private void findRealmAgain() {
-        proceed(this::findRealm);
+    private void retryFindRealm() {
+        runIfActive(this::findRealm);
     }
 
-    /** Whether it is not for the client to go on. */
+    /**
+     * Returns whether the handshake is waiting for the realms to load rather than for the client.
+     */
     boolean waitsForRealms() {
-        return waiting != null;
+        return realmsLoadedCallback != null;
     }
 
-    /** The client does not come in. */
-    public void abandon() {
-        if (waiting != null) {
-            doorman.forget(waiting);
+    /** Stops waiting for the realms to load. */
+    public void cancel() {
+        if (realmsLoadedCallback != null) {
+            service.removeLoadCallback(realmsLoadedCallback);
         }
     }
 
-    private List<String> offered() {
+    private List<String> parseOfferedMethods() {
         hello.details().string("authid");
         hello.details().string("authrole");
         hello.details().strings("x_authroles");
@@ -134,194 +145,213 @@ public final class Handshake {
         return methods.isEmpty() ? List.of("anonymous") : methods;
     }
 
-    private void enter(Realm found) {
-        if (!doorman.isOpen(found)) {
-            applicant.abort(WampError.UNAVAILABLE, ISOLATED);
+    private void join(Realm found) {
+        if (!service.acceptsSessions(found)) {
+            client.abort(WampError.UNAVAILABLE, ISOLATED);
             return;
         }
         Dict details = hello.details();
-        Login attempt = found.guard().login(details.string("authid"), applicant.info());
+        LoginAttempt attempt = found.security().login(details.string("authid"), client.info());
         realm = found;
         login = attempt;
-        Optional<Refused> refusal = attempt.refusal();
-        if (refusal.isPresent()) {
-            refuse(refusal.get());
+        Optional<Rejected> rejection = attempt.rejection();
+        if (rejection.isPresent()) {
+            reject(rejection.get());
             return;
         }
-        Optional<Doorman.Method> chosen = choose(attempt);
+        Optional<HandshakeService.NamedMethod> chosen = selectMethod(attempt);
         if (chosen.isEmpty()) {
-            applicant.abort(
+            client.abort(
                     WampError.NO_MATCHING_AUTH_METHOD,
-                    "realm '" + found.uri() + "' accepts none of the offered methods from here");
-        } else if (!chosen.get().method().needs().isEmpty() && !details.has("authid")) {
-            broken(new InvalidOption("authid", null, "the name of a user"));
+                    "realm '"
+                            + found.uri()
+                            + "' allows none of the offered authentication methods for this connection");
+        } else if (!chosen.get().method().requiredCredentials().isEmpty()
+                && !details.has("authid")) {
+            handleFailure(new InvalidOptionException("authid", null, "a username"));
         } else {
-            begin(chosen.get(), attempt);
+            startAuthentication(chosen.get(), attempt);
         }
     }
 
     /**
-     * The first by which the principal can be authenticated; if there is none, then just the first:
-     * that it is refused tells nothing about who there is.
+     * Selects the first allowed method for which the user has credentials. Falls back to the first
+     * allowed method to prevent user enumeration.
      */
-    private Optional<Doorman.Method> choose(Login attempt) {
+    private Optional<HandshakeService.NamedMethod> selectMethod(LoginAttempt attempt) {
         Uri uri = hello.realm();
-        ConnectionInfo connection = applicant.info();
-        List<Doorman.Method> possible =
-                offered.stream()
+        ConnectionInfo connection = client.info();
+        List<HandshakeService.NamedMethod> candidates =
+                offeredMethods.stream()
                         .distinct()
-                        .filter(attempt::admits)
-                        .map(doorman::method)
+                        .filter(attempt::allowsMethod)
+                        .map(service::method)
                         .flatMap(Optional::stream)
-                        .filter(each -> each.method().isPossible(uri, connection))
+                        .filter(candidate -> candidate.method().supports(uri, connection))
                         .toList();
-        return possible.stream()
-                .filter(each -> attempt.has(each.name(), each.method().needs()))
+        return candidates.stream()
+                .filter(
+                        candidate ->
+                                attempt.hasCredentials(
+                                        candidate.name(), candidate.method().requiredCredentials()))
                 .findFirst()
-                .or(() -> possible.stream().findFirst());
+                .or(() -> candidates.stream().findFirst());
     }
 
-    private void begin(Doorman.Method chosen, Login attempt) {
+    private void startAuthentication(HandshakeService.NamedMethod chosen, LoginAttempt attempt) {
         method = chosen.name();
-        ask(
+        runAsyncStep(
                 () -> attempt.principal(method, id, hello.details()),
-                principal -> begin(chosen, principal));
+                principal -> startAuthentication(chosen, principal));
     }
 
-    private void begin(Doorman.Method chosen, Principal principal) {
-        var request =
-                new AuthRequest(hello.realm(), id, hello.details(), applicant.info(), principal);
-        ask(
+    private void startAuthentication(HandshakeService.NamedMethod chosen, Principal principal) {
+        var request = new AuthRequest(hello.realm(), id, hello.details(), client.info(), principal);
+        runAsyncStep(
                 () -> {
-                    Conversation begun = chosen.method().begin(request);
-                    conversation = begun;
-                    return begun.start();
+                    AuthExchange started = chosen.method().begin(request);
+                    exchange = started;
+                    return started.start();
                 },
-                this::act);
+                this::handleOutcome);
     }
 
     /**
-     * What the client says to a challenge.
+     * Handles AUTHENTICATE.
      *
-     * @throws ProtocolViolation if there was none
+     * @throws ProtocolViolationException if no CHALLENGE is outstanding
      */
-    public void answer(Message.Authenticate answer) {
-        Conversation current = conversation;
+    public void authenticate(Message.Authenticate message) {
+        AuthExchange current = exchange;
         if (current == null || !challenged) {
-            throw new ProtocolViolation("received AUTHENTICATE without a CHALLENGE");
+            throw new ProtocolViolationException("received AUTHENTICATE without a CHALLENGE");
         }
         challenged = false;
-        if (isRefused()) {
+        if (abortIfRejected()) {
             return;
         }
-        ask(() -> current.answer(answer.signature(), answer.extra()), this::act);
+        runAsyncStep(
+                () -> current.authenticate(message.signature(), message.extra()),
+                this::handleOutcome);
     }
 
-    /** Others may have failed in the client's name since it was let try. */
-    private boolean isRefused() {
-        Optional<Refused> refusal = Objects.requireNonNull(login).refusal();
-        refusal.ifPresent(this::refuse);
-        return refusal.isPresent();
+    /**
+     * Rechecks the login and aborts if it is now rejected, for example because concurrent failures
+     * triggered throttling.
+     */
+    private boolean abortIfRejected() {
+        Optional<Rejected> rejection = Objects.requireNonNull(login).rejection();
+        rejection.ifPresent(this::reject);
+        return rejection.isPresent();
     }
 
-    /** A method that throws is as good as one whose stage fails. */
-    private <T> void ask(Supplier<CompletionStage<T>> question, Consumer<T> then) {
+    /**
+     * Runs an asynchronous step and continues on the event loop. A thrown exception is treated as a
+     * failed stage.
+     */
+    private <T> void runAsyncStep(Supplier<CompletionStage<T>> step, Consumer<T> onSuccess) {
         CompletionStage<T> stage;
         try {
-            stage = question.get();
+            stage = step.get();
         } catch (RuntimeException e) {
             stage = CompletableFuture.failedStage(e);
         }
-        Runnable releaseMemory = applicant.retainMemory();
+        Runnable releaseMemory = client.retainMemory();
         stage.whenComplete(
-                (answer, failure) -> {
+                (result, failure) -> {
                     releaseMemory.run();
-                    if (applicant.loop().inLoop()) {
-                        answered(answer, failure, then);
+                    if (client.loop().inLoop()) {
+                        onStepComplete(result, failure, onSuccess);
                     } else {
-                        applicant.loop().execute(() -> answered(answer, failure, then));
+                        client.loop().execute(() -> onStepComplete(result, failure, onSuccess));
                     }
                 });
     }
 
-    /** What is told about the session as the client said it. */
+    /** Returns the client-supplied session attributes. */
     private Dict attributes() {
         String agent = hello.details().string("agent");
-        return agent == null ? Dict.EMPTY : Dict.of("agent", Wording.of(agent));
+        return agent == null ? Dict.EMPTY : Dict.of("agent", ErrorText.truncate(agent));
     }
 
-    private <T> void answered(@Nullable T answer, @Nullable Throwable failure, Consumer<T> then) {
-        proceed(
+    private <T> void onStepComplete(
+            @Nullable T result, @Nullable Throwable failure, Consumer<T> onSuccess) {
+        runIfActive(
                 () -> {
-                    if (answer == null) {
-                        broken(failure);
+                    if (result == null) {
+                        handleFailure(failure);
                     } else {
-                        then.accept(answer);
+                        onSuccess.accept(result);
                     }
                 });
     }
 
-    /** Takes the next step unless the client has gone meanwhile. */
-    private void proceed(Runnable step) {
-        if (!applicant.isEstablishing(this)) {
+    /** Runs a step unless the handshake has ended in the meantime. */
+    private void runIfActive(Runnable step) {
+        if (!client.isEstablishing(this)) {
             return;
         }
         try {
             step.run();
         } catch (RuntimeException e) {
-            applicant.crash(e); // here and not further up: a stage would swallow it
+            client.onInternalError(e); // a completion stage would swallow the exception
         }
     }
 
-    private void act(AuthOutcome outcome) {
+    private void handleOutcome(AuthOutcome outcome) {
         switch (outcome) {
-            case AuthOutcome.Accepted accepted -> enter(accepted.identity());
+            case AuthOutcome.Accepted accepted -> join(accepted.identity());
             case AuthOutcome.Challenge challenge -> {
                 challenged = true;
-                applicant.challenge(new Message.Challenge(method, challenge.extra()));
+                client.challenge(new Message.Challenge(method, challenge.extra()));
             }
-            case AuthOutcome.Unproven unproven -> {
+            case AuthOutcome.Rejected rejected -> {
                 Objects.requireNonNull(login).failed();
-                refuse(Admission.UNPROVEN);
+                reject(JoinDecision.AUTHENTICATION_FAILED);
             }
         }
     }
 
-    private void enter(Identity proven) {
-        if (isRefused()) {
+    private void join(Identity authenticated) {
+        if (abortIfRejected()) {
             return;
         }
-        switch (Objects.requireNonNull(login).enter(proven, hello.details())) {
-            case Admission.Admitted admitted -> admit(admitted.identity());
-            case Refused refused -> refuse(refused);
+        switch (Objects.requireNonNull(login).authorizeJoin(authenticated, hello.details())) {
+            case JoinDecision.Admitted admitted -> admit(admitted.identity());
+            case Rejected rejection -> reject(rejection);
         }
     }
 
     private void admit(Identity identity) {
-        Realm into = Objects.requireNonNull(realm);
-        applicant.admit(into, id, identity, features, attributes());
-        if (!Objects.requireNonNull(login).entered(identity)) {
-            applicant.abort(WampError.AUTHENTICATION_FAILED, "the user has changed meanwhile");
-        } else if (!doorman.isOpen(into)) {
-            applicant.abort(WampError.UNAVAILABLE, ISOLATED);
+        Realm joinedRealm = Objects.requireNonNull(realm);
+        client.admit(joinedRealm, id, identity, features, attributes());
+        if (!Objects.requireNonNull(login).confirmJoin(identity)) {
+            client.abort(
+                    WampError.AUTHENTICATION_FAILED,
+                    "the user account changed during authentication");
+        } else if (!service.acceptsSessions(joinedRealm)) {
+            client.abort(WampError.UNAVAILABLE, ISOLATED);
         } else {
-            applicant.welcome();
+            client.welcome();
         }
     }
 
-    private void refuse(Refused refused) {
-        applicant.abort(refused.reason(), refused.message());
+    private void reject(Rejected rejection) {
+        client.abort(rejection.reason(), rejection.message());
     }
 
-    private void broken(@Nullable Throwable failure) {
-        Throwable cause = WampFailure.cause(failure);
-        if (cause instanceof WampFailure known) {
-            applicant.abort(known.error(), "no client can be authenticated at the moment");
-        } else if (cause instanceof InvalidOption wrong) {
-            applicant.abort(WampError.INVALID_ARGUMENT, String.valueOf(wrong.getMessage()));
+    private void handleFailure(@Nullable Throwable failure) {
+        Throwable cause = WampException.unwrap(failure);
+        if (cause instanceof WampException wampException) {
+            client.abort(wampException.error(), "authentication is temporarily unavailable");
+        } else if (cause instanceof InvalidOptionException invalid) {
+            client.abort(WampError.INVALID_ARGUMENT, String.valueOf(invalid.getMessage()));
         } else {
-            LOG.error("Authentication method {} failed", method, cause);
-            refuse(Admission.UNPROVEN);
+            LOG.error(
+                    "Authentication method {} failed unexpectedly; rejecting the client",
+                    method,
+                    cause);
+            reject(JoinDecision.AUTHENTICATION_FAILED);
         }
     }
 }

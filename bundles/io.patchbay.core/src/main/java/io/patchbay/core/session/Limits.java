@@ -5,73 +5,71 @@ import java.time.Duration;
 /**
  * The bounds within which the router serves a session.
  *
- * @param hello how long a connection may take from its first byte to WELCOME
- * @param goodbye how long the router waits for a client's GOODBYE
+ * @param helloTimeout how long a connection may take from its first byte to WELCOME
+ * @param goodbyeTimeout how long the router waits for a client's GOODBYE
  * @param outboundBytes how much may always be queued for a client, besides its largest message
- * @param slow how long a client may stay over that without reading before its session ends
- * @param pendingCalls how many calls a caller may have open, and how many a callee
+ * @param slowConsumerTimeout how long a client may stay over that without reading before its
+ *     session ends
+ * @param maxPendingCalls how many calls a caller may have open, and how many a callee
  * @param callTimeoutMillis after what time a call ends whose caller says nothing about it; 0 for
  *     never
- * @param longestCallMillis after what time any call ends; 0 for never
- * @param subscriptions how many a session may hold
- * @param registrations how many a session may hold
- * @param sessions how many connections the router takes
+ * @param maxCallTimeoutMillis after what time any call ends; 0 for never
+ * @param maxSubscriptions how many a session may hold
+ * @param maxRegistrations how many a session may hold
+ * @param maxConnections how many connections the router takes
  * @param sequentialIds whether request ids must be sequential, as the specification says
  */
 public record Limits(
-        Duration hello,
-        Duration goodbye,
+        Duration helloTimeout,
+        Duration goodbyeTimeout,
         int outboundBytes,
-        Duration slow,
-        int pendingCalls,
+        Duration slowConsumerTimeout,
+        int maxPendingCalls,
         int callTimeoutMillis,
-        int longestCallMillis,
-        int subscriptions,
-        int registrations,
-        int sessions,
+        int maxCallTimeoutMillis,
+        int maxSubscriptions,
+        int maxRegistrations,
+        int maxConnections,
         boolean sequentialIds) {
 
     /**
-     * After what time a call ends, in milliseconds; 0 for never.
+     * Returns the effective call timeout, or 0 for none.
      *
-     * @param asked what the caller asks for; negative if nothing
+     * @param requested the caller's timeout, or negative if unspecified
      */
-    public long timeoutMillis(long asked) {
-        long timeout = asked < 0 ? callTimeoutMillis : asked;
-        boolean isTooLong = timeout == 0 || timeout > longestCallMillis;
-        return longestCallMillis > 0 && isTooLong ? longestCallMillis : timeout;
+    public long timeoutMillis(long requested) {
+        long timeout = requested < 0 ? callTimeoutMillis : requested;
+        boolean isTooLong = timeout == 0 || timeout > maxCallTimeoutMillis;
+        return maxCallTimeoutMillis > 0 && isTooLong ? maxCallTimeoutMillis : timeout;
     }
 
     /**
-     * Whether the {@link #timeoutMillis} of a call holds whatever its callee thinks of it.
+     * Returns whether the router enforces {@link #timeoutMillis} even if the timeout is forwarded
+     * to the callee.
      *
-     * @param asked what the caller asks for; negative if nothing
+     * @param requested the caller's timeout, or negative if unspecified
      */
-    public boolean areInForce(long asked) {
-        return longestCallMillis > 0 || (callTimeoutMillis > 0 && asked < 0);
+    public boolean enforcesTimeout(long requested) {
+        return maxCallTimeoutMillis > 0 || (callTimeoutMillis > 0 && requested < 0);
     }
 
-    /**
-     * The same where another amount may wait for the other side.
-     *
-     * @param bytes as {@link #outboundBytes}
-     */
-    public Limits withOutbound(int bytes) {
+    /** Returns a copy with a different {@link #outboundBytes} limit. */
+    public Limits withOutboundBytes(int bytes) {
         return new Limits(
-                hello,
-                goodbye,
+                helloTimeout,
+                goodbyeTimeout,
                 bytes,
-                slow,
-                pendingCalls,
+                slowConsumerTimeout,
+                maxPendingCalls,
                 callTimeoutMillis,
-                longestCallMillis,
-                subscriptions,
-                registrations,
-                sessions,
+                maxCallTimeoutMillis,
+                maxSubscriptions,
+                maxRegistrations,
+                maxConnections,
                 sequentialIds);
     }
 
-    /** From here on whoever sends to a client is slowed down. */
+    /** Returns the number of pending bytes above which back-pressure is applied to senders. */
     public long throttleBytes() {
         return outboundBytes / 4;
     }

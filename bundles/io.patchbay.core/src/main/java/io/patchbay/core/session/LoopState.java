@@ -1,33 +1,36 @@
 package io.patchbay.core.session;
 
-import io.patchbay.api.transport.Loop;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.wamp.codec.Codecs;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A loop and what its sessions share. Written on that loop; the counts may be read anywhere. */
+/**
+ * The state shared by the sessions on one event loop. Written on that event loop; the message
+ * counts may be read from any thread.
+ */
 public final class LoopState {
-    private static final long BACKLOG_BYTES = 16L << 20;
-    private static final int TASK_BYTES = 128;
+    private static final long MAX_BACKLOG_BYTES = 16L << 20;
+    private static final int TASK_OVERHEAD_BYTES = 128;
 
-    private final Loop loop;
+    private final EventLoopExecutor loop;
     private final Codecs codecs = new Codecs();
     private final MessageCounts counts = new MessageCounts();
     private final TimerWheel deadlines;
-    private final Slices slices;
+    private final IncrementalTaskQueue incrementalTasks;
     private final AtomicLong backlog = new AtomicLong();
 
-    public LoopState(Loop loop) {
+    public LoopState(EventLoopExecutor loop) {
         this.loop = loop;
         this.deadlines = new TimerWheel(loop);
-        this.slices = new Slices(loop);
+        this.incrementalTasks = new IncrementalTaskQueue(loop);
     }
 
-    public Loop loop() {
+    public EventLoopExecutor loop() {
         return loop;
     }
 
-    /** On the loop. */
+    /** Returns the timer wheel, which is confined to the event loop. */
     public TimerWheel deadlines() {
         return deadlines;
     }
@@ -36,9 +39,9 @@ public final class LoopState {
         return codecs;
     }
 
-    /** On the loop. */
-    public Slices slices() {
-        return slices;
+    /** Returns the incremental task queue, which is confined to the event loop. */
+    public IncrementalTaskQueue incrementalTasks() {
+        return incrementalTasks;
     }
 
     MessageCounts counts() {
@@ -46,26 +49,25 @@ public final class LoopState {
     }
 
     /**
-     * Runs a task here on behalf of a sender: at once if it lives here too, else after all that the
-     * sender gave before. A sender that gives more than this loop can take is slowed down, so that
-     * no queue grows without bound.
+     * Runs a task inline if the sender uses this event loop, otherwise queues it behind the
+     * sender's earlier tasks. Applies back-pressure to the sender to keep the queue bounded.
      *
-     * @param bytes the size of what the task carries
+     * @param bytes the payload size of the task
      */
-    public void run(Sender sender, int bytes, Runnable task) {
-        if (sender.state() == this) {
+    public void run(FlowControlled sender, int bytes, Runnable task) {
+        if (sender.loopState() == this) {
             task.run();
         } else {
             enqueue(sender, bytes, task);
         }
     }
 
-    /** Runs a task here after all that was given before, by whomever, also if the sender does. */
-    public void enqueue(Sender sender, int bytes, Runnable task) {
-        int weight = bytes + TASK_BYTES;
-        if (backlog.addAndGet(weight) > BACKLOG_BYTES) {
+    /** Queues a task behind all earlier tasks, even if the sender uses this event loop. */
+    public void enqueue(FlowControlled sender, int bytes, Runnable task) {
+        int weight = bytes + TASK_OVERHEAD_BYTES;
+        if (backlog.addAndGet(weight) > MAX_BACKLOG_BYTES) {
             sender.pause();
-            loop.execute(() -> sender.state().loop.execute(sender::resume));
+            loop.execute(() -> sender.loopState().loop.execute(sender::resume));
         }
         loop.execute(
                 () -> {

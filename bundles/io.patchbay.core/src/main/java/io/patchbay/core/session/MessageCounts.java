@@ -2,7 +2,9 @@ package io.patchbay.core.session;
 
 import io.patchbay.api.metrics.MetricSource;
 
-/** How many messages of each type came and went. Written by one thread; may be read by any. */
+/**
+ * Counts received and sent messages by type. Has a single writer and may be read from any thread.
+ */
 final class MessageCounts {
     private static final int TYPES = 128;
 
@@ -34,7 +36,7 @@ final class MessageCounts {
     private static void count(
             MetricSource.Sink sink, String name, String help, int type, long[] counts) {
         if (counts[type] > 0) {
-            sink.counter(name, help, counts[type], "type", Counters.nameOf(type));
+            sink.counter(name, help, counts[type], "type", RouterCounters.messageName(type));
         }
     }
 }

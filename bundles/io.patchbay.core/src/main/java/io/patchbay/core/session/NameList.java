@@ -8,13 +8,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Names of principals or of roles, as a client has listed them. Those of a realm's own users and
- * groups are the same in lower and upper case; others know theirs better.
+ * A client-supplied list of authids or authroles. Matching ignores case for a realm's own users and
+ * groups, and is case-sensitive for other authentication providers.
  *
- * @param names as they were given
- * @param folded in lower case
+ * @param names the names as supplied
  */
-public record NameList(Set<String> names, Set<String> folded) {
+public record NameList(Set<String> names, Set<String> lowerCaseNames) {
     public static final NameList NONE = new NameList(Set.of(), Set.of());
 
     public static NameList of(Collection<String> names) {
@@ -26,17 +25,17 @@ public record NameList(Set<String> names, Set<String> folded) {
     }
 
     public boolean hasPrincipal(Identity identity) {
-        return comparable(identity).contains(identity.authid());
+        return namesFor(identity).contains(identity.authid());
     }
 
-    /** Whether one of the roles is there that somebody acts in, as WELCOME has told them. */
+    /** Returns whether the list contains any of the identity's roles, as reported in WELCOME. */
     public boolean hasRole(Identity identity) {
-        Set<String> listed = comparable(identity);
+        Set<String> listed = namesFor(identity);
         return listed.contains(identity.authrole())
                 || identity.activeRoles().stream().anyMatch(listed::contains);
     }
 
-    private Set<String> comparable(Identity identity) {
-        return identity.authprovider().equals(Identity.REALM_USER) ? folded : names;
+    private Set<String> namesFor(Identity identity) {
+        return identity.authprovider().equals(Identity.REALM_USER) ? lowerCaseNames : names;
     }
 }

@@ -2,16 +2,17 @@ package io.patchbay.core.session;
 
 import io.patchbay.api.realm.Feature;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.codec.ProtocolViolation;
+import io.patchbay.wamp.codec.ProtocolViolationException;
 
 import java.util.List;
 
 /**
- * Payload that is the business of its sender and receiver alone, say because it is encrypted. The
- * router brings it, and what is said about it, as they are. Specification: Advanced Profile,
- * "Payload Passthru Mode".
+ * Validates payload passthru mode, in which the router forwards an opaque payload, such as an
+ * encrypted one, and its {@code ppt_*} attributes unchanged.
+ *
+ * <p>Specification: Advanced Profile, "Payload Passthru Mode".
  */
 public final class Passthru {
     private static final String SCHEME = "ppt_scheme";
@@ -21,59 +22,61 @@ public final class Passthru {
     private Passthru() {}
 
     /**
-     * Whether a message is sent in this mode.
+     * Returns whether a message uses passthru mode.
      *
-     * @param custom those of its options that go through the router
+     * @param custom the options that the router forwards
      */
     public static boolean isUsed(Dict custom) {
         return custom.get(SCHEME) != null;
     }
 
     /**
-     * Whether a session may send a message with these options: it is not in this mode, or both
-     * sides have announced that. What comes from another node was examined there.
+     * Returns {@code false} if the options use passthru mode and client and router did not both
+     * announce it. Messages from other nodes were already checked there.
      *
-     * @param custom those of its options that go through the router
-     * @throws InvalidOption if one that belongs to this mode has a wrong type
+     * @param custom the options that the router forwards
+     * @throws InvalidOptionException if a passthru attribute has the wrong type
      */
-    public static boolean isOffered(RouterSession sender, ClientRole role, Dict custom) {
-        return !isSaid(custom)
+    public static boolean isAllowed(RouterSession sender, ClientRole role, Dict custom) {
+        return !hasAttributes(custom)
                 || sender.isTrusted()
-                || sender.can(role, Feature.PAYLOAD_PASSTHRU_MODE);
+                || sender.supports(role, Feature.PAYLOAD_PASSTHRU_MODE);
     }
 
-    private static boolean isSaid(Dict custom) {
-        boolean isSaid = false;
+    private static boolean hasAttributes(Dict custom) {
+        boolean found = false;
         for (String attribute : ATTRIBUTES) {
-            isSaid |= custom.string(attribute) != null;
+            found |= custom.string(attribute) != null;
         }
-        return isSaid;
+        return found;
     }
 
     /**
-     * Examines a message of a client.
+     * Validates a client's message.
      *
-     * @param role in which the client sends it
-     * @param custom those of its options that go through the router
-     * @return whether it is sent in this mode
-     * @throws ProtocolViolation if it is, and that was not announced by both sides
-     * @throws InvalidOption if it is neither in this mode nor out of it
+     * @param role the role in which the client sent the message
+     * @param custom the options that the router forwards
+     * @return whether the message uses passthru mode
+     * @throws ProtocolViolationException if the mode is used but was not announced by both sides
+     * @throws InvalidOptionException if the scheme is missing or the message has keyword arguments
      */
     public static boolean check(
             RouterSession sender, ClientRole role, Dict custom, Payload payload) {
-        if (custom.isEmpty() || !isSaid(custom)) {
+        if (custom.isEmpty() || !hasAttributes(custom)) {
             return false;
         }
-        if (!isOffered(sender, role, custom)) {
-            throw new ProtocolViolation(
-                    "received a message in payload passthru mode, which was not announced on both"
-                            + " sides");
+        if (!isAllowed(sender, role, custom)) {
+            throw new ProtocolViolationException(
+                    "received a message in payload passthru mode, but the feature was"
+                            + " not announced by both client and router");
         }
         if (custom.string(SCHEME, "").isEmpty()) {
-            throw new InvalidOption(SCHEME, custom.get(SCHEME), "a name, as other ppt_… are given");
+            throw new InvalidOptionException(
+                    SCHEME, custom.get(SCHEME), "a scheme name when ppt_* options are used");
         }
         if (payload.hasKwargs()) {
-            throw new InvalidOption(SCHEME, custom.get(SCHEME), "no keyword arguments beside it");
+            throw new InvalidOptionException(
+                    SCHEME, custom.get(SCHEME), "no keyword arguments in payload passthru mode");
         }
         return true;
     }

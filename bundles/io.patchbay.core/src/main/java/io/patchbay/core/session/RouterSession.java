@@ -4,15 +4,15 @@ import io.patchbay.api.access.Action;
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.access.Decision;
 import io.patchbay.api.realm.Feature;
-import io.patchbay.api.realm.Rights;
+import io.patchbay.api.realm.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.core.broker.Outgoing;
+import io.patchbay.core.broker.EncodedEvent;
 import io.patchbay.core.broker.Subscriber;
 import io.patchbay.core.dealer.Callee;
-import io.patchbay.core.dealer.Calls;
-import io.patchbay.core.dealer.Invocations;
+import io.patchbay.core.dealer.PendingCalls;
+import io.patchbay.core.dealer.PendingInvocations;
 import io.patchbay.core.meta.MetaEvents;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.LongMap;
@@ -22,7 +22,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.ProtocolViolation;
+import io.patchbay.wamp.codec.ProtocolViolationException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,62 +38,62 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * An established session. Lives on one loop: unless said otherwise, what is not in {@link Session}
- * is called there only.
+ * The router side of an established session. Methods not declared in {@link Session} must be called
+ * on the session's event loop unless noted otherwise.
  */
-public final class RouterSession implements Session, Sender {
+public final class RouterSession implements Session, FlowControlled {
     private static final Logger LOG = LoggerFactory.getLogger(RouterSession.class);
 
-    /** How much a session gives up in one turn of its loop. */
-    private static final int AT_ONCE = 1000;
+    /** The number of subscriptions or registrations released per event-loop iteration. */
+    private static final int CLEANUP_BATCH_SIZE = 1000;
 
     private final long id;
-    private final Realm home;
+    private final Realm realm;
     private final Identity identity;
     private final ConnectionInfo connection;
     private final Features features;
     private final SessionContext context;
-    private final LoopState state;
-    private final Outlet outlet;
+    private final LoopState loopState;
+    private final SessionOutput output;
     private final LongMap<Subscriber> subscriptions = new LongMap<>();
     private final LongMap<Callee> registrations = new LongMap<>();
-    private final Calls calls = new Calls();
-    private final Requests requests;
-    private final Invocations invocations = new Invocations(this);
+    private final PendingCalls calls = new PendingCalls();
+    private final MessageDispatcher dispatcher;
+    private final PendingInvocations invocations = new PendingInvocations(this);
 
-    private volatile Rights rights;
+    private volatile SessionPermissions permissions;
     private volatile Dict attributes;
-    private volatile boolean unannounced;
-    private @Nullable Pressure pressure;
+    private volatile boolean leaveEventsSuppressed;
+    private @Nullable SlowConsumerHandler slowConsumerHandler;
     private int pauses;
-    private List<Runnable> farewells = List.of();
+    private List<Runnable> closeListeners = List.of();
     private volatile boolean open = true;
-    private volatile boolean swamped;
+    private volatile boolean overloaded;
 
     /**
-     * @param attributes what else is told about the session, beside its identity and connection
+     * @param attributes session details in addition to the identity and connection
      */
     public RouterSession(
             long id,
-            Realm home,
+            Realm realm,
             Identity identity,
             ConnectionInfo connection,
             Features features,
             Dict attributes,
             SessionContext context,
-            LoopState state,
-            Outlet outlet) {
+            LoopState loopState,
+            SessionOutput output) {
         this.id = id;
-        this.home = home;
+        this.realm = realm;
         this.identity = identity;
         this.connection = connection;
         this.features = features;
         this.attributes = attributes;
         this.context = context;
-        this.state = state;
-        this.outlet = outlet;
-        this.rights = home.guard().rights(identity);
-        this.requests = new Requests(this, outlet);
+        this.loopState = loopState;
+        this.output = output;
+        this.permissions = realm.security().permissions(identity);
+        this.dispatcher = new MessageDispatcher(this, output);
     }
 
     @Override
@@ -103,7 +103,7 @@ public final class RouterSession implements Session, Sender {
 
     @Override
     public Uri realm() {
-        return home.uri();
+        return realm.uri();
     }
 
     @Override
@@ -117,25 +117,28 @@ public final class RouterSession implements Session, Sender {
     }
 
     @Override
-    public LoopState state() {
-        return state;
+    public LoopState loopState() {
+        return loopState;
     }
 
-    public Realm home() {
-        return home;
+    public Realm joinedRealm() {
+        return realm;
     }
 
-    /** Whether the client can do that in that role, and the realm does. Any thread. */
-    public boolean can(ClientRole role, Feature feature) {
-        return features.has(role, feature) && home.offers(feature);
+    /**
+     * Returns whether the client supports the feature in the role and the realm enables it.
+     * Thread-safe.
+     */
+    public boolean supports(ClientRole role, Feature feature) {
+        return features.has(role, feature) && realm.isEnabled(feature);
     }
 
-    /** What else is told about the session. Any thread. */
+    /** Returns the additional session details. Thread-safe. */
     public Dict attributes() {
         return attributes;
     }
 
-    /** Changes {@link #attributes}, one change after another. Any thread. */
+    /** Atomically updates the {@link #attributes}. Thread-safe. */
     public synchronized void modifyAttributes(UnaryOperator<Dict> change) {
         attributes = change.apply(attributes);
     }
@@ -144,7 +147,7 @@ public final class RouterSession implements Session, Sender {
         return context;
     }
 
-    public Counters counters() {
+    public RouterCounters counters() {
         return context.counters();
     }
 
@@ -160,81 +163,84 @@ public final class RouterSession implements Session, Sender {
         return context.isDraining();
     }
 
-    /** Whether this is a session of the router itself. */
+    /** Returns whether this is an internal router session with the trusted role. */
     public boolean isTrusted() {
         return Identity.TRUSTED.equals(identity.authrole());
     }
 
-    /** Whether its client is a part of the router, which does what operators have set up. */
-    boolean isInside() {
+    /** Returns whether the client is a router component, which acts on operator configuration. */
+    boolean isInProcess() {
         return features == Features.LOCAL;
     }
 
-    /** Whether this stands for a session of another node. */
-    public boolean isGuest() {
-        return outlet.isElsewhere();
+    /** Returns whether this is a proxy for a caller on another node. */
+    public boolean isRemote() {
+        return output.isRemote();
     }
 
-    /** Whether calls stay in this node where any callee will do. */
-    public boolean prefersOwnCallees() {
-        return context.prefersOwnCallees();
+    /** Returns whether local callees are preferred when the invocation policy allows it. */
+    public boolean prefersLocalCallees() {
+        return context.prefersLocalCallees();
     }
 
     public LongMap<Subscriber> subscriptions() {
         return subscriptions;
     }
 
-    /** What it answers, by REGISTERED.Registration. */
+    /** Returns the session's registrations by ID. */
     public LongMap<Callee> registrations() {
         return registrations;
     }
 
-    /** What this session has called. */
-    public Calls calls() {
+    /** Returns the pending calls of this session as a caller. */
+    public PendingCalls calls() {
         return calls;
     }
 
-    /** What this session was asked to do. */
-    public Invocations invocations() {
+    /** Returns the pending invocations of this session as a callee. */
+    public PendingInvocations invocations() {
         return invocations;
     }
 
-    /** Joins the realm; from now on messages may be handled. */
+    /** Joins the realm. Must be called before any message is handled. */
     public void join() {
-        home.add(this);
+        realm.add(this);
         count(counters().sessionsOpened);
         MetaEvents.joined(this);
     }
 
     /**
-     * Handles a message of the client.
+     * Handles a client message.
      *
-     * @throws ProtocolViolation if it may not be sent in an established session
+     * @throws ProtocolViolationException if the message is not allowed in an established session
      */
     public void handle(Message message) {
-        requests.handle(message);
+        dispatcher.handle(message);
     }
 
-    /** Runs a task after the messages that were given to {@link #handle}. */
+    /** Runs a task after all messages passed to {@link #handle} have been handled. */
     public void whenHandled(Runnable task) {
-        requests.whenHandled(task);
+        dispatcher.whenHandled(task);
     }
 
-    /** Runs a task once it is known whether the session may do that, perhaps at once. */
-    public void whenDecided(Action action, Uri uri, MatchPolicy match, Runnable task) {
-        Rights current = rights();
+    /**
+     * Runs a task once the authorization decision for the action is available, which may be
+     * immediately.
+     */
+    public void whenAuthorizationReady(Action action, Uri uri, MatchPolicy match, Runnable task) {
+        SessionPermissions current = permissions();
         CompletionStage<?> decision =
-                current.takeTime() ? current.prepare(action, uri, match) : null;
+                current.requiresAsyncCheck() ? current.prepare(action, uri, match) : null;
         if (decision == null) {
             task.run();
         } else {
-            decision.whenComplete((done, failure) -> state.loop().execute(task));
+            decision.whenComplete((done, failure) -> loopState.loop().execute(task));
         }
     }
 
-    /** Whether the session may do that on all that the pattern matches. */
+    /** Authorizes the action for every URI that the pattern matches. */
     public Decision authorize(Action action, Uri uri, MatchPolicy match) {
-        if (!rights().allow(action, uri, match)) {
+        if (!permissions().isAllowed(action, uri, match)) {
             return Decision.DENY;
         }
         for (Authorizer authorizer : context.authorizers()) {
@@ -247,209 +253,217 @@ public final class RouterSession implements Session, Sender {
     }
 
     @Override
-    public Rights rights() {
-        Rights current = rights;
-        return current.areCurrent() ? current : refreshRights();
+    public SessionPermissions permissions() {
+        SessionPermissions current = permissions;
+        return current.isCurrent() ? current : refreshPermissions();
     }
 
-    /** Follows what the realm's guard says now. Any thread. */
-    public synchronized Rights refreshRights() {
-        rights = home.guard().rights(identity);
-        return rights;
+    /** Reloads the permissions from the realm's security policy. Thread-safe. */
+    public synchronized SessionPermissions refreshPermissions() {
+        permissions = realm.security().permissions(identity);
+        return permissions;
     }
 
     /**
-     * How far the realm trusts what the session calls or publishes there; negative if nobody is to
-     * be told.
+     * Returns the session's trust level for the URI, or a negative value if none is reported.
      *
-     * @param telling the feature by which others are told
+     * @param feature the trust level feature that must be enabled
      */
-    public int trustLevel(Uri uri, Feature telling) {
-        int level = rights().trustLevel(uri);
-        return level < 0 || home.offers(telling) ? level : Rights.NO_TRUST_LEVEL;
+    public int trustLevel(Uri uri, Feature feature) {
+        int level = permissions().trustLevel(uri);
+        return level < 0 || realm.isEnabled(feature) ? level : SessionPermissions.NO_TRUST_LEVEL;
     }
 
-    /** Fewer calls wait for the client: more may come. */
-    public void relieve() {
-        if (swamped && !isOverBudget()) {
-            swamped = false;
+    /** Clears the overload flag unless the outbound limit is still exceeded. */
+    public void onInvocationRemoved() {
+        if (overloaded && !isOverOutboundLimit()) {
+            overloaded = false;
         }
     }
 
     /**
-     * Sends a message that must arrive.
+     * Sends a message that must not be dropped.
      *
-     * @return whether the client takes messages of that size
+     * @return {@code false} if the message exceeds the client's size limit
      */
     public boolean send(ToClient message) {
         if (!open) {
             return true;
         }
-        boolean sent = outlet.send(message);
+        boolean sent = output.send(message);
         if (isCongested()) {
-            pressure().queued(message);
+            slowConsumerHandler().queued(message);
         }
         return sent;
     }
 
-    /** Delivers an event, or drops and counts it if the client does not keep up. */
-    public void deliver(Outgoing event, Sender publisher) {
+    /** Delivers an event, or drops and counts it if the outbound limit is exceeded. */
+    public void deliver(EncodedEvent event, FlowControlled publisher) {
         if (!open) {
             return;
         }
-        if (isUnderPressure() && !pressure().admit(publisher, event.event().payload().length())) {
+        if (isUnderPressure()
+                && !slowConsumerHandler().admit(publisher, event.event().payload().length())) {
             counters().eventsDropped.increment();
             return;
         }
-        if (!outlet.send(event)) {
+        if (!output.send(event)) {
             counters().eventsDropped.increment();
         } else if (isCongested()) {
-            pressure().queued(event.event().payload().length(), publisher == this);
+            slowConsumerHandler().queued(event.event().payload().length(), publisher == this);
         }
     }
 
     /** Accounts for a message that was written directly to this session's outlet. */
     public void queued(Payload payload) {
         if (open && isCongested()) {
-            pressure().queued(payload.length(), false);
+            slowConsumerHandler().queued(payload.length(), false);
         }
     }
 
     /** Returns whether an earlier message congested the outbound queue and it still is. */
     public boolean isUnderPressure() {
-        return pressure != null && isCongested();
+        return slowConsumerHandler != null && isCongested();
     }
 
     /** Returns whether a final result fits in the queue; pauses the callee if the queue is long. */
-    public boolean admitResult(Sender callee, Payload payload) {
-        return pressure().admitResult(callee, payload.length());
+    public boolean admitResult(FlowControlled callee, Payload payload) {
+        return slowConsumerHandler().admitResult(callee, payload.length());
     }
 
     /** Pauses a callee if the in-process consumer of its progressive results asks for it. */
-    public void applyBackPressure(long request, Sender callee) {
-        CompletionStage<?> ready = outlet.backPressure(request).orElse(null);
+    public void applyBackPressure(long request, FlowControlled callee) {
+        CompletionStage<?> ready = output.backPressure(request).orElse(null);
         if (ready != null) {
             callee.pause();
-            ready.whenComplete((done, failure) -> callee.state().loop().execute(callee::resume));
+            ready.whenComplete(
+                    (done, failure) -> callee.loopState().loop().execute(callee::resume));
         }
     }
 
-    /** Whether what is sent here would only pile up; otherwise slows down who sends it. */
-    public boolean isOverloaded(Sender sender, Payload payload) {
+    /**
+     * Returns whether the outbound limit is exceeded. If the session is merely congested, applies
+     * back-pressure to the sender.
+     */
+    public boolean isOverloaded(FlowControlled sender, Payload payload) {
         if (!isCongested()) {
             return false;
         }
-        boolean admitted = pressure().admit(sender, payload.length());
-        if (!admitted || isOverBudget()) {
-            swamped = true;
+        boolean admitted = slowConsumerHandler().admit(sender, payload.length());
+        if (!admitted || isOverOutboundLimit()) {
+            overloaded = true;
         }
         return !admitted;
     }
 
-    /** Whether one more call may be brought here; otherwise slows down who calls. */
-    public boolean takesInvocation(Sender caller, Payload payload) {
+    /**
+     * Returns whether the session has capacity for another invocation. May apply back-pressure to
+     * the caller.
+     */
+    public boolean acceptsInvocation(FlowControlled caller, Payload payload) {
         if (isOverloaded(caller, payload)) {
             return false;
         }
-        if (invocations.size() >= context.limits().pendingCalls()) {
-            swamped = true;
+        if (invocations.size() >= context.limits().maxPendingCalls()) {
+            overloaded = true;
             return false;
         }
         return true;
     }
 
-    /** Whether a call to this session is likely to be taken. Any thread. */
-    public boolean takesCalls() {
-        return open && !swamped;
+    /** Returns whether the session is likely to accept a call. Thread-safe. */
+    public boolean acceptsCalls() {
+        return open && !overloaded;
     }
 
-    /** Whether more waits for the client than should. */
+    /** Returns whether the pending outbound bytes exceed the throttle threshold. */
     public boolean isCongested() {
-        return outlet.pendingBytes() > context.limits().throttleBytes();
+        return output.pendingBytes() > context.limits().throttleBytes();
     }
 
     /** Runs a task once the client has caught up, or the session has ended. */
     public void whenDrained(Runnable task) {
-        pressure().whenRelieved(task);
+        slowConsumerHandler().whenDrained(task);
     }
 
-    boolean isOverBudget() {
-        return outlet.pendingBytes() > context.limits().outboundBytes();
+    boolean isOverOutboundLimit() {
+        return output.pendingBytes() > context.limits().outboundBytes();
     }
 
-    /** Stops reading from a client that does not read its own answers. */
-    public void checkOwnReading() {
+    /** Stops reading from a client that is not consuming its responses. */
+    public void pauseIfCongested() {
         if (isUnderPressure()) {
-            pressure().holdBack();
+            slowConsumerHandler().pauseInput();
         }
     }
 
     public void drained() {
-        if (swamped) { // it is written seldom: each time costs a fence
-            swamped = false;
+        if (overloaded) { // avoids an unnecessary volatile write
+            overloaded = false;
         }
-        if (pressure != null && !outlet.isThrottledRemotely()) {
-            pressure.relieve();
-            pressure = null;
+        if (slowConsumerHandler != null && !output.isThrottledRemotely()) {
+            slowConsumerHandler.reset();
+            slowConsumerHandler = null;
         }
     }
 
-    private Pressure pressure() {
-        if (pressure == null) {
-            pressure = new Pressure(this, outlet);
+    private SlowConsumerHandler slowConsumerHandler() {
+        if (slowConsumerHandler == null) {
+            slowConsumerHandler = new SlowConsumerHandler(this, output);
         }
-        return pressure;
+        return slowConsumerHandler;
     }
 
     /**
-     * Does what may take long: a first part at once, the others in turns of their own. Meanwhile
-     * the client is not read, so that it cannot begin any amount of it.
+     * Runs a long task in steps: the first immediately, the rest in later event-loop iterations.
+     * Reading is paused meanwhile so that the client cannot start unbounded work.
      *
-     * @param part does a part that takes little time, and says whether another one follows
+     * @param step performs one short step and returns whether more remain
      */
-    public void inTurns(BooleanSupplier part) {
-        if (part.getAsBoolean()) {
+    public void runIncrementally(BooleanSupplier step) {
+        if (step.getAsBoolean()) {
             Runnable resume = suspend();
-            state.slices().add(() -> goesOn(part, resume));
+            loopState.incrementalTasks().add(() -> runStep(step, resume));
         }
     }
 
-    private boolean goesOn(BooleanSupplier part, Runnable resume) {
-        boolean goesOn = false;
+    private boolean runStep(BooleanSupplier step, Runnable resume) {
+        boolean hasMore = false;
         try {
-            goesOn = open && part.getAsBoolean();
+            hasMore = open && step.getAsBoolean();
         } finally {
-            if (!goesOn) {
+            if (!hasMore) {
                 resume.run();
             }
         }
-        return goesOn;
+        return hasMore;
     }
 
     /**
-     * Stops reading from the client, while something is done for it elsewhere.
+     * Pauses reading from the client during an asynchronous operation.
      *
-     * @return reads on; to be run once, on this session's loop
+     * @return a callback that resumes reading; it must run exactly once, on this session's event
+     *     loop
      */
     public Runnable suspend() {
-        outlet.pause();
-        return outlet::resume;
+        output.pause();
+        return output::resume;
     }
 
     @Override
     public void pause() {
-        if (state.loop().inLoop()) {
+        if (loopState.loop().inLoop()) {
             pauses++;
-            outlet.pause();
+            output.pause();
         } else {
-            state.loop().execute(this::pause);
+            loopState.loop().execute(this::pause);
         }
     }
 
     @Override
     public void resume() {
         pauses--;
-        outlet.resume();
+        output.resume();
     }
 
     /** Returns whether this session is paused by back-pressure from a receiver. */
@@ -457,110 +471,113 @@ public final class RouterSession implements Session, Sender {
         return pauses > 0;
     }
 
-    void tooSlow() {
+    void closeSlowConsumer() {
         if (open) {
             counters().sessionsTooSlow.increment();
-            outlet.tooSlow();
+            output.closeSlowConsumer();
         }
     }
 
-    /** The router ends the session with GOODBYE. Any thread. */
+    /** Closes the session with GOODBYE. Thread-safe. */
     public void shutDown(Uri reason) {
         shutDown(reason, Dict.EMPTY);
     }
 
     /**
-     * @param details of the GOODBYE
+     * @param details the GOODBYE details
      */
     public void shutDown(Uri reason, Dict details) {
-        state.loop().execute(() -> outlet.shutDown(reason, details));
+        loopState.loop().execute(() -> output.shutDown(reason, details));
     }
 
-    /** When the session ends, nobody is told. Any thread. */
-    public void leaveUnannounced() {
-        unannounced = true;
+    /** Suppresses the {@code on_leave} event and the testaments of this session. Thread-safe. */
+    public void suppressLeaveEvents() {
+        leaveEventsSuppressed = true;
     }
 
-    public boolean isUnannounced() {
-        return unannounced;
+    public boolean areLeaveEventsSuppressed() {
+        return leaveEventsSuppressed;
     }
 
-    /** The router's own sessions do not count. */
+    /** Increments the counter unless this is a trusted session. */
     private void count(LongAdder counter) {
         if (!isTrusted()) {
             counter.increment();
         }
     }
 
-    /** Leaves the realm and gives up all that the session had. */
+    /** Leaves the realm and releases all resources. Idempotent. */
     public void end() {
         if (!open) {
             return;
         }
-        home.remove(this);
+        realm.remove(this);
         release();
         count(counters().sessionsClosed);
-        if (!unannounced) {
+        if (!leaveEventsSuppressed) {
             MetaEvents.left(this);
         }
     }
 
-    /** Gives up all that the session had; what never joined the realm ends with that. */
+    /**
+     * Releases all subscriptions, registrations and calls. Sufficient on its own for a session that
+     * never joined the realm.
+     */
     public void release() {
         open = false;
-        leave(subscriptions, home.broker()::leave);
-        leave(registrations, home.dealer()::leave);
-        home.dealer().leave(this);
-        if (pressure != null) {
-            pressure.relieve();
+        releaseAll(subscriptions, realm.broker()::leave);
+        releaseAll(registrations, realm.dealer()::leave);
+        realm.dealer().leave(this);
+        if (slowConsumerHandler != null) {
+            slowConsumerHandler.reset();
         }
-        farewells.forEach(this::run);
-        farewells = List.of();
+        closeListeners.forEach(this::runCloseListener);
+        closeListeners = List.of();
     }
 
-    /** Ends what the session had; where that is much, others on the loop are served meanwhile. */
-    private <T> void leave(LongMap<T> held, Consumer<T> end) {
-        if (held.size() <= AT_ONCE) {
-            held.drain(end);
+    /** Releases the entries, in batches if there are enough to block the event loop. */
+    private <T> void releaseAll(LongMap<T> entries, Consumer<T> cleanup) {
+        if (entries.size() <= CLEANUP_BATCH_SIZE) {
+            entries.drain(cleanup);
             return;
         }
-        var all = new ArrayList<T>(held.size());
-        held.drain(all::add);
-        Iterator<T> rest = all.iterator();
-        state.slices()
+        var all = new ArrayList<T>(entries.size());
+        entries.drain(all::add);
+        Iterator<T> remaining = all.iterator();
+        loopState
+                .incrementalTasks()
                 .add(
                         () -> {
-                            for (int i = 0; i < AT_ONCE && rest.hasNext(); i++) {
-                                end.accept(rest.next());
+                            for (int i = 0; i < CLEANUP_BATCH_SIZE && remaining.hasNext(); i++) {
+                                cleanup.accept(remaining.next());
                             }
-                            return rest.hasNext();
+                            return remaining.hasNext();
                         });
     }
 
-    /** One that fails keeps no other from its end. */
-    private void run(Runnable farewell) {
+    /** Runs a close listener, catching exceptions so that the remaining listeners still run. */
+    private void runCloseListener(Runnable listener) {
         try {
-            farewell.run();
+            listener.run();
         } catch (RuntimeException e) {
-            counters().bugs.increment();
-            LOG.error("Session {} has ended, but not all that belonged to it", id, e);
+            counters().internalErrors.increment();
+            LOG.error("Close listener of session {} failed; cleanup may be incomplete", id, e);
         }
     }
 
-    /** Runs a task once the session has ended and given up what it had; at once if it has. */
-    public void whenEnded(Runnable task) {
+    /** Runs a task after the session has ended, or immediately if it already has. */
+    public void addCloseListener(Runnable task) {
         if (open) {
-            farewells = farewells.isEmpty() ? new ArrayList<>(2) : farewells;
-            farewells.add(task);
+            closeListeners = closeListeners.isEmpty() ? new ArrayList<>(2) : closeListeners;
+            closeListeners.add(task);
         } else {
             task.run();
         }
     }
 
-    /** Lets go of a task that {@link #whenEnded} has. */
-    public void forget(Runnable task) {
-        if (!farewells.isEmpty()) {
-            farewells.remove(task);
+    public void removeCloseListener(Runnable task) {
+        if (!closeListeners.isEmpty()) {
+            closeListeners.remove(task);
         }
     }
 }

@@ -5,19 +5,19 @@ import io.patchbay.api.transport.BurstBudget;
 
 import java.util.List;
 
-/** What all sessions of the router share. Any thread. */
+/** The configuration and services shared by all sessions. Thread-safe. */
 public interface SessionContext {
     Limits limits();
 
-    Counters counters();
+    RouterCounters counters();
 
     List<Authorizer> authorizers();
 
-    /** Whether the router is about to stop and takes no more calls. */
+    /** Returns whether the router is shutting down and rejects new calls. */
     boolean isDraining();
 
-    /** Whether calls that any callee may take go to other nodes only if this one has none. */
-    default boolean prefersOwnCallees() {
+    /** Returns whether local callees are preferred when the invocation policy allows it. */
+    default boolean prefersLocalCallees() {
         return false;
     }
 

@@ -1,40 +1,40 @@
 package io.patchbay.core.session;
 
-import io.patchbay.api.transport.Loop;
+import io.patchbay.api.transport.EventLoopExecutor;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 
 /**
- * The deadlines of one loop, most of which are taken back before they come: to set one and to take
- * it back costs a few writes, and the loop is woken only while there are any. None comes early, nor
- * later than a tick unless the loop is busy. On the loop only.
+ * A hashed timing wheel, optimized for deadlines that are usually canceled before they expire.
+ * Scheduling and canceling take constant time, and an empty wheel schedules no further wake-ups.
+ * Deadlines never fire early, and at most one tick late unless the event loop is busy. Confined to
+ * one event loop.
  */
 public final class TimerWheel {
     private static final int SLOTS = 512;
     private static final long TICK_MILLIS = 10;
 
-    private final Loop loop;
+    private final EventLoopExecutor loop;
     private final long start;
     private final Deadline[] slots = new Deadline[SLOTS];
-    private final Deadline due = new Anchor();
+    private final Deadline due = new Sentinel();
     private int size;
 
-    /** The last tick whose deadlines have been handled. */
-    private long handled;
+    private long lastProcessedTick;
 
     private long wakeTick;
-    private Loop.@Nullable Timer wake;
+    private EventLoopExecutor.@Nullable Timer wakeTimer;
 
-    /** Something that happens unless it is taken back in time. */
+    /** A cancellable timeout, stored as a node of an intrusive doubly linked list. */
     public abstract static class Deadline {
         private Deadline previous = this;
         private Deadline next = this;
         private long tick;
 
-        /** The time has come; called once, after which the deadline may be set again. */
-        protected abstract void reached();
+        /** Handles expiry. Called once, after which the deadline may be scheduled again. */
+        protected abstract void expire();
 
         private boolean isSet() {
             return next != this;
@@ -55,45 +55,45 @@ public final class TimerWheel {
         }
     }
 
-    /** Where the circle of a slot begins and ends. */
-    private static final class Anchor extends Deadline {
+    /** The head of a slot's circular list. */
+    private static final class Sentinel extends Deadline {
         @Override
-        protected void reached() {
+        protected void expire() {
             throw new IllegalStateException();
         }
     }
 
-    TimerWheel(Loop loop) {
+    TimerWheel(EventLoopExecutor loop) {
         this.loop = loop;
         this.start = loop.nanoTime();
         for (int i = 0; i < SLOTS; i++) {
-            slots[i] = new Anchor();
+            slots[i] = new Sentinel();
         }
     }
 
-    /** How many deadlines are set. */
+    /** Returns the number of scheduled deadlines. */
     public int size() {
         return size;
     }
 
-    /** Whether the loop will be woken, be it in vain. */
-    public boolean isAwake() {
-        return wake != null;
+    /** Returns whether a wake-up is scheduled, even if all deadlines have since been canceled. */
+    public boolean isWakeUpScheduled() {
+        return wakeTimer != null;
     }
 
-    /** Sets a deadline that is not set. */
-    public void set(Deadline deadline, long millis) {
+    /** Schedules a deadline, which must not already be scheduled. */
+    public void schedule(Deadline deadline, long millis) {
         long now = elapsedMillis();
         if (size == 0) {
-            handled = now / TICK_MILLIS;
+            lastProcessedTick = now / TICK_MILLIS;
         }
-        deadline.tick = Math.max(handled + 1, ticks(now + millis));
+        deadline.tick = Math.max(lastProcessedTick + 1, ticks(now + millis));
         deadline.insertBefore(slot(deadline.tick));
         size++;
         wakeAt(deadline.tick, now);
     }
 
-    /** Takes a deadline back, if it is set. */
+    /** Cancels a deadline if it is scheduled. */
     public void cancel(Deadline deadline) {
         if (deadline.isSet()) {
             deadline.remove();
@@ -105,7 +105,7 @@ public final class TimerWheel {
         return (loop.nanoTime() - start) / 1_000_000;
     }
 
-    /** The first tick that is not before that time. */
+    /** Converts milliseconds to ticks, rounding up. */
     private static long ticks(long millis) {
         return (millis + TICK_MILLIS - 1) / TICK_MILLIS;
     }
@@ -114,38 +114,38 @@ public final class TimerWheel {
         return slots[(int) (tick % SLOTS)];
     }
 
-    /** Has the loop woken at that tick, or after one turn of the wheel. */
+    /** Schedules a wake-up at the tick, or after one full rotation if that is sooner. */
     private void wakeAt(long tick, long now) {
-        if (wake != null) {
+        if (wakeTimer != null) {
             if (wakeTick <= tick) {
                 return;
             }
-            wake.cancel();
+            wakeTimer.cancel();
         }
-        wakeTick = Math.min(tick, handled + SLOTS);
-        wake = loop.schedule(this::turn, Duration.ofMillis(wakeTick * TICK_MILLIS - now));
+        wakeTick = Math.min(tick, lastProcessedTick + SLOTS);
+        wakeTimer = loop.schedule(this::advance, Duration.ofMillis(wakeTick * TICK_MILLIS - now));
     }
 
-    private void turn() {
-        wake = null;
+    private void advance() {
+        wakeTimer = null;
         long now = elapsedMillis();
         long last = now / TICK_MILLIS;
-        for (long tick = Math.max(handled + 1, last - SLOTS + 1); tick <= last; tick++) {
-            collect(slot(tick), last);
+        for (long tick = Math.max(lastProcessedTick + 1, last - SLOTS + 1); tick <= last; tick++) {
+            collectExpired(slot(tick), last);
         }
-        handled = Math.max(handled, last);
+        lastProcessedTick = Math.max(lastProcessedTick, last);
         while (due.isSet()) {
             Deadline first = due.next;
             cancel(first);
-            first.reached();
+            first.expire();
         }
         if (size > 0) {
             wakeAt(nextTick(), elapsedMillis());
         }
     }
 
-    /** Moves what is due from a slot to {@link #due}, where it can still be taken back. */
-    private void collect(Deadline slot, long last) {
+    /** Moves expired deadlines from a slot to {@link #due}, where they can still be canceled. */
+    private void collectExpired(Deadline slot, long last) {
         Deadline deadline = slot.next;
         while (deadline != slot) {
             Deadline following = deadline.next;
@@ -157,9 +157,9 @@ public final class TimerWheel {
         }
     }
 
-    /** The next tick whose slot is not empty. */
+    /** Returns the next tick whose slot is not empty. */
     private long nextTick() {
-        long tick = handled + 1;
+        long tick = lastProcessedTick + 1;
         while (!slot(tick).isSet()) {
             tick++;
         }

@@ -1,4 +1,4 @@
-/** The life of a session, from HELLO to GOODBYE. Private to the core. */
+/** The session lifecycle, from HELLO to GOODBYE. Internal to the core bundle. */
 @NullMarked
 package io.patchbay.core.session;
 

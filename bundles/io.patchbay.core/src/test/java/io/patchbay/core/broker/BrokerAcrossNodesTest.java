@@ -5,7 +5,7 @@ import io.patchbay.core.AcrossNodes;
 /** Publishers and subscribers are on different nodes. */
 @AcrossNodes
 class BrokerAcrossNodesTest extends BrokerTest {
-    /** Each node encodes for its own subscribers. */
+    /** Skipped, because each node encodes the event for its own subscribers. */
     @Override
-    void anEventIsEncodedOncePerFormatHoweverManyGetIt() {}
+    void encodesEventOncePerFormat() {}
 }

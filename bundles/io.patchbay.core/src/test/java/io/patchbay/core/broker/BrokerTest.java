@@ -30,12 +30,12 @@ class BrokerTest {
     private final RouterKit kit = new RouterKit(3);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
     @Test
-    void whoSubscribesTwiceHoldsOneSubscription() {
+    void deduplicatesRepeatedSubscribe() {
         TestClient alice = kit.join();
 
         assertThat(alice.subscribe(TOPIC)).isEqualTo(alice.subscribe(TOPIC));
@@ -45,7 +45,7 @@ class BrokerTest {
     }
 
     @Test
-    void allSubscribersOfATopicHaveTheSameId() {
+    void sharesSubscriptionIdAmongSubscribers() {
         long first = kit.join(0).subscribe(TOPIC);
 
         assertThat(kit.join(0).subscribe(TOPIC)).isEqualTo(first);
@@ -54,7 +54,7 @@ class BrokerTest {
     }
 
     @Test
-    void theIdIsTheSameAgainAfterAllHaveLeft() {
+    void reusesSubscriptionIdAfterLastSubscriberLeaves() {
         TestClient alice = kit.join();
         long first = alice.subscribe(TOPIC);
         alice.disconnect();
@@ -64,23 +64,23 @@ class BrokerTest {
     }
 
     @Test
-    void whoHasUnsubscribedGetsNoMoreEvents() {
+    void stopsDeliveryAfterUnsubscribe() {
         TestClient alice = kit.join();
         TestClient bob = kit.join();
         long subscription = alice.subscribe(TOPIC);
         bob.subscribe(TOPIC);
 
         alice.send(new Message.Unsubscribe(alice.nextRequest(), subscription));
-        Message.Unsubscribed answer = alice.next(Message.Unsubscribed.class);
+        Message.Unsubscribed response = alice.next(Message.Unsubscribed.class);
         kit.join().publish(TOPIC);
 
-        assertThat(answer).isEqualTo(new Message.Unsubscribed(2, Dict.EMPTY));
+        assertThat(response).isEqualTo(new Message.Unsubscribed(2, Dict.EMPTY));
         assertThat(alice.received()).isEmpty();
         assertThat(bob.received(Message.Event.class)).hasSize(1);
     }
 
     @Test
-    void onlyWhoHoldsASubscriptionMayEndIt() {
+    void rejectsUnsubscribeFromNonSubscriber() {
         TestClient alice = kit.join();
         long subscription = alice.subscribe(TOPIC);
         TestClient bob = kit.join();
@@ -93,7 +93,7 @@ class BrokerTest {
     }
 
     @Test
-    void thePublisherIsExcludedUnlessItAsksNotToBe() {
+    void excludesPublisherUnlessExcludeMeIsFalse() {
         TestClient alice = kit.join();
         alice.subscribe(TOPIC);
 
@@ -106,7 +106,7 @@ class BrokerTest {
     }
 
     @Test
-    void aPublicationIsAcknowledgedOnRequestWithTheIdOfItsEvents() {
+    void acknowledgesWithPublicationIdOfEvent() {
         TestClient alice = kit.join(1);
         long subscription = alice.subscribe(TOPIC);
         TestClient bob = kit.join();
@@ -123,7 +123,7 @@ class BrokerTest {
     }
 
     @Test
-    void aPublicationThatNobodyHearsIsAcknowledgedAllTheSame() {
+    void acknowledgesPublicationWithoutSubscribers() {
         TestClient bob = kit.join();
 
         bob.publish(TOPIC, Dict.of("acknowledge", true), Payload.EMPTY);
@@ -133,7 +133,7 @@ class BrokerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "com..example", "has space", "sharp#", "wamp.topic", "wamp"})
-    void aTopicThatMayNotBePublishedToIsRefusedIfAnAnswerIsWanted(String topic) {
+    void reportsInvalidTopicOnlyIfAcknowledgeIsSet(String topic) {
         TestClient bob = kit.join();
 
         bob.publish(topic, Dict.EMPTY, Payload.EMPTY);
@@ -145,7 +145,7 @@ class BrokerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "com..example", "has space", "sharp#"})
-    void aTopicThatIsNoUriCannotBeSubscribedTo(String topic) {
+    void rejectsSubscribeToInvalidUri(String topic) {
         TestClient alice = kit.join();
 
         alice.send(new Message.Subscribe(1, Dict.EMPTY, Uri.of(topic)));
@@ -156,12 +156,12 @@ class BrokerTest {
     }
 
     @Test
-    void whatTheProtocolPublishesItselfMayBeSubscribedTo() {
+    void allowsSubscribeToMetaTopics() {
         assertThat(kit.join().subscribe("wamp.session.on_join")).isPositive();
     }
 
     @Test
-    void argumentsAndKeywordArgumentsArrive() {
+    void deliversArgsAndKwargs() {
         TestClient alice = kit.join(1, RouterKit.JSON);
         alice.subscribe(TOPIC);
         var payload =
@@ -175,13 +175,13 @@ class BrokerTest {
     }
 
     @Test
-    void bytesOfAPayloadPassUnchangedInTheSameFormat() {
+    void forwardsPayloadBytesUnchangedInSameFormat() {
         TestClient alice = kit.join(0);
         TestClient carol = kit.join(1);
         alice.subscribe(TOPIC);
         carol.subscribe(TOPIC);
         TestClient bob = kit.join(0);
-        // ["a", 1], each in a longer form than it needs, and {"b": nil}
+        // ["a", 1] and {"b": nil}, in non-minimal encodings
         byte[] tail = {
             (byte) 0xdc,
             0,
@@ -217,7 +217,7 @@ class BrokerTest {
     }
 
     @Test
-    void binaryTravelsThroughJsonAndBack() {
+    void preservesBinaryThroughJsonRoundTrip() {
         TestClient json = kit.join(0, RouterKit.JSON);
         TestClient msgPack = kit.join(1);
         json.subscribe(TOPIC);
@@ -232,7 +232,7 @@ class BrokerTest {
     }
 
     @Test
-    void anEventIsEncodedOncePerFormatHoweverManyGetIt() {
+    void encodesEventOncePerFormat() {
         var json = new CountingSerializer(RouterKit.JSON);
         var msgPack = new CountingSerializer(RouterKit.MSGPACK);
         List<TestClient> subscribers =
@@ -259,7 +259,7 @@ class BrokerTest {
     }
 
     @Test
-    void eventsOfAPublisherKeepTheirOrderOnEveryLoop() {
+    void preservesPerPublisherOrderOnEveryLoop() {
         List<TestClient> subscribers =
                 IntStream.range(0, 6).mapToObj(i -> kit.join(i % 3)).toList();
         subscribers.forEach(subscriber -> subscriber.subscribe(TOPIC));
@@ -286,8 +286,8 @@ class BrokerTest {
     }
 
     @Test
-    void anEventLargerThanASubscriberTakesIsDroppedAndCounted() {
-        TestClient small = kit.joinTaking(1024);
+    void dropsAndCountsEventExceedingSubscriberSizeLimit() {
+        TestClient small = kit.joinWithMaxMessageSize(1024);
         TestClient large = kit.join(1);
         small.subscribe(TOPIC);
         large.subscribe(TOPIC);
@@ -302,7 +302,7 @@ class BrokerTest {
     }
 
     @Test
-    void aSessionHoldsNoMoreSubscriptionsThanItMay() {
+    void enforcesSubscriptionLimitPerSession() {
         kit.limits(limits(2));
         TestClient alice = kit.join();
         alice.subscribe("com.example.one");
@@ -318,7 +318,7 @@ class BrokerTest {
     }
 
     @Test
-    void aRealmMayDemandStrictUris() {
+    void rejectsLooseUriInStrictRealm() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"uri\": \"realm1\",", "\"uri\": \"realm1\", \"uri_rule\": \"strict\","));
@@ -329,18 +329,18 @@ class BrokerTest {
     }
 
     private Limits limits(int subscriptions) {
-        Limits usual = kit.limits();
+        Limits defaults = kit.limits();
         return new Limits(
-                usual.hello(),
-                usual.goodbye(),
-                usual.outboundBytes(),
-                usual.slow(),
-                usual.pendingCalls(),
-                usual.callTimeoutMillis(),
-                usual.longestCallMillis(),
+                defaults.helloTimeout(),
+                defaults.goodbyeTimeout(),
+                defaults.outboundBytes(),
+                defaults.slowConsumerTimeout(),
+                defaults.maxPendingCalls(),
+                defaults.callTimeoutMillis(),
+                defaults.maxCallTimeoutMillis(),
                 subscriptions,
-                usual.registrations(),
-                usual.sessions(),
+                defaults.maxRegistrations(),
+                defaults.maxConnections(),
                 true);
     }
 }

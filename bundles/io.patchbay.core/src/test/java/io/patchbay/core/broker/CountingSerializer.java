@@ -8,35 +8,35 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Counts the documents that are written in a format. */
-record CountingSerializer(Serializer counted, AtomicInteger documents) implements Serializer {
-    CountingSerializer(Serializer counted) {
-        this(counted, new AtomicInteger());
+/** A serializer decorator that counts encoded documents. */
+record CountingSerializer(Serializer delegate, AtomicInteger documents) implements Serializer {
+    CountingSerializer(Serializer delegate) {
+        this(delegate, new AtomicInteger());
     }
 
     @Override
     public String name() {
-        return counted.name();
+        return delegate.name();
     }
 
     @Override
     public int rawSocketId() {
-        return counted.rawSocketId();
+        return delegate.rawSocketId();
     }
 
     @Override
     public boolean isText() {
-        return counted.isText();
+        return delegate.isText();
     }
 
     @Override
     public ValueReader newReader() {
-        return counted.newReader();
+        return delegate.newReader();
     }
 
     @Override
     public ValueWriter newWriter() {
-        ValueWriter writer = counted.newWriter();
+        ValueWriter writer = delegate.newWriter();
         return (ValueWriter)
                 Proxy.newProxyInstance(
                         ValueWriter.class.getClassLoader(),

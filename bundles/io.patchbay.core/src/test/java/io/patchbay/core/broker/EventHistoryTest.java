@@ -40,18 +40,18 @@ class EventHistoryTest {
     private final TestClient bob = kit.joinAs(0, "bob", "guest");
 
     @BeforeEach
-    void rememberTheLog() {
-        remember("{\"uri\": \"com.example.log.\", \"match\": \"prefix\"}");
+    void enableHistory() {
+        setHistoryRules("{\"uri\": \"com.example.log.\", \"match\": \"prefix\"}");
     }
 
     @AfterEach
-    void nothingIsLeft() {
-        remember("");
+    void closeAndCheckForLeaks() {
+        setHistoryRules("");
         assertThat(kit.realm().broker().history().count()).isZero();
         kit.close();
     }
 
-    private void remember(String rules) {
+    private void setHistoryRules(String rules) {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"", "\"history\": [" + rules + "], \"authmethods\""));
@@ -66,7 +66,7 @@ class EventHistoryTest {
         return publish(publisher, topic, Dict.EMPTY, args);
     }
 
-    /** The same from publishers on either side, one after another. */
+    /** Publishes numbered events, alternating between two publishers. */
     private List<Long> publishAll(int count) {
         var ids = new ArrayList<Long>();
         for (long i = 1; i <= count; i++) {
@@ -76,13 +76,13 @@ class EventHistoryTest {
     }
 
     private static List<Dict> events(TestClient client, long subscription, Object... filters) {
-        client.call(GET, question(subscription, filters));
+        client.call(GET, query(subscription, filters));
         return result(client).payload().args().stream()
                 .map(event -> Dict.copyOf((Map<?, ?>) event))
                 .toList();
     }
 
-    /** Behind the events that come to a subscriber. */
+    /** Returns the first RESULT, skipping any live events. */
     private static Message.Result result(TestClient client) {
         return client.received().stream()
                 .filter(Message.Result.class::isInstance)
@@ -91,7 +91,7 @@ class EventHistoryTest {
                 .orElseThrow();
     }
 
-    private static Payload question(long subscription, Object... filters) {
+    private static Payload query(long subscription, Object... filters) {
         Dict keywords = Dict.EMPTY;
         for (int i = 0; i < filters.length; i += 2) {
             keywords = keywords.with((String) filters[i], filters[i + 1]);
@@ -99,14 +99,14 @@ class EventHistoryTest {
         return Payload.of(List.of(subscription), keywords.asMap());
     }
 
-    private static List<Object> told(List<Dict> events) {
+    private static List<Object> firstArgs(List<Dict> events) {
         return events.stream()
                 .<Object>map(event -> ((List<?>) event.get("args")).getFirst())
                 .toList();
     }
 
     @Test
-    void eachSubscriptionHasTheEventsThatWereForIt() {
+    void returnsEventsMatchingSubscription() {
         long first = bob.subscribe(TOPIC);
         long second = bob.subscribe(OTHER);
         long third = bob.subscribe("com.example.log.", PREFIX);
@@ -116,15 +116,15 @@ class EventHistoryTest {
         publish("com.example.log.checkout", 3L);
         publish("com.example.else", 4L);
 
-        assertThat(told(events(alice, first))).containsExactly(1L);
-        assertThat(told(events(alice, second))).containsExactly(2L);
-        assertThat(told(events(alice, third))).containsExactly(1L, 2L, 3L);
-        assertThat(told(events(alice, third, "topic", OTHER))).containsExactly(2L);
-        assertThat(told(events(alice, first, "topic", OTHER))).isEmpty();
+        assertThat(firstArgs(events(alice, first))).containsExactly(1L);
+        assertThat(firstArgs(events(alice, second))).containsExactly(2L);
+        assertThat(firstArgs(events(alice, third))).containsExactly(1L, 2L, 3L);
+        assertThat(firstArgs(events(alice, third, "topic", OTHER))).containsExactly(2L);
+        assertThat(firstArgs(events(alice, first, "topic", OTHER))).isEmpty();
     }
 
     @Test
-    void anEventIsToldAsItWas() {
+    void returnsOriginalDetailsAndPayload() {
         Payload payload = Payload.of(List.of("a"), Map.of("b", 2L));
         publisher.publish(TOPIC, ACKNOWLEDGED.with("x_more", 1L), payload);
         long publication = publisher.next(Message.Published.class).publication();
@@ -151,7 +151,7 @@ class EventHistoryTest {
     }
 
     @Test
-    void whatIsRememberedCanBeAskedForWithoutSubscribing() {
+    void allowsQueryWithoutSubscribing() {
         publish(TOPIC, 1L);
 
         alice.call(
@@ -159,7 +159,7 @@ class EventHistoryTest {
                 Payload.of("com.example.log.", Map.of("match", "prefix")));
         long id = (Long) alice.next(Message.Result.class).payload().args().getFirst();
 
-        assertThat(told(events(alice, id))).containsExactly(1L);
+        assertThat(firstArgs(events(alice, id))).containsExactly(1L);
     }
 
     @ParameterizedTest
@@ -169,17 +169,17 @@ class EventHistoryTest {
         "before_publication, 1 2",
         "until_publication, 1 2 3"
     })
-    void publicationsAreBorders(String filter, String expected) {
+    void filtersByPublicationBounds(String filter, String expected) {
         List<Long> ids = publishAll(5);
         long subscription = bob.subscribe(TOPIC);
 
-        List<Object> found = told(events(bob, subscription, filter, ids.get(2)));
+        List<Object> found = firstArgs(events(bob, subscription, filter, ids.get(2)));
 
         assertThat(found.stream().map(String::valueOf)).containsExactly(expected.split(" "));
     }
 
     @Test
-    void timesAreBordersAsTheyAreTold() {
+    void filtersByTimeAtReportedPrecision() {
         long subscription = bob.subscribe(TOPIC);
         publish(TOPIC, 1L);
         String first = events(bob, subscription).getFirst().string("timestamp");
@@ -188,24 +188,33 @@ class EventHistoryTest {
         }
         publish(TOPIC, 2L);
 
-        assertThat(told(events(bob, subscription, "from_time", first))).containsExactly(1L, 2L);
-        assertThat(told(events(bob, subscription, "after_time", first))).containsExactly(2L);
-        assertThat(told(events(bob, subscription, "before_time", first))).isEmpty();
-        assertThat(told(events(bob, subscription, "until_time", first))).containsExactly(1L);
+        assertThat(firstArgs(events(bob, subscription, "from_time", first)))
+                .containsExactly(1L, 2L);
+        assertThat(firstArgs(events(bob, subscription, "after_time", first))).containsExactly(2L);
+        assertThat(firstArgs(events(bob, subscription, "before_time", first))).isEmpty();
+        assertThat(firstArgs(events(bob, subscription, "until_time", first))).containsExactly(1L);
     }
 
     @Test
-    void pagesCanBeTurnedInBothDirections() {
+    void paginatesInBothDirections() {
         List<Long> ids = publishAll(7);
         long subscription = bob.subscribe(TOPIC);
 
-        assertThat(told(events(bob, subscription, "limit", 3L))).containsExactly(1L, 2L, 3L);
-        assertThat(told(events(bob, subscription, "limit", 3L, "after_publication", ids.get(2))))
+        assertThat(firstArgs(events(bob, subscription, "limit", 3L))).containsExactly(1L, 2L, 3L);
+        assertThat(
+                        firstArgs(
+                                events(
+                                        bob,
+                                        subscription,
+                                        "limit",
+                                        3L,
+                                        "after_publication",
+                                        ids.get(2))))
                 .containsExactly(4L, 5L, 6L);
-        assertThat(told(events(bob, subscription, "limit", 2L, "reverse", true)))
+        assertThat(firstArgs(events(bob, subscription, "limit", 2L, "reverse", true)))
                 .containsExactly(7L, 6L);
         assertThat(
-                        told(
+                        firstArgs(
                                 events(
                                         bob,
                                         subscription,
@@ -221,7 +230,7 @@ class EventHistoryTest {
     }
 
     @Test
-    void manyEventsAreLookedThroughWhoeverPublishedThem() {
+    void scansLargeHistoryFromMultiplePublishers() {
         long subscription = bob.subscribe(".example.log.basket", Dict.of("match", "wildcard"));
         publish(OTHER, "first");
         for (long i = 0; i < 3000; i++) {
@@ -230,24 +239,24 @@ class EventHistoryTest {
         }
         publish(alice, OTHER, Dict.EMPTY, "last");
 
-        assertThat(told(events(bob, subscription))).containsExactly("first", "last");
-        assertThat(told(events(bob, subscription, "reverse", true, "limit", 1L)))
+        assertThat(firstArgs(events(bob, subscription))).containsExactly("first", "last");
+        assertThat(firstArgs(events(bob, subscription, "reverse", true, "limit", 1L)))
                 .containsExactly("last");
     }
 
     @Test
-    void nobodyLearnsWhatWasNotForIt() {
+    void appliesSubscriberFilterToCaller() {
         long subscription = bob.subscribe(TOPIC);
         publish(publisher, TOPIC, Dict.of("eligible_authrole", List.of("staff")), "staff");
         publish(publisher, TOPIC, Dict.of("exclude_authid", List.of("alice")), "not alice");
         publish(publisher, TOPIC, Dict.of("exclude", List.of(4711L)), "some sessions");
 
-        assertThat(told(events(bob, subscription))).containsExactly("not alice");
-        assertThat(told(events(alice, subscription))).containsExactly("staff");
+        assertThat(firstArgs(events(bob, subscription))).containsExactly("not alice");
+        assertThat(firstArgs(events(alice, subscription))).containsExactly("staff");
     }
 
     @Test
-    void whoMayNotSubscribeMayNotAskForWhatHasBeen() {
+    void requiresSubscribePermission() {
         long subscription = bob.subscribe(TOPIC);
         publish(TOPIC, 1L);
         kit.realms(
@@ -263,8 +272,8 @@ class EventHistoryTest {
     }
 
     @Test
-    void aRuleBoundsHowManyEventsThereAreAndHowMuchTheyTake() {
-        remember(
+    void enforcesCountAndSizeLimits() {
+        setHistoryRules(
                 """
                 {"uri": "com.example.log.auth", "events_max": 2},
                 {"uri": "com.example.log.", "match": "prefix", "bytes_max": 3000}
@@ -277,19 +286,19 @@ class EventHistoryTest {
         }
         publish(OTHER, "x".repeat(3000));
 
-        assertThat(told(events(bob, first))).containsExactly(3L, 4L);
-        assertThat(told(events(bob, second))).containsExactly(3L, 4L);
+        assertThat(firstArgs(events(bob, first))).containsExactly(3L, 4L);
+        assertThat(firstArgs(events(bob, second))).containsExactly(3L, 4L);
     }
 
     @Test
-    void anOldEventIsForgotten() {
-        remember("{\"uri\": \"com.example.log.auth\", \"age_max_s\": 1}");
+    void evictsEventsAfterMaxAge() {
+        setHistoryRules("{\"uri\": \"com.example.log.auth\", \"age_max_s\": 1}");
         long subscription = bob.subscribe(TOPIC);
         publish(TOPIC, 1L);
-        assertThat(told(events(bob, subscription))).containsExactly(1L);
+        assertThat(firstArgs(events(bob, subscription))).containsExactly(1L);
 
-        long end = System.nanoTime() + 30_000_000_000L;
-        while (!events(bob, subscription).isEmpty() && System.nanoTime() < end) {
+        long deadline = System.nanoTime() + 30_000_000_000L;
+        while (!events(bob, subscription).isEmpty() && System.nanoTime() < deadline) {
             Thread.onSpinWait();
         }
 
@@ -297,7 +306,7 @@ class EventHistoryTest {
     }
 
     @Test
-    void aLongAnswerEndsEarlierThanWasAskedFor() {
+    void truncatesResultAtSizeLimit() {
         long subscription = bob.subscribe(TOPIC);
         for (long i = 0; i < 6; i++) {
             publish(i % 2 == 0 ? alice : publisher, TOPIC, Dict.EMPTY, i, "x".repeat(400_000));
@@ -305,9 +314,9 @@ class EventHistoryTest {
 
         List<Dict> page = events(bob, subscription);
 
-        assertThat(told(page)).containsExactly(0L, 1L, 2L);
+        assertThat(firstArgs(page)).containsExactly(0L, 1L, 2L);
         long last = page.getLast().integer("publication", 0);
-        assertThat(told(events(bob, subscription, "after_publication", last)))
+        assertThat(firstArgs(events(bob, subscription, "after_publication", last)))
                 .containsExactly(3L, 4L, 5L);
     }
 
@@ -324,20 +333,20 @@ class EventHistoryTest {
         "after_publication, 4711",
         "until_publication, x"
     })
-    void aFilterThatMakesNoSenseIsRefused(String filter, String value) {
+    void rejectsInvalidFilter(String filter, String value) {
         long subscription = bob.subscribe(TOPIC);
         Object sent = value.matches("-?\\d+") ? (Object) Long.valueOf(value) : value;
 
-        bob.call(GET, question(subscription, filter, sent));
+        bob.call(GET, query(subscription, filter, sent));
 
         Message.Error error = bob.next(Message.Error.class);
         assertThat(error.error()).isEqualTo(WampError.INVALID_ARGUMENT);
         assertThat((String) error.payload().args().get(0)).startsWith("argument '" + filter + "'");
     }
 
-    /** What {@code docs/event-history.md} shows. */
+    /** Runs the example in {@code docs/event-history.md}. */
     @Test
-    void theExampleOfThePageRemembersOrders() throws IOException {
+    void recordsEventsWithDocumentedExample() throws IOException {
         String page = Files.readString(Path.of("../../distribution/docs/event-history.md"));
         String realm = page.substring(page.indexOf("```json") + 7, page.indexOf("```\n\n|"));
         kit.realms(realm);
@@ -347,15 +356,15 @@ class EventHistoryTest {
         assertThat(client.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
         publish(client, "com.example.prices", Dict.EMPTY, 12L);
 
-        assertThat(told(events(client, client.subscribe("com.example.orders"))))
+        assertThat(firstArgs(events(client, client.subscribe("com.example.orders"))))
                 .containsExactly("a book");
-        assertThat(told(events(client, client.subscribe("com.example.prices"))))
+        assertThat(firstArgs(events(client, client.subscribe("com.example.prices"))))
                 .containsExactly(12L);
         client.disconnect();
     }
 
     @Test
-    void aSubscriptionThatIsNotThereHasNoHistory() {
+    void rejectsUnknownSubscription() {
         bob.call(GET, 4711L);
 
         assertThat(bob.next(Message.Error.class).error()).isEqualTo(WampError.NO_SUCH_SUBSCRIPTION);
@@ -367,14 +376,14 @@ class EventHistoryTest {
                 new Identity("ann", "guest", "test", "test", Dict.EMPTY, List.of("guest", "staff"));
         var accepted =
                 CompletableFuture.<AuthOutcome>completedStage(new AuthOutcome.Accepted(identity));
-        kit.authenticateBy("ticket", new ScriptedAuth(() -> accepted, signature -> accepted));
+        kit.addAuthMethod("ticket", new ScriptedAuth(() -> accepted, signature -> accepted));
         TestClient ann = kit.connect(1, RouterKit.MSGPACK);
         ann.join(RouterKit.REALM, TestClient.ALL_ROLES.with("authmethods", List.of("ticket")));
-        rememberTheLog();
+        enableHistory();
 
         publish(publisher, TOPIC, Dict.of("exclude_authrole", List.of("staff")), 1L);
         publish(publisher, TOPIC, Dict.of("eligible_authrole", List.of("staff")), 2L);
 
-        assertThat(told(events(ann, ann.subscribe(TOPIC)))).containsExactly(2L);
+        assertThat(firstArgs(events(ann, ann.subscribe(TOPIC)))).containsExactly(2L);
     }
 }

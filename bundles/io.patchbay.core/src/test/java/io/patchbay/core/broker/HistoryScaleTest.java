@@ -18,18 +18,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What it takes to find events. {@code distribution/docs/event-history.md} says how to ask for
- * more.
+ * Measures event history queries. See {@code distribution/docs/event-history.md} for running it at
+ * a larger scale.
  */
 class HistoryScaleTest {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryScaleTest.class);
     private static final int EVENTS = Integer.getInteger("scale.events", 20_000);
     private static final int TOPICS = 1000;
-    private static final int WANTED = 100;
+    private static final int LIMIT = 100;
     private static final int ROUNDS = 20;
     private static final Identity READER = new Identity("alice", "staff", "", "", Dict.EMPTY);
 
-    private static final HistoryLog LOG_OF_ALL =
+    private static final HistoryLog HISTORY =
             new HistoryLog(
                     new HistoryRule(
                             MatchPolicy.PREFIX,
@@ -41,12 +41,12 @@ class HistoryScaleTest {
 
     @BeforeAll
     static void publish() {
-        var staff = Audience.of(Dict.of("eligible_authrole", List.of("staff")));
-        var others = Audience.of(Dict.of("exclude_authrole", List.of("staff")));
+        var staff = SubscriberFilter.of(Dict.of("eligible_authrole", List.of("staff")));
+        var others = SubscriberFilter.of(Dict.of("exclude_authrole", List.of("staff")));
         for (int i = 1; i <= EVENTS; i++) {
-            LOG_OF_ALL.add(
-                    new PastEvent(
-                            new Position(i, i),
+            HISTORY.add(
+                    new HistoryEvent(
+                            new EventPosition(i, i),
                             Uri.of("com.example." + i % 10 + ".sensor" + i % TOPICS),
                             Dict.EMPTY,
                             Payload.EMPTY,
@@ -55,57 +55,58 @@ class HistoryScaleTest {
         }
     }
 
-    private static HistoryQuery query(MatchPolicy match, String pattern, long from, boolean last) {
+    private static HistoryQuery query(
+            MatchPolicy match, String pattern, long from, boolean reverse) {
         return new HistoryQuery(
                 match,
                 Uri.of(pattern),
                 null,
                 READER,
-                new Position(from, 0),
-                Position.LAST,
-                last,
-                WANTED);
+                new EventPosition(from, 0),
+                EventPosition.LAST,
+                reverse,
+                LIMIT);
     }
 
-    private static void measure(String what, HistoryQuery query, int expected) {
+    private static void measure(String scenario, HistoryQuery query, int expected) {
         long best = Long.MAX_VALUE;
-        long longestPart = 0;
+        long longestStep = 0;
         for (int i = 0; i < ROUNDS; i++) {
-            var search = new HistorySearch(new HistoryLog[] {LOG_OF_ALL}, query);
+            var search = new HistorySearch(new HistoryLog[] {HISTORY}, query);
             long start = System.nanoTime();
-            long part = start;
-            longestPart = 0;
-            while (search.proceed()) {
-                longestPart = Math.max(longestPart, System.nanoTime() - part);
-                part = System.nanoTime();
+            long stepStart = start;
+            longestStep = 0;
+            while (search.step()) {
+                longestStep = Math.max(longestStep, System.nanoTime() - stepStart);
+                stepStart = System.nanoTime();
             }
             best = Math.min(best, System.nanoTime() - start);
-            assertThat(search.found()).hasSize(expected);
+            assertThat(search.results()).hasSize(expected);
         }
         LOG.info(
-                "{} of {} events, {}: {} us, no part longer than {} us",
+                "Found {} of {} events ({}) in {} us; longest step {} us",
                 expected,
                 EVENTS,
-                what,
+                scenario,
                 best / 1000,
-                longestPart / 1000);
+                longestStep / 1000);
     }
 
     @Test
-    void eventsAreFoundByWhateverFilter() {
+    void findsEventsWithEachFilterType() {
         long middle = EVENTS / 2;
-        int ofTopic = Math.min(WANTED, EVENTS / TOPICS / 2);
+        int expectedForTopic = Math.min(LIMIT, EVENTS / TOPICS / 2);
 
         measure(
-                "of one topic",
+                "exact topic",
                 query(MatchPolicy.EXACT, "com.example.0.sensor10", middle, false),
-                ofTopic);
-        measure("by prefix", query(MatchPolicy.PREFIX, "com.example.0.", middle, false), WANTED);
-        measure("the latest", query(MatchPolicy.PREFIX, "com.", 0, true), WANTED);
+                expectedForTopic);
+        measure("by prefix", query(MatchPolicy.PREFIX, "com.example.0.", middle, false), LIMIT);
+        measure("newest first", query(MatchPolicy.PREFIX, "com.", 0, true), LIMIT);
         measure(
-                "of a topic among all by a pattern",
+                "by wildcard",
                 query(MatchPolicy.WILDCARD, "com..0.sensor10", 0, false),
-                Math.min(WANTED, EVENTS / TOPICS));
-        measure("that are nowhere", query(MatchPolicy.PREFIX, "com.example.x", 0, false), 0);
+                Math.min(LIMIT, EVENTS / TOPICS));
+        measure("no matches", query(MatchPolicy.PREFIX, "com.example.x", 0, false), 0);
     }
 }

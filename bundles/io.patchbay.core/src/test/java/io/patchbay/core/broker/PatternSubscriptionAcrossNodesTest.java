@@ -5,7 +5,7 @@ import io.patchbay.core.AcrossNodes;
 /** Publishers and subscribers are on different nodes. */
 @AcrossNodes
 class PatternSubscriptionAcrossNodesTest extends PatternSubscriptionTest {
-    /** Each node encodes for its own subscribers. */
+    /** Skipped, because each node encodes the event for its own subscribers. */
     @Override
-    void anEventIsEncodedOncePerSubscriptionAndFormat() {}
+    void encodesEventOncePerSubscriptionAndFormat() {}
 }

@@ -29,11 +29,11 @@ class PatternSubscriptionTest {
     private final TestClient bob = kit.join();
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
-    @ParameterizedTest(name = "{0} {1} gets {2}: {3}")
+    @ParameterizedTest(name = "{0} {1} matches {2}: {3}")
     @CsvSource({
         "prefix,com.myapp.topic.emergency,com.myapp.topic.emergency.11,true",
         "prefix,com.myapp.topic.emergency,com.myapp.topic.emergency-low,true",
@@ -50,7 +50,8 @@ class PatternSubscriptionTest {
         "wildcard,.,com.myapp,true",
         "exact,com.myapp,com.myapp,true"
     })
-    void anEventGoesToWhatItMatches(String match, String pattern, String topic, boolean matches) {
+    void deliversEventToMatchingPatterns(
+            String match, String pattern, String topic, boolean matches) {
         alice.subscribe(pattern, Dict.of("match", match));
 
         bob.publish(topic, "hello");
@@ -59,7 +60,7 @@ class PatternSubscriptionTest {
     }
 
     @Test
-    void whoSubscribedToAPatternIsToldTheTopic() {
+    void includesTopicInDetailsForPatterns() {
         alice.subscribe("com.example", PREFIX);
 
         bob.publish("com.example.topic", "hello");
@@ -70,7 +71,7 @@ class PatternSubscriptionTest {
     }
 
     @Test
-    void aSubscriberGetsTheEventOnceForEachOfItsSubscriptionsThatMatch() {
+    void deliversOncePerMatchingSubscription() {
         List<Long> subscriptions =
                 List.of(
                         alice.subscribe("com.example.topic"),
@@ -79,7 +80,7 @@ class PatternSubscriptionTest {
                         alice.subscribe("com..topic", WILDCARD),
                         alice.subscribe("..", WILDCARD));
         alice.subscribe("com.other", PREFIX);
-        alice.received(); // what the router says of these subscriptions
+        alice.received(); // discard the subscription meta events
 
         bob.publish("com.example.topic", "hello");
 
@@ -94,7 +95,7 @@ class PatternSubscriptionTest {
     }
 
     @Test
-    void theSameTextIsAnotherSubscriptionUnderAnotherPolicy() {
+    void createsSeparateSubscriptionPerMatchPolicy() {
         long exact = alice.subscribe("com.example.topic");
         long prefix = alice.subscribe("com.example.topic", PREFIX);
 
@@ -106,7 +107,7 @@ class PatternSubscriptionTest {
     }
 
     @Test
-    void whoHasUnsubscribedFromAPatternGetsNoMoreEvents() {
+    void stopsDeliveryAfterUnsubscribe() {
         long wildcard = alice.subscribe("com..topic", WILDCARD);
         long prefix = alice.subscribe("com.", PREFIX);
 
@@ -120,14 +121,14 @@ class PatternSubscriptionTest {
 
     @ParameterizedTest
     @CsvSource({"prefix,has space", "wildcard,com..sharp#", "prefix,com.\u00a0"})
-    void whatCannotMatchAnythingIsRefused(String match, String pattern) {
+    void rejectsInvalidPattern(String match, String pattern) {
         alice.send(new Message.Subscribe(1, Dict.of("match", match), Uri.of(pattern)));
 
         assertThat(alice.next(Message.Error.class).error()).isEqualTo(WampError.INVALID_URI);
     }
 
     @Test
-    void strictRealmsTakeStrictPatterns() {
+    void requiresStrictPatternsInStrictRealm() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"uri\": \"realm1\",", "\"uri\": \"realm1\", \"uri_rule\": \"strict\","));
@@ -139,7 +140,7 @@ class PatternSubscriptionTest {
     }
 
     @Test
-    void anUnknownPolicyIsRefusedByNameAndValue() {
+    void rejectsUnknownMatchPolicy() {
         alice.send(new Message.Subscribe(1, Dict.of("match", "regex"), Uri.of("com.example")));
 
         Message.Error error = alice.next(Message.Error.class);
@@ -151,14 +152,14 @@ class PatternSubscriptionTest {
     }
 
     @Test
-    void aWildcardPatternOfTooManyComponentsIsRefused() {
+    void rejectsWildcardWithTooManyComponents() {
         alice.send(new Message.Subscribe(1, WILDCARD, Uri.of(".".repeat(100))));
 
         assertThat(alice.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
     }
 
     @Test
-    void aPatternIsAllowedIfAllIsThatItMatches() {
+    void requiresGrantCoveringEntirePattern() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"uri\": \"\", \"match\": \"prefix\"",
@@ -171,7 +172,7 @@ class PatternSubscriptionTest {
     }
 
     @Test
-    void anEventIsEncodedOncePerSubscriptionAndFormat() {
+    void encodesEventOncePerSubscriptionAndFormat() {
         var msgPack = new CountingSerializer(RouterKit.MSGPACK);
         List<TestClient> subscribers =
                 IntStream.range(0, 9).mapToObj(i -> kit.join(i % 3, msgPack)).toList();
@@ -187,7 +188,7 @@ class PatternSubscriptionTest {
     }
 
     @Test
-    void eventsKeepTheirOrderThroughPatterns() {
+    void preservesOrderAcrossPatterns() {
         alice.subscribe("com.example.", PREFIX);
         alice.subscribe("com..a", WILDCARD);
         var random = new Random(3);
@@ -207,7 +208,7 @@ class PatternSubscriptionTest {
     }
 
     @Test
-    void anEventOfTheRouterItselfGoesToAllThatMatch() {
+    void deliversRouterEventsToAllMatchingSubscriptions() {
         alice.subscribe("wamp.example.event");
         bob.subscribe("wamp.example.", PREFIX);
         var router = kit.local("patchbay.trusted");

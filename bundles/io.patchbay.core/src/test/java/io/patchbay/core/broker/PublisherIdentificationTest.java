@@ -23,21 +23,21 @@ class PublisherIdentificationTest {
     private final TestClient subscriber = kit.join(1);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
     @Test
-    void subscribersAreToldWhoPublishesIfItWants() {
+    void disclosesPublisherOnRequest() {
         subscriber.subscribe(TOPIC);
 
         publisher.publish(TOPIC, DISCLOSE, Payload.EMPTY);
 
-        assertThat(subscriber.next(Message.Event.class).details()).isEqualTo(joe());
+        assertThat(subscriber.next(Message.Event.class).details()).isEqualTo(publisherDetails());
     }
 
     @Test
-    void theyAreNotToldOtherwise() {
+    void doesNotDisclosePublisherByDefault() {
         subscriber.subscribe(TOPIC);
 
         publisher.publish(TOPIC, Dict.of("disclose_me", false), Payload.EMPTY);
@@ -49,48 +49,48 @@ class PublisherIdentificationTest {
     }
 
     @Test
-    void subscribersOfPatternsAreToldBesideTheTopic() {
+    void disclosesPublisherAndTopicToPatternSubscribers() {
         subscriber.subscribe("com.", Dict.of("match", "prefix"));
 
         publisher.publish(TOPIC, DISCLOSE, Payload.EMPTY);
 
         assertThat(subscriber.next(Message.Event.class).details())
-                .isEqualTo(joe().with("topic", TOPIC));
+                .isEqualTo(publisherDetails().with("topic", TOPIC));
     }
 
     @Test
-    void whoSubscribesLaterIsToldAsWell() {
+    void disclosesPublisherInRetainedEvent() {
         publisher.publish(TOPIC, DISCLOSE.with("retain", true), Payload.EMPTY);
         publisher.disconnect();
 
         subscriber.subscribe(TOPIC, Dict.of("get_retained", true));
 
         assertThat(subscriber.next(Message.Event.class).details())
-                .isEqualTo(joe().with("retained", true));
+                .isEqualTo(publisherDetails().with("retained", true));
     }
 
     @Test
-    void customAttributesCannotPretendToBeSomebodyElse() {
+    void ignoresSpoofedPublisherAttributes() {
         subscriber.subscribe(TOPIC);
 
         publisher.publish(
                 TOPIC, DISCLOSE.with("publisher", 1L).with("publisher_authid", "x"), Payload.EMPTY);
 
-        assertThat(subscriber.next(Message.Event.class).details()).isEqualTo(joe());
+        assertThat(subscriber.next(Message.Event.class).details()).isEqualTo(publisherDetails());
     }
 
     @Test
-    void aRealmMayForceIt() {
+    void disclosesPublisherWhenRealmRequiresIt() {
         disclosure("always");
         subscriber.subscribe(TOPIC);
 
         publisher.publish(TOPIC);
 
-        assertThat(subscriber.next(Message.Event.class).details()).isEqualTo(joe());
+        assertThat(subscriber.next(Message.Event.class).details()).isEqualTo(publisherDetails());
     }
 
     @Test
-    void aRealmMayForbidIt() {
+    void rejectsDiscloseMeWhenRealmForbidsIt() {
         disclosure("never");
         subscriber.subscribe(TOPIC);
 
@@ -105,7 +105,7 @@ class PublisherIdentificationTest {
     }
 
     @Test
-    void aPublisherWhoMayNotDiscloseItselfIsRefusedAndCounted() {
+    void rejectsAndCountsDiscloseMeWithoutPermission() {
         kit.realms(RouterKit.OPEN_REALM.replace("wamp.disclose_publisher", "com.example.nothing"));
         subscriber.subscribe(TOPIC);
 
@@ -117,11 +117,11 @@ class PublisherIdentificationTest {
         assertThat(error.payload().args().toString()).contains("wamp.disclose_publisher");
         assertThat(publisher.received()).isEmpty();
         assertThat(subscriber.received()).isEmpty();
-        assertThat(kit.counters().publishesRefused.sum()).isOne();
+        assertThat(kit.counters().publishesRejected.sum()).isOne();
     }
 
     @Test
-    void aWishOfTheWrongKindIsRefusedByName() {
+    void rejectsNonBooleanDiscloseMe() {
         publisher.publish(
                 TOPIC, Dict.of(Map.of("disclose_me", 1L, "acknowledge", true)), Payload.EMPTY);
 
@@ -130,7 +130,7 @@ class PublisherIdentificationTest {
         assertThat((String) error.payload().args().get(0)).contains("'disclose_me' is 1");
     }
 
-    private Dict joe() {
+    private Dict publisherDetails() {
         return Dict.of(
                 Map.of(
                         "publisher",

@@ -5,7 +5,7 @@ import io.patchbay.core.AcrossNodes;
 /** Publishers and subscribers are on different nodes. */
 @AcrossNodes
 class RetentionAcrossNodesTest extends RetentionTest {
-    /** An event that is published meanwhile need not come: its node may not know yet. */
+    /** Skipped, because the publisher's node may not have received the new route yet. */
     @Override
-    void manyRetainedEventsComeInPartsBetweenWhichOthersAreServed() {}
+    void replaysInBatchesWithoutBlockingOtherSessions() {}
 }

@@ -33,12 +33,12 @@ class RetentionTest {
     private final TestClient bob = kit.joinAs(0, "bob", "guest");
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
     @Test
-    void whoSubscribesLaterGetsTheLatestRetainedEventIfItAsks() {
+    void deliversLatestRetainedEventOnRequest() {
         retain(TOPIC, "first");
         retain(TOPIC, "second");
         publisher.publish(TOPIC, "not retained");
@@ -55,7 +55,7 @@ class RetentionTest {
     }
 
     @Test
-    void aRetainedEventIsNotMarkedWhereItIsNew() {
+    void omitsRetainedFlagOnLiveDelivery() {
         alice.subscribe(TOPIC, GET);
 
         retain(TOPIC, "new");
@@ -64,7 +64,7 @@ class RetentionTest {
     }
 
     @Test
-    void theRetainedEventIsThePublishedOne() {
+    void preservesPublicationIdDetailsAndPayload() {
         publisher.publish(
                 TOPIC,
                 RETAIN.with("acknowledge", true).with("_custom", 1L).with("_retained_ttl", 60L),
@@ -81,7 +81,7 @@ class RetentionTest {
     }
 
     @Test
-    void whoAsksAgainGetsItAgain() {
+    void redeliversOnRepeatedSubscribe() {
         retain(TOPIC, "kept");
 
         long subscription = alice.subscribe(TOPIC, GET);
@@ -92,7 +92,7 @@ class RetentionTest {
     }
 
     @Test
-    void whoWouldNotHaveGotTheEventDoesNotGetItLater() {
+    void appliesSubscriberFilterToRetainedEvent() {
         publisher.publish(
                 TOPIC,
                 RETAIN.with("eligible_authrole", List.of("staff")),
@@ -109,7 +109,7 @@ class RetentionTest {
     }
 
     @Test
-    void eachGetsTheLatestThatItWouldHaveGot() {
+    void deliversLatestEligibleEventToEachSubscriber() {
         retain(TOPIC, "for all");
         publisher.publish(
                 TOPIC, RETAIN.with("eligible_authrole", List.of("staff")), Payload.of("for staff"));
@@ -126,7 +126,7 @@ class RetentionTest {
     }
 
     @Test
-    void anEventForAllSupersedesEveryOtherOfItsTopicAndOneForSomeThoseForTheSame() {
+    void supersedesAllEventsIfUnfilteredAndOtherwiseThoseWithSameFilter() {
         retain(TOPIC, "for all");
         for (int i = 0; i < 5; i++) {
             publisher.publish(
@@ -147,7 +147,7 @@ class RetentionTest {
     }
 
     @Test
-    void eventsForSomeDoNotPileUp() {
+    void limitsFilteredEventsPerTopic() {
         retain(TOPIC, "for all");
         for (long i = 1; i <= 100; i++) {
             publisher.publish(TOPIC, RETAIN.with("eligible", List.of(i)), Payload.of(i));
@@ -160,7 +160,7 @@ class RetentionTest {
     }
 
     @Test
-    void anEventGoesWhenItsTimeIsUp() {
+    void expiresEventAfterTtl() {
         publisher.publish(TOPIC, RETAIN.with("_retained_ttl", 2L), Payload.of("short-lived"));
         publisher.publish(
                 "com.example.other", RETAIN.with("_retained_ttl", 0L), Payload.of("lasting"));
@@ -179,7 +179,7 @@ class RetentionTest {
     }
 
     @Test
-    void aPatternGetsWhatIsRetainedOfAllTopicsThatItMatches() {
+    void replaysAllTopicsMatchingPattern() {
         for (String topic : List.of("com.a.x", "com.a.y", "com.b.x", "org.a.x")) {
             retain(topic, topic);
         }
@@ -197,7 +197,7 @@ class RetentionTest {
     }
 
     @Test
-    void manyRetainedEventsComeInPartsBetweenWhichOthersAreServed() {
+    void replaysInBatchesWithoutBlockingOtherSessions() {
         for (int i = 0; i < 5000; i++) {
             retain("com.example.n" + i, i);
         }
@@ -211,14 +211,14 @@ class RetentionTest {
             kit.loop(0).step();
         }
 
-        byte[] answer = publisher.connection().take();
-        assertThat(publisher.decode(answer)).isInstanceOf(Message.Published.class);
+        byte[] response = publisher.connection().pollSent();
+        assertThat(publisher.decode(response)).isInstanceOf(Message.Published.class);
         bob.next(Message.Subscribed.class);
         assertThat(bob.received(Message.Event.class)).hasSize(5001);
     }
 
     @Test
-    void whoDoesNotReadGetsTheRestWhenItDoes() {
+    void resumesReplayWhenSlowSubscriberDrains() {
         for (int i = 0; i < 300; i++) {
             retain("com.example.n" + i, "x".repeat(30_000));
         }
@@ -229,20 +229,20 @@ class RetentionTest {
         int first = bob.received(Message.Event.class).size();
         assertThat(first).isBetween(1, 100);
 
-        int all = first;
+        int total = first;
         for (int i = 0; i < 20; i++) {
             bob.connection().drain();
             kit.settle();
-            all += bob.received(Message.Event.class).size();
+            total += bob.received(Message.Event.class).size();
             bob.connection().stall();
         }
-        assertThat(all).isEqualTo(300);
+        assertThat(total).isEqualTo(300);
         assertThat(kit.counters().eventsDropped.sum()).isZero();
         bob.connection().drain();
     }
 
     @Test
-    void whoLeavesMeanwhileGetsNothingMore() {
+    void stopsRetainedReplayAfterDisconnect() {
         for (int i = 0; i < 100; i++) {
             retain("com.example.n" + i, "x".repeat(30_000));
         }
@@ -259,8 +259,8 @@ class RetentionTest {
     }
 
     @Test
-    void aRealmRetainsNoMoreThanItsBounds() {
-        bounds("\"events_max\": 2, \"bytes_max\": 3000, \"event_bytes_max\": 2000");
+    void enforcesRealmRetentionLimits() {
+        setRetentionLimits("\"events_max\": 2, \"bytes_max\": 3000, \"event_bytes_max\": 2000");
 
         retain("com.large", "x".repeat(2000));
         retain("com.one", "x".repeat(1000));
@@ -269,7 +269,7 @@ class RetentionTest {
         kit.settle();
         assertThat(kit.realm().broker().retainedCount()).isEqualTo(2);
         assertThat(kit.realm().broker().retainedBytes()).isBetween(2000L, 3000L);
-        assertThat(kit.counters().retentionsRefused.sum()).isEqualTo(2);
+        assertThat(kit.counters().retainedEventsRejected.sum()).isEqualTo(2);
 
         retain("com.one", "x".repeat(1500));
         alice.subscribe("com.", GET_PREFIX);
@@ -279,8 +279,8 @@ class RetentionTest {
     }
 
     @Test
-    void bytesAreCountedForWhatIsPublishedInsideTheRouterAsWell() {
-        bounds("\"event_bytes_max\": 2000");
+    void countsBytesOfInProcessPublications() {
+        setRetentionLimits("\"event_bytes_max\": 2000");
         var local = kit.local("patchbay.trusted");
 
         local.publish(Uri.of(TOPIC), RETAIN, Payload.of("x".repeat(2000)));
@@ -293,7 +293,7 @@ class RetentionTest {
     }
 
     @Test
-    void aRealmWithoutRetentionIgnoresTheOptions() {
+    void ignoresOptionsWhenRetentionIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
@@ -309,7 +309,7 @@ class RetentionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"com..example", "has space", "wamp.topic"})
-    void whatMayNotBePublishedIsNotRetained(String topic) {
+    void doesNotRetainRejectedPublication(String topic) {
         publisher.publish(topic, RETAIN, Payload.EMPTY);
         kit.settle();
 
@@ -327,7 +327,7 @@ class RetentionTest {
 
     @ParameterizedTest
     @MethodSource("badOptions")
-    void anOptionOfTheWrongKindIsRefusedByName(Map<String, Object> options) {
+    void rejectsInvalidRetentionOption(Map<String, Object> options) {
         publisher.publish(TOPIC, Dict.of(options).with("acknowledge", true), Payload.EMPTY);
 
         Message.Error error = publisher.next(Message.Error.class);
@@ -337,7 +337,7 @@ class RetentionTest {
     }
 
     @Test
-    void askingInTheWrongWayIsRefusedByName() {
+    void rejectsNonBooleanGetRetained() {
         alice.send(new Message.Subscribe(1, Dict.of("get_retained", 1L), Uri.of(TOPIC)));
 
         Message.Error error = alice.next(Message.Error.class);
@@ -350,7 +350,7 @@ class RetentionTest {
         kit.settle();
     }
 
-    private void bounds(String json) {
+    private void setRetentionLimits(String json) {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"", "\"retention\": {" + json + "}, \"authmethods\""));

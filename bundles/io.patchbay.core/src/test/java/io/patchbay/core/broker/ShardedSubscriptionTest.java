@@ -25,11 +25,11 @@ class ShardedSubscriptionTest {
     private final TestClient publisher = kit.join(0);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
-    private TestClient backend(int loop, String key) {
+    private TestClient shardSubscriber(int loop, String key) {
         TestClient client = kit.join(loop);
         client.subscribe(TOPIC, Dict.of("nkey", key));
         return client;
@@ -41,49 +41,49 @@ class ShardedSubscriptionTest {
         }
     }
 
-    private static List<Object> heard(TestClient client) {
+    private static List<Object> receivedEvents(TestClient client) {
         return client.received(Message.Event.class).stream()
                 .map(event -> event.payload().args().getFirst())
                 .toList();
     }
 
-    /** Who got each event of those that share them. */
-    private static Map<Object, TestClient> shares(TestClient... clients) {
-        var shares = new HashMap<Object, TestClient>();
+    /** Maps each event to its receiver, asserting that there is exactly one. */
+    private static Map<Object, TestClient> assignments(TestClient... clients) {
+        var assignments = new HashMap<Object, TestClient>();
         for (TestClient client : clients) {
-            List<Object> heard = heard(client);
-            assertThat(heard).isNotEmpty();
-            heard.forEach(event -> assertThat(shares.put(event, client)).isNull());
+            List<Object> events = receivedEvents(client);
+            assertThat(events).isNotEmpty();
+            events.forEach(event -> assertThat(assignments.put(event, client)).isNull());
         }
-        assertThat(shares).hasSize(RESOURCES);
-        return shares;
+        assertThat(assignments).hasSize(RESOURCES);
+        return assignments;
     }
 
     @Test
-    void eachResourceIsTheBusinessOfOneAndTheSame() {
-        TestClient one = backend(0, "node1");
-        TestClient two = backend(1, "node2");
-        TestClient three = backend(0, "node3");
+    void mapsEachResourceToOneStableShard() {
+        TestClient one = shardSubscriber(0, "node1");
+        TestClient two = shardSubscriber(1, "node2");
+        TestClient three = shardSubscriber(0, "node3");
 
         publishAll();
-        Map<Object, TestClient> first = shares(one, two, three);
+        Map<Object, TestClient> first = assignments(one, two, three);
         publishAll();
 
-        assertThat(shares(one, two, three)).isEqualTo(first);
+        assertThat(assignments(one, two, three)).isEqualTo(first);
     }
 
     @Test
-    void whereOneGoesOnlyItsShareMoves() {
-        TestClient one = backend(0, "node1");
-        TestClient two = backend(1, "node2");
-        TestClient three = backend(0, "node3");
+    void remapsOnlyResourcesOfRemovedShard() {
+        TestClient one = shardSubscriber(0, "node1");
+        TestClient two = shardSubscriber(1, "node2");
+        TestClient three = shardSubscriber(0, "node3");
         publishAll();
-        Map<Object, TestClient> before = shares(one, two, three);
+        Map<Object, TestClient> before = assignments(one, two, three);
 
         three.disconnect();
         publishAll();
 
-        Map<Object, TestClient> after = shares(one, two);
+        Map<Object, TestClient> after = assignments(one, two);
         before.forEach(
                 (event, client) -> {
                     if (client != three) {
@@ -93,46 +93,49 @@ class ShardedSubscriptionTest {
     }
 
     @Test
-    void whoHasNoKeyGetsAllAndAnEventWithoutOneIsForAll() {
-        TestClient one = backend(0, "node1");
-        TestClient two = backend(1, "node2");
+    void bypassesShardingWhenSubscriberOrEventHasNoKey() {
+        TestClient one = shardSubscriber(0, "node1");
+        TestClient two = shardSubscriber(1, "node2");
         TestClient observer = kit.join(1);
         observer.subscribe(TOPIC);
 
         publishAll();
-        assertThat(heard(observer)).hasSize(RESOURCES);
-        shares(one, two);
+        assertThat(receivedEvents(observer)).hasSize(RESOURCES);
+        assignments(one, two);
         publisher.publish(TOPIC, "for all");
 
         for (TestClient client : List.of(one, two, observer)) {
-            assertThat(heard(client)).containsExactly("for all");
+            assertThat(receivedEvents(client)).containsExactly("for all");
         }
     }
 
     @Test
-    void thoseWithTheSameKeyGetTheSame() {
-        TestClient one = backend(0, "node1");
-        TestClient twin = backend(1, "node1");
-        backend(0, "node2");
+    void deliversSameEventsToSubscribersWithSameKey() {
+        TestClient one = shardSubscriber(0, "node1");
+        TestClient twin = shardSubscriber(1, "node1");
+        shardSubscriber(0, "node2");
 
         publishAll();
 
-        assertThat(heard(one)).isNotEmpty().hasSizeLessThan(RESOURCES).isEqualTo(heard(twin));
+        assertThat(receivedEvents(one))
+                .isNotEmpty()
+                .hasSizeLessThan(RESOURCES)
+                .isEqualTo(receivedEvents(twin));
     }
 
     @Test
-    void theLastKeyOfASessionCounts() {
-        TestClient one = backend(0, "node1");
-        TestClient two = backend(1, "node2");
+    void replacesShardKeyOnResubscribe() {
+        TestClient one = shardSubscriber(0, "node1");
+        TestClient two = shardSubscriber(1, "node2");
         two.subscribe(TOPIC, Dict.of("nkey", "node1"));
 
         publishAll();
 
-        assertThat(heard(one)).hasSize(RESOURCES).isEqualTo(heard(two));
+        assertThat(receivedEvents(one)).hasSize(RESOURCES).isEqualTo(receivedEvents(two));
     }
 
     @Test
-    void aKeyIsText() {
+    void rejectsNonStringOrOverlongKey() {
         publisher.send(
                 new Message.Subscribe(publisher.nextRequest(), Dict.of("nkey", 1L), Uri.of(TOPIC)));
         publisher.publish(TOPIC, Dict.of("rkey", 1L).with("acknowledge", true), Payload.EMPTY);
@@ -147,9 +150,9 @@ class ShardedSubscriptionTest {
     }
 
     @Test
-    void soManyKeysShareASubscriptionAndNoMore() {
-        for (int i = 0; i < Shards.MOST; i++) {
-            backend(i % 2, "node" + i);
+    void enforcesShardKeyLimit() {
+        for (int i = 0; i < Shards.MAX_KEYS; i++) {
+            shardSubscriber(i % 2, "node" + i);
         }
         TestClient client = kit.join();
 

@@ -22,26 +22,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 
-/** The publisher lives on the loop of the slow subscriber, or on another one. */
+/**
+ * Tests back-pressure with the publisher on the slow subscriber's event loop and on another one.
+ */
 class SlowSubscriberTest {
     private static final String TOPIC = "com.example.topic";
     private static final String KILOBYTE = "x".repeat(1000);
-    private static final Duration PATIENCE = Duration.ofMillis(251);
+    private static final Duration PAST_THROTTLE_TIME = Duration.ofMillis(251);
 
     private final RouterKit kit = new RouterKit(2);
-    private final int timers = kit.loop(0).timers();
+    private final int timers = kit.loop(0).pendingTimers();
     private TestClient slow;
-    private TestClient quick;
+    private TestClient fast;
 
     @BeforeEach
-    void oneOfTwoSubscribersDoesNotRead() {
-        Limits usual = kit.limits();
+    void stallOneOfTwoSubscribers() {
+        Limits defaults = kit.limits();
         kit.limits(
                 new Limits(
-                        usual.hello(),
-                        usual.goodbye(),
+                        defaults.helloTimeout(),
+                        defaults.goodbyeTimeout(),
                         40_000,
-                        usual.slow(),
+                        defaults.slowConsumerTimeout(),
                         100,
                         0,
                         0,
@@ -50,62 +52,62 @@ class SlowSubscriberTest {
                         1000,
                         true));
         slow = kit.join(0);
-        quick = kit.join(1);
+        fast = kit.join(1);
         slow.subscribe(TOPIC);
-        quick.subscribe(TOPIC);
+        fast.subscribe(TOPIC);
         slow.connection().stall();
     }
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void itsPublisherIsPausedAndGoesOnWhenItHasCaughtUp(int loop) {
+    void pausesPublisherUntilSubscriberDrains(int loop) {
         TestClient publisher = kit.join(loop);
 
         publish(publisher, 30);
         assertThat(publisher.connection().isReading()).isFalse();
-        assertThat(quick.connection().isReading()).isTrue();
+        assertThat(fast.connection().isReading()).isTrue();
 
         slow.connection().drain();
         kit.settle();
 
         assertThat(publisher.connection().isReading()).isTrue();
         assertThat(slow.received(Message.Event.class)).hasSize(30);
-        assertThat(quick.received(Message.Event.class)).hasSize(30);
+        assertThat(fast.received(Message.Event.class)).hasSize(30);
         assertThat(kit.counters().eventsDropped.sum()).isZero();
-        assertThat(kit.loop(0).timers()).isEqualTo(timers);
+        assertThat(kit.loop(0).pendingTimers()).isEqualTo(timers);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void itIsLeftBehindThenLosesEventsAndIsClosedInTheEnd(int loop) {
+    void throttlesThenDropsEventsThenDisconnects(int loop) {
         kit.burstBytes(0);
         TestClient publisher = kit.join(loop);
 
         publish(publisher, 100);
         assertThat(publisher.connection().isReading()).isFalse();
 
-        kit.advance(PATIENCE);
+        kit.advance(PAST_THROTTLE_TIME);
         assertThat(publisher.connection().isReading()).isTrue();
-        assertThat(quick.received(Message.Event.class)).hasSize(100);
-        int kept = slow.received().size();
-        assertThat(kept).isBetween(39, 42);
-        assertThat(kit.counters().eventsDropped.sum()).isEqualTo(100 - kept);
+        assertThat(fast.received(Message.Event.class)).hasSize(100);
+        int delivered = slow.received().size();
+        assertThat(delivered).isBetween(39, 42);
+        assertThat(kit.counters().eventsDropped.sum()).isEqualTo(100 - delivered);
 
         kit.advance(Duration.ofSeconds(11));
         assertThat(slow.connection().closeReason()).isEqualTo(CloseReason.TOO_SLOW);
         assertThat(kit.counters().sessionsTooSlow.sum()).isOne();
         assertThat(publisher.connection().isReading()).isTrue();
-        assertThat(quick.connection().isGone()).isFalse();
+        assertThat(fast.connection().isClosed()).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void itsPublisherGoesOnWhenItLeaves(int loop) {
+    void resumesPublisherWhenSubscriberDisconnects(int loop) {
         TestClient publisher = kit.join(loop);
         publish(publisher, 30);
         assertThat(publisher.connection().isReading()).isFalse();
@@ -113,13 +115,13 @@ class SlowSubscriberTest {
         slow.disconnect();
 
         assertThat(publisher.connection().isReading()).isTrue();
-        assertThat(quick.received(Message.Event.class)).hasSize(30);
-        assertThat(kit.loop(0).timers()).isEqualTo(timers);
+        assertThat(fast.received(Message.Event.class)).hasSize(30);
+        assertThat(kit.loop(0).pendingTimers()).isEqualTo(timers);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aPublisherThatLeavesWhilePausedLeavesNothingBehind(int loop) {
+    void cleansUpPublisherThatDisconnectsWhilePaused(int loop) {
         TestClient publisher = kit.join(loop);
         publish(publisher, 30);
 
@@ -131,39 +133,39 @@ class SlowSubscriberTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aPauseOutlivesTheSessionThatItWasFor(int loop) {
+    void resumesConnectionAfterPausedSessionHasEnded(int loop) {
         TestClient publisher = kit.join(loop);
         for (int i = 0; i < 11; i++) {
             publisher.publish(TOPIC, KILOBYTE);
         }
         kit.settle();
         assertThat(publisher.connection().isReading()).isFalse();
-        // The router ends the session, say because its realm goes; the pause ends after that.
+        // The router closes the session, as on realm removal, before the pause ends.
         publisher
                 .connection()
                 .loop()
-                .execute(() -> publisher.connection().peer().shutDown(WampError.CLOSE_REALM));
+                .execute(() -> publisher.connection().handler().shutDown(WampError.CLOSE_REALM));
         publisher.send(new Message.Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
         publisher.next(Message.Goodbye.class);
 
-        kit.advance(PATIENCE);
+        kit.advance(PAST_THROTTLE_TIME);
 
         assertThat(publisher.connection().closeReason()).isEqualTo(CloseReason.GOING_AWAY);
     }
 
     @Test
-    void theEndOfAPauseLeavesThatOfTheNextSessionOfTheConnection() {
+    void keepsNextSessionPausedWhenEarlierPauseEnds() {
         TestClient publisher = kit.join(0);
         publish(publisher, 11);
         TestClient stalled = kit.join(0);
         stalled.subscribe("com.example.other");
         stalled.connection().stall();
-        // What a transport had read before it was told to stop.
-        read(publisher, new Message.Goodbye(Dict.EMPTY, WampError.NORMAL));
-        read(publisher, new Message.Hello(Uri.of(RouterKit.REALM), TestClient.ALL_ROLES));
+        // Simulates messages that the transport had read before it was paused.
+        inject(publisher, new Message.Goodbye(Dict.EMPTY, WampError.NORMAL));
+        inject(publisher, new Message.Hello(Uri.of(RouterKit.REALM), TestClient.ALL_ROLES));
         for (int i = 1; i <= 11; i++) {
             Uri topic = Uri.of("com.example.other");
-            read(publisher, new Message.Publish(i, Dict.EMPTY, topic, Payload.of(KILOBYTE)));
+            inject(publisher, new Message.Publish(i, Dict.EMPTY, topic, Payload.of(KILOBYTE)));
         }
 
         slow.connection().drain();
@@ -175,38 +177,38 @@ class SlowSubscriberTest {
         assertThat(publisher.connection().isReading()).isTrue();
     }
 
-    private void read(TestClient client, Message message) {
+    private void inject(TestClient client, Message message) {
         MessageCodec codec = new Codecs().of(RouterKit.MSGPACK);
         codec.encode(message);
         byte[] bytes = codec.toBytes();
         client.connection()
                 .loop()
-                .execute(() -> client.connection().peer().receive(bytes, 0, bytes.length));
+                .execute(() -> client.connection().handler().receive(bytes, 0, bytes.length));
         kit.settle();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void whoDoesNotReadItsOwnAnswersIsNotReadEither(int loop) {
-        TestClient talker = kit.join(loop);
-        talker.connection().stall();
+    void pausesClientThatDoesNotReadItsResponses(int loop) {
+        TestClient client = kit.join(loop);
+        client.connection().stall();
         for (int i = 0; i < 2000; i++) {
-            talker.send(new Message.Unsubscribe(talker.nextRequest(), 4711)); // each gets an ERROR
+            client.send(new Message.Unsubscribe(client.nextRequest(), 4711)); // each gets an ERROR
         }
         kit.settle();
-        assertThat(talker.connection().isReading()).isFalse();
-        int answered = talker.received().size();
-        assertThat(answered).isLessThan(400);
+        assertThat(client.connection().isReading()).isFalse();
+        int responses = client.received().size();
+        assertThat(responses).isLessThan(400);
 
-        while (answered < 2000) {
-            talker.connection().drain();
-            talker.connection().stall();
-            answered += talker.received().size();
+        while (responses < 2000) {
+            client.connection().drain();
+            client.connection().stall();
+            responses += client.received().size();
         }
-        talker.connection().drain();
+        client.connection().drain();
         kit.settle();
 
-        assertThat(talker.connection().isReading()).isTrue();
+        assertThat(client.connection().isReading()).isTrue();
     }
 
     private void publish(TestClient publisher, int events) {

@@ -36,20 +36,21 @@ class ClusterTest {
     private static final Dict REVOCABLE =
             TestClient.roles(Set.of(), Set.of("registration_revocation"));
 
-    private final Nodes nodes = new Nodes(3);
+    private final InMemoryCluster nodes = new InMemoryCluster(3);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         nodes.close();
     }
 
-    private static Message.Error refusal(TestClient client, String procedure, Dict options) {
+    private static Message.Error registerExpectingError(
+            TestClient client, String procedure, Dict options) {
         client.send(new Message.Register(client.nextRequest(), options, Uri.of(procedure)));
         return client.next(Message.Error.class);
     }
 
     @Test
-    void eachSubscriberGetsAnEventOnceOnWhicheverNodeItIs() {
+    void deliversEventOncePerSubscriptionOnAllNodes() {
         List<TestClient> clients =
                 List.of(nodes.client(0), nodes.client(1), nodes.client(1), nodes.client(2));
         long first = clients.get(0).subscribe(TOPIC);
@@ -70,96 +71,99 @@ class ClusterTest {
     }
 
     @Test
-    void whatAllSessionsOfALoopSendGoesOverOneChannel() {
+    void usesOneChannelPerEventLoop() {
         List<ManualLoop> loops = ManualLoop.group(2);
-        try (var near = new RouterKit(loops.subList(0, 1), "near");
-                var far = new RouterKit(loops.subList(1, 2), "far")) {
-            near.link(far);
-            TestClient subscriber = far.join();
+        try (var local = new RouterKit(loops.subList(0, 1), "near");
+                var remote = new RouterKit(loops.subList(1, 2), "far")) {
+            local.link(remote);
+            TestClient subscriber = remote.join();
             subscriber.subscribe(TOPIC);
-            near.channels().get(2).other().freeze();
+            local.channels().get(2).other().freeze();
 
             for (int i = 0; i < 8; i++) {
-                near.join().publish(TOPIC, "one");
+                local.join().publish(TOPIC, "one");
             }
 
             assertThat(subscriber.received(Message.Event.class)).hasSize(8);
-            near.unlink();
+            local.unlink();
         }
     }
 
     @Test
-    void aNodeIsKnownOnceAllIsKnownThatItHas() {
-        nodes.part();
+    void reportsPeerSyncedOnlyAfterFullSnapshot() {
+        nodes.disconnectAll();
         TestClient callee = nodes.client(0);
         for (int i = 0; i < 1200; i++) {
             callee.register(PROCEDURE + i);
         }
-        Neighbours neighbours = nodes.get(1).realm().neighbours();
+        PeerNodes peerNodes = nodes.get(1).realm().peerNodes();
         var first = new Node("n1", 1);
-        assertThat(neighbours.isHeard(first)).isFalse();
+        assertThat(peerNodes.isSynced(first)).isFalse();
 
-        nodes.get(0).beginToLink(nodes.get(1));
-        while (!neighbours.isHeard(first)) {
+        nodes.get(0).linkWithoutSettling(nodes.get(1));
+        while (!peerNodes.isSynced(first)) {
             assertThat(nodes.get(0).loop(0).step() | nodes.get(1).loop(0).step()).isTrue();
         }
 
-        assertThat(nodes.get(1).realm().dealer().registry().best(Uri.of(PROCEDURE + 1199)))
+        assertThat(nodes.get(1).realm().dealer().registry().bestMatch(Uri.of(PROCEDURE + 1199)))
                 .isNotNull();
     }
 
     @Test
-    void aNodeIsNotKnownWhileItIsAskedForARealmThatIsNewHere() {
-        Neighbours neighbours = nodes.get(1).realm().neighbours();
+    void reportsPeerUnsyncedWhileNewRealmIsRequested() {
+        PeerNodes peerNodes = nodes.get(1).realm().peerNodes();
         var first = new Node("n1", 1);
-        assertThat(neighbours.isHeard(first)).isTrue();
+        assertThat(peerNodes.isSynced(first)).isTrue();
 
-        neighbours.opened(nodes.get(1).realm());
+        peerNodes.onRealmOpened(nodes.get(1).realm());
 
-        assertThat(neighbours.isHeard(first)).isFalse();
+        assertThat(peerNodes.isSynced(first)).isFalse();
         nodes.settle();
-        assertThat(neighbours.isHeard(first)).isTrue();
+        assertThat(peerNodes.isSynced(first)).isTrue();
     }
 
     @Test
-    void calleesOfANodeThatIsOnItsWayStayWhenOthersJoinThem() {
-        nodes.part();
+    void preservesCalleesOfConnectingPeerOnLocalRegister() {
+        nodes.disconnectAll();
         nodes.client(0).register(PROCEDURE, ROUNDROBIN);
         TestClient joining = nodes.client(1);
-        nodes.get(0).beginToLink(nodes.get(1));
+        nodes.get(0).linkWithoutSettling(nodes.get(1));
         var registry = nodes.get(1).realm().dealer().registry();
-        while (registry.best(Uri.of(PROCEDURE)) == null) {
+        while (registry.bestMatch(Uri.of(PROCEDURE)) == null) {
             assertThat(nodes.get(0).loop(0).step() | nodes.get(1).loop(0).step()).isTrue();
         }
 
         joining.register(PROCEDURE, ROUNDROBIN);
 
-        assertThat(registry.best(Uri.of(PROCEDURE)))
+        assertThat(registry.bestMatch(Uri.of(PROCEDURE)))
                 .extracting(Registration::calleeCount)
                 .isEqualTo(2);
     }
 
     @Test
-    void aProcedureThatAnotherNodeHasCannotBeRegistered() {
+    void rejectsProcedureRegisteredOnAnotherNode() {
         long registration = nodes.client(0).register(PROCEDURE);
 
-        assertThat(refusal(nodes.client(1), PROCEDURE, Dict.EMPTY).error())
+        assertThat(registerExpectingError(nodes.client(1), PROCEDURE, Dict.EMPTY).error())
                 .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
-        assertThat(refusal(nodes.client(1), PROCEDURE, ROUNDROBIN).error())
+        assertThat(registerExpectingError(nodes.client(1), PROCEDURE, ROUNDROBIN).error())
                 .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
         assertThat(nodes.get(2).realm().dealer().registry().get(registration)).isNotNull();
     }
 
     @Test
-    void anotherPolicyThanThatOfAnotherNodeIsRefused() {
+    void rejectsPolicyConflictWithAnotherNode() {
         nodes.client(0).register(PROCEDURE, ROUNDROBIN);
 
-        assertThat(refusal(nodes.client(1), PROCEDURE, Dict.of("invoke", "random")).error())
+        assertThat(
+                        registerExpectingError(
+                                        nodes.client(1), PROCEDURE, Dict.of("invoke", "random"))
+                                .error())
                 .isEqualTo(WampError.INVOCATION_POLICY_CONFLICT);
     }
 
     @Test
-    void aCallGoesToTheBestMatchWhereverItIs() {
+    void routesToBestMatchAcrossNodes() {
         TestClient prefix = nodes.client(0);
         prefix.register("com.", Dict.of("match", "prefix"));
         TestClient exact = nodes.client(1);
@@ -175,7 +179,7 @@ class ClusterTest {
     }
 
     @Test
-    void callsAreSpreadOverTheCalleesOfAllNodes() {
+    void balancesCallsAcrossAllNodes() {
         var callees = List.of(nodes.client(0), nodes.client(1), nodes.client(1), nodes.client(2));
         callees.forEach(callee -> callee.register(PROCEDURE, ROUNDROBIN));
         TestClient caller = nodes.client(0);
@@ -190,12 +194,12 @@ class ClusterTest {
     }
 
     @Test
-    void callsStayInTheNodeWhereTheOperatorWantsItAndAnyCalleeWillDo() {
-        nodes.get(0).preferOwnCallees();
-        TestClient near = nodes.client(0);
-        TestClient far = nodes.client(1);
-        List.of(near, far).forEach(callee -> callee.register(PROCEDURE, ROUNDROBIN));
-        List.of(far, near)
+    void prefersLocalCalleesWhenConfiguredAndPolicyAllows() {
+        nodes.get(0).preferLocalCallees();
+        TestClient local = nodes.client(0);
+        TestClient remote = nodes.client(1);
+        List.of(local, remote).forEach(callee -> callee.register(PROCEDURE, ROUNDROBIN));
+        List.of(remote, local)
                 .forEach(callee -> callee.register("com.first", Dict.of("invoke", "first")));
         TestClient caller = nodes.client(0);
 
@@ -204,12 +208,12 @@ class ClusterTest {
         }
         caller.call("com.first");
 
-        assertThat(near.received(Message.Invocation.class)).hasSize(4);
-        assertThat(far.received(Message.Invocation.class)).hasSize(1);
+        assertThat(local.received(Message.Invocation.class)).hasSize(4);
+        assertThat(remote.received(Message.Invocation.class)).hasSize(1);
     }
 
     @Test
-    void aNodeThatIsEndingTakesNoMoreCallsFromOthers() {
+    void drainingNodeRejectsForwardedCalls() {
         TestClient leaving = nodes.client(1);
         TestClient staying = nodes.client(2);
         List.of(leaving, staying).forEach(callee -> callee.register(PROCEDURE, ROUNDROBIN));
@@ -229,36 +233,36 @@ class ClusterTest {
     }
 
     @Test
-    void aKeyLeadsToTheSameCalleeFromAllNodes() {
+    void routesKeyToSameCalleeFromEveryNode() {
         Dict policy = Dict.of("invoke", "jump_consistent_hash");
         var callees = List.of(nodes.client(0), nodes.client(1), nodes.client(1), nodes.client(2));
         callees.forEach(callee -> callee.register(PROCEDURE, policy));
 
-        var takers = new HashMap<String, TestClient>();
+        var calleeByKey = new HashMap<String, TestClient>();
         for (int node = 0; node < 3; node++) {
             TestClient caller = nodes.client(node);
             for (String key : List.of("a", "b", "c", "d", "e", "f", "g", "h", "i", "j")) {
                 caller.call(PROCEDURE, Dict.of("rkey", key), Payload.EMPTY);
-                TestClient taker =
+                TestClient invoked =
                         callees.stream()
                                 .filter(callee -> !callee.received().isEmpty())
                                 .findFirst()
                                 .orElseThrow();
-                assertThat(takers.computeIfAbsent(key, k -> taker)).isSameAs(taker);
+                assertThat(calleeByKey.computeIfAbsent(key, k -> invoked)).isSameAs(invoked);
             }
         }
-        assertThat(takers.values()).containsAll(callees.subList(0, 1)).hasSizeGreaterThan(1);
+        assertThat(calleeByKey.values()).containsAll(callees.subList(0, 1)).hasSizeGreaterThan(1);
     }
 
     @Test
-    void whatIsAskedOfANodeFailsAsSoonAsItIsGone() {
+    void failsPendingCallsWhenPeerDisconnects() {
         TestClient callee = nodes.client(1);
         callee.register(PROCEDURE);
         TestClient caller = nodes.client(0);
         caller.call(PROCEDURE);
         long invocation = callee.next(Message.Invocation.class).request();
 
-        nodes.part();
+        nodes.disconnectAll();
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELLED);
         assertThat(callee.next(Message.Interrupt.class).request()).isEqualTo(invocation);
@@ -269,24 +273,24 @@ class ClusterTest {
     }
 
     @Test
-    void aProcedureOfANodeThatIsGoneIsFree() {
+    void allowsRegisteringProcedureOfDisconnectedPeer() {
         TestClient callee = nodes.client(1);
         callee.register(PROCEDURE);
-        nodes.get(1).channels().forEach(MemoryChannel::cut);
-        nodes.get(0).channels().forEach(MemoryChannel::cut);
+        nodes.get(1).channels().forEach(MemoryChannel::disconnect);
+        nodes.get(0).channels().forEach(MemoryChannel::disconnect);
 
         nodes.client(0).register(PROCEDURE);
     }
 
     @Test
-    void nodesThatMeetAgainHearOfEverything() {
-        nodes.part();
+    void resyncsRoutesAfterReconnect() {
+        nodes.disconnectAll();
         TestClient callee = nodes.client(0);
         callee.register(PROCEDURE);
         TestClient subscriber = nodes.client(1);
         subscriber.subscribe(TOPIC);
 
-        nodes.join();
+        nodes.connectAll();
 
         TestClient other = nodes.client(2);
         other.publish(TOPIC, "heard");
@@ -297,8 +301,8 @@ class ClusterTest {
     }
 
     @Test
-    void whoRegisteredFirstKeepsTheProcedureAfterASplit() {
-        nodes.part();
+    void keepsOldestRegistrationAfterPartitionHeals() {
+        nodes.disconnectAll();
         TestClient first = revocable(0);
         long registration = first.register(PROCEDURE);
         TestClient second = revocable(1);
@@ -306,7 +310,7 @@ class ClusterTest {
         TestClient third = revocable(2);
         third.register(PROCEDURE, ROUNDROBIN);
 
-        nodes.join();
+        nodes.connectAll();
 
         for (TestClient loser : List.of(second, third)) {
             assertThat(loser.next(Message.Unregistered.class).details().get("registration"))
@@ -325,21 +329,21 @@ class ClusterTest {
     }
 
     @Test
-    void aRealmThatComesLaterHasWhatOthersHaveInIt() {
+    void syncsRoutesForRealmCreatedLater() {
         nodes.get(1).realms("[]");
         nodes.client(0).register(PROCEDURE);
 
         nodes.get(1).realms(RouterKit.OPEN_REALM);
 
-        assertThat(refusal(nodes.client(1), PROCEDURE, Dict.EMPTY).error())
+        assertThat(registerExpectingError(nodes.client(1), PROCEDURE, Dict.EMPTY).error())
                 .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
     }
 
     @Test
-    void aNodeThatDoesNotReadLosesEventsAndGetsNoCalls() {
-        TestClient far = nodes.client(1);
-        far.subscribe(TOPIC);
-        far.register(PROCEDURE);
+    void dropsEventsAndRejectsCallsForSlowPeer() {
+        TestClient remote = nodes.client(1);
+        remote.subscribe(TOPIC);
+        remote.register(PROCEDURE);
         nodes.get(0).channelBytes(20_000);
         nodes.get(0).burstBytes(0);
         nodes.get(0).channels().forEach(channel -> channel.other().freeze());
@@ -357,25 +361,25 @@ class ClusterTest {
         publisher.call(PROCEDURE, "x".repeat(1000));
         assertThat(publisher.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
 
-        nodes.get(0).channels().forEach(channel -> channel.other().thaw());
-        assertThat(far.received()).hasSizeBetween(15, 25);
+        nodes.get(0).channels().forEach(channel -> channel.other().unfreeze());
+        assertThat(remote.received()).hasSizeBetween(15, 25);
         publisher.call(PROCEDURE);
-        far.next(Message.Invocation.class);
+        remote.next(Message.Invocation.class);
     }
 
     @Test
-    void theRouterTellsOfANewRegistrationOnceAndEverywhere() {
+    void publishesRegistrationMetaEventsOnceClusterWide() {
         var watchers = List.of(nodes.client(0), nodes.client(1), nodes.client(2));
         Map<String, String> names = Map.of("on_create", "created", "on_delete", "deleted");
         for (TestClient watcher : watchers) {
             names.keySet().forEach(name -> watcher.subscribe("wamp.registration." + name));
         }
 
-        TestClient one = nodes.client(0);
+        TestClient first = nodes.client(0);
         TestClient other = nodes.client(1);
-        long registration = one.register(PROCEDURE, ROUNDROBIN);
+        long registration = first.register(PROCEDURE, ROUNDROBIN);
         other.register(PROCEDURE, ROUNDROBIN);
-        one.disconnect();
+        first.disconnect();
         other.disconnect();
 
         for (TestClient watcher : watchers) {
@@ -385,15 +389,15 @@ class ClusterTest {
     }
 
     @Test
-    void nodesThatMeetHaveWhatWasRetainedBefore() {
-        nodes.part();
+    void syncsRetainedEventsOnConnect() {
+        nodes.disconnectAll();
         Dict retain = Dict.of("retain", true);
         nodes.client(0).publish(TOPIC, retain, Payload.of("earlier"));
         nodes.client(0).publish("com.other", retain.with("_retained_ttl", 60L), Payload.of("kept"));
         nodes.settle();
         nodes.client(1).publish(TOPIC, retain, Payload.of("later"));
 
-        nodes.join();
+        nodes.connectAll();
 
         for (int node = 0; node < 3; node++) {
             TestClient subscriber = nodes.client(node);
@@ -407,9 +411,9 @@ class ClusterTest {
         }
     }
 
-    /** Numbers with a fraction take four bytes in JSON, and nine between nodes. */
+    /** Each number takes four bytes in JSON but nine between nodes. */
     @Test
-    void optionsOfAnySizeThatAClientMaySendReachTheOtherNodes() {
+    void forwardsMaximumSizeOptionsToPeers() {
         Dict large = Dict.of("_x", Collections.nCopies(7900, 1.5));
         TestClient subscriber = nodes.client(1);
         subscriber.subscribe(TOPIC);
@@ -424,20 +428,20 @@ class ClusterTest {
         subscriber.yield(invocation.request());
         client.next(Message.Result.class);
 
-        nodes.part();
-        nodes.join();
+        nodes.disconnectAll();
+        nodes.connectAll();
         TestClient later = nodes.client(2);
         later.subscribe(TOPIC, Dict.of("get_retained", true));
         assertThat(later.next(Message.Event.class).details().get("_x")).isEqualTo(large.get("_x"));
     }
 
     @Test
-    void aCallOnItsWayWhileItsProcedureBeginsToGoByKeysIsAnswered() {
+    void completesInFlightCallWhenPolicyBecomesKeyed() {
         TestClient callee = nodes.client(1);
         long registration = callee.register(PROCEDURE, ROUNDROBIN);
         TestClient caller = nodes.client(0);
-        MemoryChannel news = nodes.get(0).channels().get(0);
-        news.freeze();
+        MemoryChannel controlChannel = nodes.get(0).channels().get(0);
+        controlChannel.freeze();
         callee.send(new Message.Unregister(callee.nextRequest(), registration));
         callee.next(Message.Unregistered.class);
         callee.register(PROCEDURE, Dict.of("invoke", "jump_consistent_hash"));
@@ -446,11 +450,11 @@ class ClusterTest {
 
         callee.yield(callee.next(Message.Invocation.class).request(), "here");
         caller.next(Message.Result.class);
-        news.thaw();
+        controlChannel.unfreeze();
     }
 
     @Test
-    void payloadThatOnlyItsReceiverUnderstandsMayBeOnItsWayWhenTheRealmStopsToTakeIt() {
+    void failsInFlightPassthruResultWhenFeatureIsDisabled() {
         Dict roles = TestClient.roles(Set.of(PASSTHRU), Set.of(PASSTHRU));
         TestClient callee = nodes.get(1).connect();
         callee.join(RouterKit.REALM, roles);
@@ -473,8 +477,8 @@ class ClusterTest {
     }
 
     @Test
-    void howeverMuchThereIsNodesTellItInMessagesThatTheOthersTake() {
-        nodes.part();
+    void splitsLargeSnapshotIntoFramesWithinSizeLimit() {
+        nodes.disconnectAll();
         String key = "\u20ac".repeat(250);
         for (int i = 0; i < 50; i++) {
             TestClient client = nodes.client(0);
@@ -488,14 +492,14 @@ class ClusterTest {
             assertThat(client.received(Message.Subscribed.class)).hasSize(500);
         }
 
-        nodes.join();
+        nodes.connectAll();
 
         assertThat(nodes.get(1).realm().broker().subscriptionCount()).isEqualTo(500);
     }
 
-    /** A client may stay for months, while the others come and go. */
+    /** A client can stay connected for months while peers reconnect. */
     @Test
-    void aClientDoesNotHoldOnToNodesThatHaveGone() {
+    void callerDoesNotLeakChannelsOfDisconnectedPeers() {
         nodes.client(1).register(PROCEDURE);
         TestClient caller = nodes.client(0);
         caller.call(PROCEDURE);
@@ -503,28 +507,28 @@ class ClusterTest {
         List<WeakReference<MemoryChannel>> channels =
                 nodes.get(0).channels().stream().map(WeakReference::new).toList();
 
-        nodes.part();
+        nodes.disconnectAll();
 
         assertFreed(channels);
-        assertThat(caller.connection().isGone()).isFalse();
+        assertThat(caller.connection().isClosed()).isFalse();
     }
 
     @Test
-    void aRealmThatHasGoneIsHeldByNoNeighbour() {
+    void peersDoNotLeakRemovedRealm() {
         String both = RouterKit.OPEN_REALM.strip();
         both = both.substring(0, both.length() - 1) + ", {\"uri\": \"realm2\"}]";
         nodes.get(0).realms(both);
         nodes.get(1).realms(both);
-        WeakReference<Realm> realm = knownByAll(REALM2);
+        WeakReference<Realm> realm = realmWithPeerViews(REALM2);
 
         nodes.get(0).realms(RouterKit.OPEN_REALM);
 
         assertFreed(List.of(realm));
     }
 
-    private WeakReference<Realm> knownByAll(Uri name) {
+    private WeakReference<Realm> realmWithPeerViews(Uri name) {
         Realm realm = nodes.get(0).realms().find(name).orElseThrow();
-        assertThat(realm.neighbours().outposts(realm)).hasSize(2);
+        assertThat(realm.peerNodes().remoteRealms(realm)).hasSize(2);
         return new WeakReference<>(realm);
     }
 

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.session.LocalSession;
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.session.WampException;
 import io.patchbay.core.RouterKit;
-import io.patchbay.core.meta.ManagedRealms;
+import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -25,12 +25,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** What an operator is told on one of three nodes, each with a callee and a subscriber. */
+/** Tests management procedures on three nodes, each with one callee and subscriber. */
 class ManagementAcrossNodesTest {
     private static final String PROCEDURE = "com.example.procedure";
     private static final String TOPIC = "com.example.topic";
 
-    private final Nodes nodes = new Nodes(3);
+    private final InMemoryCluster nodes = new InMemoryCluster(3);
     private final List<TestClient> clients = IntStream.range(0, 3).mapToObj(nodes::client).toList();
     private final Object registration =
             clients.stream()
@@ -42,31 +42,31 @@ class ManagementAcrossNodesTest {
     private final LocalSession operator = nodes.get(0).local("operator");
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         nodes.close();
     }
 
-    private CompletableFuture<Payload> ask(String name, Map<String, Object> arguments) {
+    private CompletableFuture<Payload> callAsync(String name, Map<String, Object> arguments) {
         nodes.settle();
         ManagementProcedure procedure =
-                new ManagedRealms(nodes.get(0).realms())
+                new RoutingProcedures(nodes.get(0).realms())
                         .procedures().stream()
-                                .filter(one -> one.name().equals(name))
+                                .filter(item -> item.name().equals(name))
                                 .findFirst()
                                 .orElseThrow();
         var call = new ManagementCall(operator, Uri.of(RouterKit.REALM), arguments, Map.of());
-        return procedure.handler().answer(call).toCompletableFuture();
+        return procedure.handler().handle(call).toCompletableFuture();
     }
 
-    private Payload answer(String name, Map<String, Object> arguments) {
-        CompletableFuture<Payload> answer = ask(name, arguments);
+    private Payload call(String name, Map<String, Object> arguments) {
+        CompletableFuture<Payload> result = callAsync(name, arguments);
         await().atMost(Duration.ofSeconds(60))
                 .until(
                         () -> {
                             nodes.settle();
-                            return answer.isDone();
+                            return result.isDone();
                         });
-        return answer.join();
+        return result.join();
     }
 
     private static Dict dict(Object value) {
@@ -74,58 +74,58 @@ class ManagementAcrossNodesTest {
     }
 
     @Test
-    void theCalleesOfAllNodesAreTold() {
-        List<Map<String, Long>> all =
-                clients.stream().map(one -> Map.of("session_id", one.session())).toList();
+    void listsCalleesOfAllNodes() {
+        List<Map<String, Long>> expected =
+                clients.stream().map(item -> Map.of("session_id", item.session())).toList();
 
         for (Map<String, Object> arguments :
                 List.of(
                         Map.<String, Object>of(),
                         Map.<String, Object>of("procedure", PROCEDURE),
                         Map.of("procedure", registration))) {
-            Payload answer = answer("registration.callee.list", arguments);
-            List<?> told = (List<?>) answer.args().get(0);
-            assertThat(told).hasSize(3);
-            assertThat(Set.copyOf(told)).isEqualTo(Set.copyOf(all));
-            assertThat(answer.kwargs()).isEmpty();
+            Payload result = call("registration.callee.list", arguments);
+            List<?> listed = (List<?>) result.args().get(0);
+            assertThat(listed).hasSize(3);
+            assertThat(Set.copyOf(listed)).isEqualTo(Set.copyOf(expected));
+            assertThat(result.kwargs()).isEmpty();
         }
     }
 
     @Test
-    void aCalleeIsFoundOnWhicheverNodeItIs() {
+    void findsCalleeOnAnyNode() {
         for (TestClient client : clients) {
-            Payload answer = answer("registration.callee.get", Map.of("session", client.session()));
-            assertThat((List<?>) dict(answer.args().get(0)).get("registrations"))
+            Payload result = call("registration.callee.get", Map.of("session", client.session()));
+            assertThat((List<?>) dict(result.args().get(0)).get("registrations"))
                     .singleElement()
-                    .satisfies(one -> assertThat(dict(one).get("uri")).isEqualTo(PROCEDURE));
+                    .satisfies(item -> assertThat(dict(item).get("uri")).isEqualTo(PROCEDURE));
         }
-        assertThatThrownBy(() -> answer("registration.callee.get", Map.of("session", 1L)))
-                .hasCauseInstanceOf(WampFailure.class);
+        assertThatThrownBy(() -> call("registration.callee.get", Map.of("session", 1L)))
+                .hasCauseInstanceOf(WampException.class);
     }
 
     @Test
-    void theSubscribersOfAllNodesAreCounted() {
-        Payload list = answer("subscription.list", Map.of());
-        Payload one = answer("subscription.get", Map.of("subscription", subscription));
-        Payload summary = answer("subscription.summary", Map.of());
+    void countsSubscribersOfAllNodes() {
+        Payload list = call("subscription.list", Map.of());
+        Payload item = call("subscription.get", Map.of("subscription", subscription));
+        Payload summary = call("subscription.summary", Map.of());
 
-        assertThat((List<?>) list.args().get(0)).isEqualTo(one.args());
-        for (Payload answer : List.of(one, summary)) {
-            assertThat(dict(answer.args().get(0)).get("subscribers")).isEqualTo(3L);
-            assertThat(answer.kwargs()).isEmpty();
+        assertThat((List<?>) list.args().get(0)).isEqualTo(item.args());
+        for (Payload result : List.of(item, summary)) {
+            assertThat(dict(result.args().get(0)).get("subscribers")).isEqualTo(3L);
+            assertThat(result.kwargs()).isEmpty();
         }
     }
 
     @Test
-    void nodesThatDoNotAnswerAreNamed() {
+    void reportsNodesThatTimeOut() {
         nodes.get(0).channels().forEach(channel -> channel.other().freeze());
-        CompletableFuture<Payload> answer = ask("subscription.summary", Map.of());
+        CompletableFuture<Payload> result = callAsync("subscription.summary", Map.of());
 
         nodes.get(0).advance(Duration.ofSeconds(3));
 
-        assertThat(answer).isCompleted();
-        assertThat(answer.join().kwargs()).isEqualTo(Map.of("x_unanswered", List.of("n2", "n3")));
-        assertThat(dict(answer.join().args().get(0)).get("subscribers")).isEqualTo(1L);
-        assertThat(nodes.get(0).counters().nodesSilent.sum()).isEqualTo(2);
+        assertThat(result).isCompleted();
+        assertThat(result.join().kwargs()).isEqualTo(Map.of("x_unanswered", List.of("n2", "n3")));
+        assertThat(dict(result.join().args().get(0)).get("subscribers")).isEqualTo(1L);
+        assertThat(nodes.get(0).counters().queryTimeouts.sum()).isEqualTo(2);
     }
 }

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A callee that answers {@code wamp.error.unavailable} leaves the call to the next. */
+/** Tests rerouting after a callee responds with {@code wamp.error.unavailable}. */
 class CallRerouteTest {
     private static final String PROCEDURE = "com.example.procedure";
     private static final String UNAVAILABLE = "wamp.error.unavailable";
@@ -29,7 +29,7 @@ class CallRerouteTest {
     private final List<TestClient> callees = new ArrayList<>();
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
@@ -43,31 +43,31 @@ class CallRerouteTest {
         }
     }
 
-    /** Who has been asked, with what it was asked. */
-    private record Asked(int callee, Message.Invocation invocation) {}
+    /** An invocation and the index of the callee that received it. */
+    private record ReceivedInvocation(int callee, Message.Invocation invocation) {}
 
-    private Asked asked() {
+    private ReceivedInvocation nextInvocation() {
         kit.settle();
         for (int i = 0; i < callees.size(); i++) {
             List<Message.Invocation> invocations =
                     callees.get(i).received(Message.Invocation.class);
             if (!invocations.isEmpty()) {
                 assertThat(invocations).hasSize(1);
-                return new Asked(i, invocations.get(0));
+                return new ReceivedInvocation(i, invocations.get(0));
             }
         }
-        throw new AssertionError("nobody was asked");
+        throw new AssertionError("no callee was invoked");
     }
 
     private int decline() {
-        Asked asked = asked();
-        callees.get(asked.callee).fail(asked.invocation.request(), UNAVAILABLE);
-        return asked.callee;
+        ReceivedInvocation invoked = nextInvocation();
+        callees.get(invoked.callee).fail(invoked.invocation.request(), UNAVAILABLE);
+        return invoked.callee;
     }
 
     @ParameterizedTest
     @CsvSource({"first, 0 1 2", "last, 2 1 0", "roundrobin, 0 1 2"})
-    void theCallGoesToOneAfterAnotherAsThePolicySays(String policy, String expected) {
+    void triesCalleesInPolicyOrder(String policy, String expected) {
         register(policy, 3);
         TestClient caller = kit.join();
         caller.call(PROCEDURE, "what");
@@ -84,7 +84,7 @@ class CallRerouteTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"random", "load", "queue_least_loaded_sample"})
-    void nobodyIsAskedTwice(String policy) {
+    void triesEachCalleeOnlyOnce(String policy) {
         register(policy, 4);
         TestClient caller = kit.join();
         caller.call(PROCEDURE);
@@ -96,40 +96,40 @@ class CallRerouteTest {
     }
 
     @Test
-    void theCallerHearsOnlyOfTheOneWhoAnswers() {
+    void hidesReroutingFromCaller() {
         register("first", 2);
         TestClient caller = kit.join();
         caller.call(PROCEDURE, "what", 1L);
-        int unwilling = decline();
+        int decliner = decline();
 
-        Asked next = asked();
+        ReceivedInvocation next = nextInvocation();
         callees.get(next.callee).yield(next.invocation.request(), "done");
 
-        assertThat(next.callee).isNotEqualTo(unwilling);
+        assertThat(next.callee).isNotEqualTo(decliner);
         assertThat(next.invocation.payload().args()).containsExactly("what", 1L);
         assertThat(caller.next(Message.Result.class).payload().args()).containsExactly("done");
     }
 
     @Test
-    void laterCallsDoNotKeepItFromGoingOn() {
+    void reroutesDeclinedCallDespiteLaterCalls() {
         register("roundrobin", 2);
         TestClient caller = kit.join();
         caller.call(PROCEDURE, "one");
-        Asked one = asked();
+        ReceivedInvocation first = nextInvocation();
         caller.call(PROCEDURE, "two");
-        Asked two = asked();
-        callees.get(two.callee).yield(two.invocation.request());
+        ReceivedInvocation second = nextInvocation();
+        callees.get(second.callee).yield(second.invocation.request());
         caller.next(Message.Result.class);
 
-        callees.get(one.callee).fail(one.invocation.request(), UNAVAILABLE);
+        callees.get(first.callee).fail(first.invocation.request(), UNAVAILABLE);
 
-        Asked next = asked();
-        assertThat(next.callee).isEqualTo(two.callee);
+        ReceivedInvocation next = nextInvocation();
+        assertThat(next.callee).isEqualTo(second.callee);
         assertThat(next.invocation.payload().args()).containsExactly("one");
     }
 
     @Test
-    void whereNobodyElseMayAnswerTheCallFails() {
+    void failsWhenNoOtherCalleeExists() {
         register("single", 1);
         TestClient caller = kit.join();
         caller.call(PROCEDURE);
@@ -141,37 +141,37 @@ class CallRerouteTest {
     }
 
     @Test
-    void aCallThatIsAnsweredInPartGoesNowhereElse() {
+    void doesNotRerouteAfterProgressiveResult() {
         register("first", 2);
         TestClient caller = kit.join();
         caller.call(PROCEDURE, Dict.of("receive_progress", true), Payload.EMPTY);
-        Asked asked = asked();
-        callees.get(asked.callee).yieldPart(asked.invocation.request(), "part");
+        ReceivedInvocation invoked = nextInvocation();
+        callees.get(invoked.callee).yieldProgress(invoked.invocation.request(), "part");
         caller.next(Message.Result.class);
 
-        callees.get(asked.callee).fail(asked.invocation.request(), UNAVAILABLE);
+        callees.get(invoked.callee).fail(invoked.invocation.request(), UNAVAILABLE);
 
         assertThat(caller.next(Message.Error.class).error())
                 .isEqualTo(WampError.NO_AVAILABLE_CALLEE);
     }
 
     @Test
-    void aCancelReachesWhoHasTheCallNow() {
+    void interruptsCurrentCalleeAfterReroute() {
         register("first", 2);
         TestClient caller = kit.join();
         long call = caller.call(PROCEDURE);
         decline();
-        Asked asked = asked();
+        ReceivedInvocation invoked = nextInvocation();
 
         caller.cancel(call, "killnowait");
 
-        assertThat(callees.get(asked.callee).next(Message.Interrupt.class).request())
-                .isEqualTo(asked.invocation.request());
+        assertThat(callees.get(invoked.callee).next(Message.Interrupt.class).request())
+                .isEqualTo(invoked.invocation.request());
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
     }
 
     @Test
-    void theErrorOfACalleeThatHasNotAnnouncedItGoesToTheCaller() {
+    void forwardsErrorIfCalleeLacksFeature() {
         TestClient callee = kit.join();
         callee.register(PROCEDURE, Dict.of("invoke", "first"));
         kit.join().register(PROCEDURE, Dict.of("invoke", "first"));
@@ -186,7 +186,7 @@ class CallRerouteTest {
     }
 
     @Test
-    void aRealmCanBeWithout() {
+    void forwardsErrorIfFeatureIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"grants\"", "\"features_off\": [\"call_reroute\"], \"grants\""));
@@ -200,19 +200,19 @@ class CallRerouteTest {
     }
 
     @Test
-    void theCallGoesOnToWhoHasTakenTheProcedureAndGoesByKeys() {
+    void reroutesToForcedRegistrationWithKeyedPolicy() {
         register("first", 2);
         TestClient caller = kit.join();
         caller.call(PROCEDURE);
         kit.settle();
-        TestClient taker = kit.join(1);
-        taker.register(
+        TestClient replacement = kit.join(1);
+        replacement.register(
                 PROCEDURE,
                 Dict.of("invoke", "jump_consistent_hash").with("force_reregister", true));
 
         decline();
 
-        taker.yield(taker.next(Message.Invocation.class).request(), "here");
+        replacement.yield(replacement.next(Message.Invocation.class).request(), "here");
         assertThat(caller.next(Message.Result.class).payload().args()).containsExactly("here");
     }
 }

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Loop;
-import io.patchbay.api.transport.Peer;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.local.SerialLoop;
 import io.patchbay.testkit.TestClient;
@@ -39,15 +39,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * Many calls among sessions on several threads, with cancels, timeouts and disconnects at random:
- * each gets one answer, and nothing of them is left. Callees that take only so many calls at a time
- * get those of each caller in their order.
+ * A multithreaded soak test with random cancellations, timeouts and disconnects. Verifies that each
+ * call gets exactly one response, nothing leaks, and concurrency-limited callees receive each
+ * caller's calls in order.
  */
 class CallSoakTest {
     private static final int CALLS = Integer.getInteger("patchbay.soak.calls", 100_000);
     private static final int LOOPS = 3;
     private static final int CLIENTS = 12;
-    private static final int MOST_OPEN = 30;
+    private static final int MAX_PENDING = 30;
     private static final String[] POLICIES = {"roundrobin", "load", "first", "random"};
     private static final String LIMITED = "com.example.limited";
     private static final String[] PROCEDURES = {
@@ -74,102 +74,102 @@ class CallSoakTest {
     private final RouterKit kit = new RouterKit(1);
     private final List<SerialLoop> loops =
             IntStream.range(0, LOOPS).mapToObj(i -> new SerialLoop("soak-" + i)).toList();
-    private final Queue<Throwable> faults = new ConcurrentLinkedQueue<>();
+    private final Queue<Throwable> errors = new ConcurrentLinkedQueue<>();
     private final Set<Client> clients = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger made = new AtomicInteger();
-    private final AtomicLong numbers = new AtomicLong();
-    private final AtomicInteger answered = new AtomicInteger();
+    private final AtomicInteger started = new AtomicInteger();
+    private final AtomicLong clientIds = new AtomicLong();
+    private final AtomicInteger completed = new AtomicInteger();
     private final AtomicInteger abandoned = new AtomicInteger();
-    private volatile boolean isOver;
+    private volatile boolean isStopping;
 
     @AfterEach
     void stop() {
         loops.forEach(SerialLoop::stop);
     }
 
-    /** A client at random. All on its loop. */
+    /** A client that performs random actions. Confined to its event loop. */
     private final class Client implements Connection {
         private final SerialLoop loop;
         private final Random random;
         private final MessageCodec codec = new Codecs().of(RouterKit.MSGPACK);
-        private final Peer peer;
+        private final ConnectionHandler handler;
         private final Set<Long> calls = new HashSet<>();
         private final Set<Long> invocations = new HashSet<>();
 
-        /** Those for the procedure whose callees have a limit; they are never declined. */
+        /** Invocations of the concurrency-limited procedure, which are never declined. */
         private final Set<Long> limited = new HashSet<>();
 
-        /** The last of these calls by who made it. */
+        /** The latest request ID per caller of that procedure. */
         private final Map<Object, Long> latest = new HashMap<>();
 
-        private final long number = numbers.incrementAndGet();
+        private final long clientId = clientIds.incrementAndGet();
         private long lastRequest;
         private long lastInvocation;
-        private boolean isGone;
+        private boolean isClosed;
 
         Client(SerialLoop loop, long seed) {
             this.loop = loop;
             this.random = new Random(seed);
-            this.peer = kit.open(this, RouterKit.MSGPACK).orElseThrow();
+            this.handler = kit.open(this, RouterKit.MSGPACK).orElseThrow();
             clients.add(this);
-            tell(new Message.Hello(Uri.of(RouterKit.REALM), ROLES));
+            sendToRouter(new Message.Hello(Uri.of(RouterKit.REALM), ROLES));
             for (String policy : POLICIES) {
                 register("com.example." + policy, Dict.of("invoke", policy));
             }
             register(LIMITED, Dict.of(Map.of("invoke", "random", "concurrency", 2L)));
             register("com.prefix", Dict.of(Map.of("match", "prefix", "invoke", "random")));
-            turn();
+            step();
         }
 
         private void register(String procedure, Dict options) {
-            tell(new Message.Register(++lastRequest, options, Uri.of(procedure)));
+            sendToRouter(new Message.Register(++lastRequest, options, Uri.of(procedure)));
         }
 
-        private void tell(Message message) {
-            if (!isGone) {
+        private void sendToRouter(Message message) {
+            if (!isClosed) {
                 codec.encode(message);
                 byte[] bytes = codec.toBytes();
-                peer.receive(bytes, 0, bytes.length);
+                handler.receive(bytes, 0, bytes.length);
             }
         }
 
-        /** Does one thing, and then, after what came in meanwhile, the next. */
-        private void turn() {
-            if (isGone) {
+        /** Performs one action and schedules the next behind any incoming messages. */
+        private void step() {
+            if (isClosed) {
                 return;
             }
             try {
                 act();
             } catch (RuntimeException | AssertionError e) {
-                faults.add(e);
+                errors.add(e);
             }
-            if (isOver) {
-                loop.schedule(this::turn, Duration.ofMillis(1));
+            if (isStopping) {
+                loop.schedule(this::step, Duration.ofMillis(1));
             } else {
-                loop.execute(this::turn);
+                loop.execute(this::step);
             }
         }
 
         private void act() {
             int kind = random.nextInt(1000);
-            if (isOver || kind < 500) {
-                answerOne();
+            if (isStopping || kind < 500) {
+                respondToOne();
             } else if (kind < 900) {
                 call();
             } else if (kind < 960) {
                 cancelOne();
             } else if (kind < 999) {
-                yieldPart();
+                yieldProgress();
             } else if (random.nextInt(5) == 0) {
                 leave();
             }
         }
 
         private void call() {
-            if (calls.size() >= MOST_OPEN || made.get() >= CALLS) {
+            if (calls.size() >= MAX_PENDING || started.get() >= CALLS) {
                 return;
             }
-            made.incrementAndGet();
+            started.incrementAndGet();
             var options = new HashMap<String, Object>();
             if (random.nextBoolean()) {
                 options.put("timeout", (long) random.nextInt(30));
@@ -184,17 +184,17 @@ class CallSoakTest {
             String procedure = PROCEDURES[random.nextInt(PROCEDURES.length)];
             long request = ++lastRequest;
             calls.add(request);
-            say(request, procedure, Dict.of(options));
+            sendCall(request, procedure, Dict.of(options));
             if (isProgressive) {
-                say(request, procedure, Dict.of("progress", true));
-                say(request, procedure, Dict.EMPTY);
+                sendCall(request, procedure, Dict.of("progress", true));
+                sendCall(request, procedure, Dict.EMPTY);
             }
         }
 
-        private void say(long request, String procedure, Dict options) {
+        private void sendCall(long request, String procedure, Dict options) {
             boolean isLimited = procedure.equals(LIMITED);
-            Payload payload = isLimited ? Payload.of(number, request) : Payload.EMPTY;
-            tell(new Message.Call(request, options, Uri.of(procedure), payload));
+            Payload payload = isLimited ? Payload.of(clientId, request) : Payload.EMPTY;
+            sendToRouter(new Message.Call(request, options, Uri.of(procedure), payload));
         }
 
         private void cancelOne() {
@@ -203,35 +203,35 @@ class CallSoakTest {
                     .findFirst()
                     .ifPresent(
                             call ->
-                                    tell(
+                                    sendToRouter(
                                             new Message.Cancel(
                                                     call,
                                                     Dict.of("mode", MODES[random.nextInt(3)]))));
         }
 
-        private void yieldPart() {
+        private void yieldProgress() {
             invocations.stream()
                     .findAny()
                     .ifPresent(
                             id ->
-                                    tell(
+                                    sendToRouter(
                                             new Message.Yield(
                                                     id,
                                                     Dict.of("progress", true),
                                                     Payload.of("part"))));
         }
 
-        private void answerOne() {
+        private void respondToOne() {
             Long id =
                     invocations.stream()
-                            .skip(isOver ? 0 : random.nextInt(invocations.size() + 1))
+                            .skip(isStopping ? 0 : random.nextInt(invocations.size() + 1))
                             .findFirst()
                             .orElse(null);
             if (id != null) {
                 invocations.remove(id);
                 boolean isLimited = limited.remove(id);
                 String error = isLimited ? "com.error" : ERRORS[random.nextInt(ERRORS.length)];
-                tell(
+                sendToRouter(
                         random.nextInt(4) > 0
                                 ? new Message.Yield(id, Dict.EMPTY, Payload.of("all"))
                                 : new Message.Error(
@@ -245,30 +245,31 @@ class CallSoakTest {
 
         private void leave() {
             end();
-            if (!isOver) {
+            if (!isStopping) {
                 loop.execute(() -> new Client(loop, random.nextLong()));
             }
         }
 
         private void end() {
-            if (!isGone) {
-                isGone = true;
+            if (!isClosed) {
+                isClosed = true;
                 clients.remove(this);
                 abandoned.addAndGet(calls.size());
-                peer.closed();
+                handler.closed();
             }
         }
 
-        private void react(Message message) {
+        private void onMessage(Message message) {
             switch (message) {
                 case Message.Result m -> {
                     if (m.details().bool("progress", false)) {
                         assertThat(calls).contains(m.request());
                     } else {
-                        answered(m.request());
+                        onCompleted(m.request());
                     }
                 }
-                case Message.Error m when m.requestType() == Message.CALL -> answered(m.request());
+                case Message.Error m when m.requestType() == Message.CALL ->
+                        onCompleted(m.request());
                 case Message.Invocation m -> {
                     if (m.request() > lastInvocation) {
                         lastInvocation = m.request();
@@ -296,9 +297,9 @@ class CallSoakTest {
             }
         }
 
-        private void answered(long request) {
-            assertThat(calls.remove(request)).as("the first answer").isTrue();
-            answered.incrementAndGet();
+        private void onCompleted(long request) {
+            assertThat(calls.remove(request)).as("exactly one final response").isTrue();
+            completed.incrementAndGet();
         }
 
         @Override
@@ -309,17 +310,17 @@ class CallSoakTest {
         }
 
         private void receive(byte[] bytes) {
-            if (!isGone) {
+            if (!isClosed) {
                 try {
-                    react(codec.decode(bytes, 0, bytes.length));
+                    onMessage(codec.decode(bytes, 0, bytes.length));
                 } catch (RuntimeException | AssertionError e) {
-                    faults.add(e);
+                    errors.add(e);
                 }
             }
         }
 
         @Override
-        public Loop loop() {
+        public EventLoopExecutor loop() {
             return loop;
         }
 
@@ -348,20 +349,22 @@ class CallSoakTest {
     }
 
     @Test
-    void nothingIsLeftOfManyCallsThatEndInAllWays() {
+    void completesAllCallsWithoutLeaks() {
         loops.forEach(kit::add);
         for (int i = 0; i < CLIENTS; i++) {
             SerialLoop loop = loops.get(i % LOOPS);
             long seed = i;
             loop.execute(() -> new Client(loop, seed));
         }
-        await().atMost(Duration.ofMinutes(5)).until(() -> made.get() >= CALLS);
-        isOver = true;
+        await().atMost(Duration.ofMinutes(5)).until(() -> started.get() >= CALLS);
+        isStopping = true;
 
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(
-                        () -> assertThat(answered.get() + abandoned.get()).isEqualTo(made.get()));
-        assertThat(faults).isEmpty();
+                        () ->
+                                assertThat(completed.get() + abandoned.get())
+                                        .isEqualTo(started.get()));
+        assertThat(errors).isEmpty();
         assertThat(metrics()).containsEntry("patchbay_calls_pending", 0.0);
         assertThat(metrics()).containsEntry("patchbay_call_timeouts_pending", 0.0);
         assertThat(metrics().get("patchbay_calls_timed_out_total")).isPositive();

@@ -26,7 +26,7 @@ class CallTimeoutTest {
     private final RouterKit kit = new RouterKit(2);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
@@ -40,22 +40,22 @@ class CallTimeoutTest {
         return caller.call(PROCEDURE, Dict.of("timeout", timeout), Payload.EMPTY);
     }
 
-    private void passMillis(long millis) {
+    private void advanceMillis(long millis) {
         kit.advance(Duration.ofMillis(millis));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aCallEndsWhenItsTimeIsUpAndItsCalleeIsInterrupted(int loop) {
+    void failsCallAndInterruptsCalleeOnTimeout(int loop) {
         TestClient callee = callee(loop);
         TestClient caller = kit.join();
         long call = call(caller, 500);
         Message.Invocation invocation = callee.next(Message.Invocation.class);
         assertThat(invocation.details()).isEqualTo(Dict.EMPTY);
 
-        passMillis(499);
+        advanceMillis(499);
         assertThat(caller.received()).isEmpty();
-        passMillis(11);
+        advanceMillis(11);
 
         Message.Error error = caller.next(Message.Error.class);
         assertThat(error.request()).isEqualTo(call);
@@ -76,14 +76,14 @@ class CallTimeoutTest {
     }
 
     @Test
-    void aCalleeThatCannotBeInterruptedHearsNothing() {
+    void sendsNoInterruptIfCalleeLacksCanceling() {
         TestClient callee = kit.joinUninterruptible(1);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
         call(caller, 100);
         callee.next(Message.Invocation.class);
 
-        passMillis(110);
+        advanceMillis(110);
         callee.yield(1);
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.TIMEOUT);
@@ -91,7 +91,7 @@ class CallTimeoutTest {
     }
 
     @Test
-    void inARealmWithoutCancelingNobodyIsInterrupted() {
+    void sendsNoInterruptIfCancelingIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"grants\"", "\"features_off\": [\"call_canceling\"], \"grants\""));
@@ -100,14 +100,14 @@ class CallTimeoutTest {
         call(caller, 100);
         callee.next(Message.Invocation.class);
 
-        passMillis(110);
+        advanceMillis(110);
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.TIMEOUT);
         assertThat(callee.received()).isEmpty();
     }
 
     @Test
-    void aCallThatIsAnsweredInTimeHasNoTimer() {
+    void cancelsTimerWhenCallCompletes() {
         TestClient callee = callee(1);
         TestClient caller = kit.join();
         call(caller, 100);
@@ -118,13 +118,13 @@ class CallTimeoutTest {
         caller.next(Message.Result.class);
 
         assertThat(kit.counters().timeoutsPending.sum()).isZero();
-        passMillis(200);
+        advanceMillis(200);
         assertThat(caller.received()).isEmpty();
         assertThat(callee.received()).isEmpty();
     }
 
     @Test
-    void zeroIsNoTimeout() {
+    void treatsZeroAsNoTimeout() {
         TestClient callee = callee(1);
         TestClient caller = kit.join();
         call(caller, 0);
@@ -135,7 +135,7 @@ class CallTimeoutTest {
     }
 
     @Test
-    void withProgressiveResultsTheTimeRunsFromOneToTheNext() {
+    void restartsTimerOnProgressiveResult() {
         TestClient callee = callee(1);
         TestClient caller = kit.join();
         Dict options = Dict.of(Map.of("timeout", 100L, "receive_progress", true));
@@ -143,20 +143,20 @@ class CallTimeoutTest {
         callee.next(Message.Invocation.class);
 
         for (int i = 0; i < 5; i++) {
-            passMillis(90);
-            callee.yieldPart(1, i);
+            advanceMillis(90);
+            callee.yieldProgress(1, i);
             caller.next(Message.Result.class);
         }
-        passMillis(99);
+        advanceMillis(99);
         assertThat(caller.received()).isEmpty();
-        passMillis(11);
+        advanceMillis(11);
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.TIMEOUT);
     }
 
     @ParameterizedTest
     @CsvSource({"-1, milliseconds", "soon, an integer", "true, an integer"})
-    void aBadTimeoutIsRefused(String timeout, String expected) {
+    void rejectsInvalidTimeout(String timeout, String expected) {
         callee(0);
         TestClient caller = kit.join();
         Object bad = timeout.equals("-1") ? -1L : timeout.equals("true") ? true : timeout;
@@ -169,20 +169,20 @@ class CallTimeoutTest {
     }
 
     @Test
-    void theLongestTimeoutIsNoFault() {
+    void acceptsLargestTimeoutValue() {
         TestClient callee = callee(1);
         TestClient caller = kit.join();
         call(caller, 1L << 53);
         callee.next(Message.Invocation.class);
 
-        passMillis(1000);
+        advanceMillis(1000);
         callee.yield(1);
 
         caller.next(Message.Result.class);
     }
 
     @Test
-    void aCalleeThatWantsToWatchGetsTheTimeout() {
+    void forwardsTimeoutToCalleeOnRequest() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE, FORWARD);
         TestClient caller = kit.join();
@@ -190,7 +190,7 @@ class CallTimeoutTest {
 
         assertThat(callee.next(Message.Invocation.class).details())
                 .isEqualTo(Dict.of("timeout", 100L));
-        passMillis(1000);
+        advanceMillis(1000);
         assertThat(caller.received()).isEmpty();
         callee.fail(1, "wamp.error.timeout");
 
@@ -198,7 +198,7 @@ class CallTimeoutTest {
     }
 
     @Test
-    void whoDidNotAnnounceThatItCanIsWatchedByTheRouter() {
+    void enforcesTimeoutIfCalleeLacksFeature() {
         TestClient callee = kit.connect(1, RouterKit.MSGPACK);
         callee.join(RouterKit.REALM, TestClient.roles(Set.of(), Set.of("call_canceling")));
         callee.register(PROCEDURE, FORWARD);
@@ -206,42 +206,42 @@ class CallTimeoutTest {
         call(caller, 100);
 
         assertThat(callee.next(Message.Invocation.class).details()).isEqualTo(Dict.EMPTY);
-        passMillis(110);
+        advanceMillis(110);
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.TIMEOUT);
     }
 
     @ParameterizedTest
     @CsvSource({"-1, 300", "0, 1000", "200, 200", "5000, 1000"})
-    void theOperatorSaysWhatIsUsualAndWhatIsTheLongest(long asked, long inForce) {
+    void appliesDefaultAndMaximumTimeouts(long requested, long effective) {
         kit.limits(DealerTest.timeouts(kit.limits(), 300, 1000));
         TestClient callee = callee(1);
         TestClient caller = kit.join();
-        Dict options = asked < 0 ? Dict.EMPTY : Dict.of("timeout", asked);
+        Dict options = requested < 0 ? Dict.EMPTY : Dict.of("timeout", requested);
         caller.call(PROCEDURE, options, Payload.EMPTY);
         callee.next(Message.Invocation.class);
 
-        passMillis(inForce - 1);
+        advanceMillis(effective - 1);
         assertThat(caller.received()).isEmpty();
-        passMillis(11);
+        advanceMillis(11);
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.TIMEOUT);
     }
 
     @Test
-    void aCallThatIsPassedOnKeepsItsTime() {
-        TestClient one = kit.join();
-        TestClient other = kit.join(1);
-        one.register(PROCEDURE, Dict.of("invoke", "first"));
-        other.register(PROCEDURE, Dict.of("invoke", "first"));
+    void preservesTimeoutAfterReroute() {
+        TestClient first = kit.join();
+        TestClient second = kit.join(1);
+        first.register(PROCEDURE, Dict.of("invoke", "first"));
+        second.register(PROCEDURE, Dict.of("invoke", "first"));
         TestClient caller = kit.join(1);
-        one.connection().disconnect();
+        first.connection().disconnect();
         call(caller, 100);
         while (kit.loop(1).step()) {}
         kit.settle();
-        other.next(Message.Invocation.class);
+        second.next(Message.Invocation.class);
 
-        passMillis(110);
+        advanceMillis(110);
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.TIMEOUT);
         assertThat(kit.counters().timeoutsPending.sum()).isZero();
@@ -249,7 +249,7 @@ class CallTimeoutTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void whoLeavesLeavesNoTimer(int leaving) {
+    void cancelsTimerWhenEitherSideDisconnects(int leaving) {
         TestClient callee = callee(1);
         TestClient caller = kit.join();
         call(caller, 1000);
@@ -261,7 +261,7 @@ class CallTimeoutTest {
     }
 
     @Test
-    void theOperatorsBoundHoldsForACalleeThatWantsToWatchAsWell() {
+    void enforcesMaximumEvenWithForwardedTimeout() {
         kit.limits(DealerTest.timeouts(kit.limits(), 0, 500));
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE, FORWARD);
@@ -270,9 +270,9 @@ class CallTimeoutTest {
         assertThat(callee.next(Message.Invocation.class).details())
                 .isEqualTo(Dict.of("timeout", 500L));
 
-        passMillis(1400);
+        advanceMillis(1400);
         assertThat(caller.received()).isEmpty();
-        passMillis(200);
+        advanceMillis(200);
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.TIMEOUT);
     }

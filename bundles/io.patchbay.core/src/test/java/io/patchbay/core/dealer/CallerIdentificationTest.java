@@ -28,7 +28,7 @@ class CallerIdentificationTest {
     private final RouterKit kit = new RouterKit(2);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
@@ -46,18 +46,18 @@ class CallerIdentificationTest {
         "always, false, false, true",
         "never, false, true, false"
     })
-    void theCalleeLearnsWhoCallsIfTheRealmAllowsOrDemandsIt(
-            String rule, boolean callerAsks, boolean calleeAsks, boolean isTold) {
+    void disclosesCallerAccordingToRealmRule(
+            String rule, boolean callerRequests, boolean calleeRequests, boolean isDisclosed) {
         disclosure(rule);
         TestClient callee = kit.join(1);
-        callee.register(PROCEDURE, Dict.of("disclose_caller", calleeAsks));
+        callee.register(PROCEDURE, Dict.of("disclose_caller", calleeRequests));
         TestClient caller = kit.connect();
         Message.Welcome welcome = caller.join(RouterKit.REALM);
 
-        Dict options = callerAsks ? Dict.of("disclose_me", true) : Dict.EMPTY;
+        Dict options = callerRequests ? Dict.of("disclose_me", true) : Dict.EMPTY;
         caller.call(PROCEDURE, options, Payload.EMPTY);
 
-        Dict who =
+        Dict callerDetails =
                 Dict.of(
                         Map.of(
                                 "caller",
@@ -67,11 +67,11 @@ class CallerIdentificationTest {
                                 "caller_authrole",
                                 "anonymous"));
         assertThat(callee.next(Message.Invocation.class).details())
-                .isEqualTo(isTold ? who : Dict.EMPTY);
+                .isEqualTo(isDisclosed ? callerDetails : Dict.EMPTY);
     }
 
     @Test
-    void whereCallersAreNeverDisclosedAskingForItIsRefused() {
+    void rejectsDiscloseMeWhenRealmForbidsIt() {
         disclosure("never");
         TestClient callee = kit.join();
         callee.register(PROCEDURE);
@@ -84,8 +84,8 @@ class CallerIdentificationTest {
     }
 
     @Test
-    void aCallerWhoMayNotDiscloseItselfIsRefused() {
-        without("wamp.disclose_caller");
+    void rejectsDiscloseMeWithoutPermission() {
+        removePermission("wamp.disclose_caller");
         TestClient callee = kit.join();
         callee.register(PROCEDURE);
 
@@ -104,8 +104,8 @@ class CallerIdentificationTest {
         "disclose_caller, wamp.disclose_caller",
         "_disclose_session_info, wamp.disclose_session_info"
     })
-    void aCalleeWhoMayNotLearnWhoCallsCannotAskForIt(String option, String permission) {
-        without(permission);
+    void rejectsCalleeDisclosureOptionsWithoutPermission(String option, String permission) {
+        removePermission(permission);
         TestClient callee = kit.join();
 
         Dict options = Dict.of(option, true);
@@ -117,13 +117,13 @@ class CallerIdentificationTest {
         callee.register(PROCEDURE, Dict.of(option, false));
     }
 
-    private void without(String permission) {
+    private void removePermission(String permission) {
         kit.realms(RouterKit.OPEN_REALM.replace(permission, "com.example.nothing"));
     }
 
     @ParameterizedTest
     @CsvSource({"on_request, true", "never, false"})
-    void aCalleeMayAskForAllAboutTheSessionOfItsCallers(String rule, boolean isTold) {
+    void disclosesSessionInfoUnlessRealmForbidsIt(String rule, boolean isDisclosed) {
         disclosure(rule);
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE, Dict.of("_disclose_session_info", true));
@@ -132,8 +132,8 @@ class CallerIdentificationTest {
         caller.call(PROCEDURE);
 
         Dict details = callee.next(Message.Invocation.class).details();
-        assertThat(details.has("_session_info")).isEqualTo(isTold);
-        if (isTold) {
+        assertThat(details.has("_session_info")).isEqualTo(isDisclosed);
+        if (isDisclosed) {
             Dict info = details.dict("_session_info");
             assertThat(info.string("authid")).isEqualTo("joe");
             assertThat(info.get("session")).isEqualTo(caller.session());
@@ -141,7 +141,7 @@ class CallerIdentificationTest {
     }
 
     @Test
-    void nobodyButTheRouterTellsAboutTheSessionOfACaller() {
+    void stripsSpoofedSessionInfo() {
         disclosure("never");
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE, Dict.of("_disclose_session_info", true));
@@ -154,16 +154,16 @@ class CallerIdentificationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"on_request", "always", "never"})
-    void theRouterItselfLearnsWhoCallsWhateverTheRealmSays(String rule) {
+    void disclosesCallerToTrustedCalleeRegardlessOfRule(String rule) {
         disclosure(rule);
         LocalSession router = kit.local(Identity.TRUSTED);
         Dict options = Dict.of(Map.of("match", "prefix", "disclose_caller", true));
-        var told = new ArrayList<Dict>();
+        var received = new ArrayList<Dict>();
         router.register(
                 Uri.of("bondy."),
                 options,
                 (details, payload) -> {
-                    told.add(details);
+                    received.add(details);
                     return CompletableFuture.completedStage(payload);
                 });
         kit.settle();
@@ -172,12 +172,12 @@ class CallerIdentificationTest {
         caller.call("bondy.procedure", Dict.of("x_caller", 1L), Payload.EMPTY);
         caller.next(Message.Result.class);
 
-        assertThat(told.get(0).get("caller")).isEqualTo(caller.session());
-        assertThat(told.get(0).get("procedure")).isEqualTo("bondy.procedure");
+        assertThat(received.get(0).get("caller")).isEqualTo(caller.session());
+        assertThat(received.get(0).get("procedure")).isEqualTo("bondy.procedure");
     }
 
     @Test
-    void anOptionThatIsNoBooleanIsRefused() {
+    void rejectsNonBooleanOptions() {
         TestClient callee = kit.join();
         callee.register(PROCEDURE);
 
@@ -190,7 +190,7 @@ class CallerIdentificationTest {
     }
 
     @Test
-    void attributesOfTheCallerGoToTheCalleeAndBackAndOthersDoNot() {
+    void forwardsOnlyCustomAttributesInBothDirections() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE);
         TestClient caller = kit.join(0, RouterKit.JSON);
@@ -209,7 +209,7 @@ class CallerIdentificationTest {
         "loose, com.example.Error, true",
         "strict, com.Error, false"
     })
-    void anErrorOfTheCalleeThatIsNoUriIsToldAsSuch(String rule, String error, boolean isValid) {
+    void replacesInvalidErrorUriFromCallee(String rule, String error, boolean isValid) {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"grants\"", "\"uri_rule\": \"" + rule + "\", \"grants\""));
@@ -221,8 +221,8 @@ class CallerIdentificationTest {
 
         callee.fail(1, error, "why");
 
-        Message.Error told = caller.next(Message.Error.class);
-        assertThat(told.error()).hasToString(isValid ? error : "wamp.error.invalid_uri");
-        assertThat(told.payload().args().toString()).contains(isValid ? "why" : error);
+        Message.Error received = caller.next(Message.Error.class);
+        assertThat(received.error()).hasToString(isValid ? error : "wamp.error.invalid_uri");
+        assertThat(received.payload().args().toString()).contains(isValid ? "why" : error);
     }
 }

@@ -22,14 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Callees that take only so many calls at a time. */
+/** Tests callees registered with the {@code concurrency} option. */
 class ConcurrencyLimitTest {
     private static final String PROCEDURE = "com.example.procedure";
 
     private final RouterKit kit = new RouterKit(2);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
@@ -43,7 +43,7 @@ class ConcurrencyLimitTest {
         return callee;
     }
 
-    private static List<Object> asked(TestClient callee) {
+    private static List<Object> invokedArgs(TestClient callee) {
         return callee.received(Message.Invocation.class).stream()
                 .map(invocation -> invocation.payload().args().get(0))
                 .toList();
@@ -56,87 +56,87 @@ class ConcurrencyLimitTest {
     }
 
     @Test
-    void callsBeyondTheLimitWaitAndComeInTheirOrder() {
+    void queuesExcessCallsInOrder() {
         TestClient callee = callee("single", 2);
         TestClient caller = kit.join();
 
         call(caller, "a", "b", "c", "d", "e");
-        assertThat(asked(callee)).containsExactly("a", "b");
+        assertThat(invokedArgs(callee)).containsExactly("a", "b");
 
         callee.yield(2, "done");
-        assertThat(asked(callee)).containsExactly("c");
+        assertThat(invokedArgs(callee)).containsExactly("c");
         callee.fail(1, "com.example.error");
-        assertThat(asked(callee)).containsExactly("d");
+        assertThat(invokedArgs(callee)).containsExactly("d");
         callee.yield(3);
         callee.yield(4);
-        assertThat(asked(callee)).containsExactly("e");
+        assertThat(invokedArgs(callee)).containsExactly("e");
         callee.yield(5);
 
         assertThat(caller.received()).hasSize(5);
     }
 
     @Test
-    void callsOfSeveralCallersTakeTurnsAsTheyCame() {
+    void servesCallersInArrivalOrder() {
         TestClient callee = callee("single", 1);
-        TestClient one = kit.join();
-        TestClient other = kit.join(1);
-        call(one, "first");
+        TestClient first = kit.join();
+        TestClient second = kit.join(1);
+        call(first, "first");
         kit.settle();
-        call(other, "second");
+        call(second, "second");
         kit.settle();
-        call(one, "third");
-        var order = new ArrayList<>(asked(callee));
+        call(first, "third");
+        var order = new ArrayList<>(invokedArgs(callee));
         for (int i = 1; i <= 3; i++) {
             callee.yield(i);
-            order.addAll(asked(callee));
+            order.addAll(invokedArgs(callee));
         }
 
         assertThat(order).containsExactly("first", "second", "third");
     }
 
     @Test
-    void theNextCalleeStandsInForOneThatIsBusy() {
-        TestClient one = callee("first", 1);
-        TestClient other = callee("first", 1);
+    void failsOverFromBusyCallee() {
+        TestClient first = callee("first", 1);
+        TestClient second = callee("first", 1);
 
         call(kit.join(), "a", "b");
 
-        assertThat(asked(one)).containsExactly("a");
-        assertThat(asked(other)).containsExactly("b");
+        assertThat(invokedArgs(first)).containsExactly("a");
+        assertThat(invokedArgs(second)).containsExactly("b");
     }
 
     @Test
-    void whoeverHasRoomFirstTakesTheCallThatWaits() {
-        TestClient one = callee("roundrobin", 1);
-        kit.connect(); // so that both callees are on the same node, if there are several
-        TestClient other = callee("roundrobin", 1);
+    void dispatchesQueuedCallToFirstFreeCallee() {
+        TestClient first = callee("roundrobin", 1);
+        kit.connect(); // in a cluster, puts both callees on the same node
+        TestClient second = callee("roundrobin", 1);
         call(kit.join(), "a", "b", "c");
-        assertThat(asked(one)).containsExactly("a");
-        assertThat(asked(other)).containsExactly("b");
+        assertThat(invokedArgs(first)).containsExactly("a");
+        assertThat(invokedArgs(second)).containsExactly("b");
 
-        other.yield(1);
+        second.yield(1);
 
-        assertThat(asked(other)).containsExactly("c");
+        assertThat(invokedArgs(second)).containsExactly("c");
     }
 
     @Test
-    void whoComesTakesTheCallsThatWait() {
+    void dispatchesQueuedCallsToNewCallee() {
         callee("roundrobin", 1);
         call(kit.join(), "a", "b", "c");
         kit.settle();
 
-        TestClient coming = kit.join();
-        coming.send(
+        TestClient newCallee = kit.join();
+        newCallee.send(
                 new Message.Register(
-                        coming.nextRequest(), options("roundrobin", 1L), Uri.of(PROCEDURE)));
+                        newCallee.nextRequest(), options("roundrobin", 1L), Uri.of(PROCEDURE)));
 
-        coming.next(Message.Registered.class);
-        assertThat(asked(coming)).containsExactly("b");
+        newCallee.next(Message.Registered.class);
+        assertThat(invokedArgs(newCallee)).containsExactly("b");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"skip", "kill", "killnowait"})
-    void aCallCanBeCanceledWhileItWaits(String mode) {
+    void cancelsQueuedCall(String mode) {
         TestClient callee = callee("single", 1);
         TestClient caller = kit.join();
         call(caller, "a", "b", "c");
@@ -145,13 +145,13 @@ class ConcurrencyLimitTest {
         caller.cancel(2, mode);
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
-        assertThat(asked(callee)).containsExactly("a");
+        assertThat(invokedArgs(callee)).containsExactly("a");
         callee.yield(1);
         kit.settle();
     }
 
     @Test
-    void theTimeOfACallRunsWhileItWaits() {
+    void timesOutQueuedCall() {
         TestClient callee = callee("single", 1);
         TestClient caller = kit.join();
         call(caller, "a");
@@ -162,11 +162,11 @@ class ConcurrencyLimitTest {
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.TIMEOUT);
         callee.yield(1);
-        assertThat(asked(callee)).containsExactly("a");
+        assertThat(invokedArgs(callee)).containsExactly("a");
     }
 
     @Test
-    void whatACallerThatLeavesHasWaitedForIsNotCalled() {
+    void discardsQueuedCallsOfDisconnectedCaller() {
         TestClient callee = callee("single", 1);
         TestClient staying = kit.join();
         TestClient leaving = kit.join();
@@ -178,28 +178,28 @@ class ConcurrencyLimitTest {
         kit.settle();
         leaving.disconnect();
 
-        assertThat(asked(callee)).containsExactly("a");
+        assertThat(invokedArgs(callee)).containsExactly("a");
         callee.yield(1);
 
-        assertThat(asked(callee)).containsExactly("c");
+        assertThat(invokedArgs(callee)).containsExactly("c");
     }
 
     @Test
-    void callsThatWaitForACalleeThatLeavesGoToTheOthersOrFail() {
-        TestClient one = callee("first", 1);
-        kit.connect(); // as above
-        TestClient other = callee("first", 1);
+    void reroutesOrFailsQueuedCallsWhenCalleeLeaves() {
+        TestClient first = callee("first", 1);
+        kit.connect(); // in a cluster, puts both callees on the same node
+        TestClient second = callee("first", 1);
         TestClient caller = kit.join();
         call(caller, "a", "b", "c", "d");
-        assertThat(asked(one)).containsExactly("a");
-        assertThat(asked(other)).containsExactly("b");
+        assertThat(invokedArgs(first)).containsExactly("a");
+        assertThat(invokedArgs(second)).containsExactly("b");
 
-        one.disconnect();
+        first.disconnect();
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELLED);
-        other.yield(1);
+        second.yield(1);
         caller.next(Message.Result.class);
-        assertThat(asked(other)).containsExactly("c");
-        other.disconnect();
+        assertThat(invokedArgs(second)).containsExactly("c");
+        second.disconnect();
 
         assertThat(caller.received(Message.Error.class))
                 .extracting(Message.Error::error)
@@ -207,28 +207,28 @@ class ConcurrencyLimitTest {
     }
 
     @Test
-    void asManyMayWaitAsACalleeMayHaveUnanswered() {
+    void boundsQueueByPendingCallLimit() {
         kit.limits(DealerTest.limits(kit.limits(), 4 << 20, 3));
         callee("single", 1);
-        TestClient one = kit.join();
-        TestClient other = kit.join();
-        call(one, "a", "b", "c");
+        TestClient first = kit.join();
+        TestClient second = kit.join();
+        call(first, "a", "b", "c");
         kit.settle();
-        call(other, "d");
+        call(second, "d");
         kit.settle();
 
-        call(other, "e");
+        call(second, "e");
 
-        assertThat(other.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
+        assertThat(second.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
     }
 
     @ParameterizedTest
     @CsvSource({"skip, false", "killnowait, true"})
-    void aCalleeIsBusyUntilItAnswersOrIsInterrupted(String mode, boolean isFree) {
+    void holdsPermitUntilResponseOrInterrupt(String mode, boolean isFree) {
         TestClient callee = callee("single", 1);
         TestClient caller = kit.join();
         call(caller, "a", "b");
-        assertThat(asked(callee)).containsExactly("a");
+        assertThat(invokedArgs(callee)).containsExactly("a");
 
         caller.cancel(1, mode);
         caller.next(Message.Error.class);
@@ -239,29 +239,29 @@ class ConcurrencyLimitTest {
             callee.yield(1);
         }
 
-        assertThat(asked(callee)).containsExactly("b");
+        assertThat(invokedArgs(callee)).containsExactly("b");
     }
 
     @Test
-    void aCallWithAKeyWaitsForTheCalleeToWhichItLeads() {
+    void queuesKeyedCallForItsCallee() {
         List<TestClient> callees =
                 List.of(callee("jump_consistent_hash", 1), callee("jump_consistent_hash", 1));
         TestClient caller = kit.join();
         caller.call(PROCEDURE, Dict.of("rkey", "alice"), Payload.of("a"));
         caller.call(PROCEDURE, Dict.of("rkey", "alice"), Payload.of("b"));
         kit.settle();
-        List<Object> one = asked(callees.get(0));
-        List<Object> other = asked(callees.get(1));
-        assertThat(one.size() + other.size()).isOne();
-        TestClient chosen = callees.get(one.isEmpty() ? 1 : 0);
+        List<Object> first = invokedArgs(callees.get(0));
+        List<Object> second = invokedArgs(callees.get(1));
+        assertThat(first.size() + second.size()).isOne();
+        TestClient chosen = callees.get(first.isEmpty() ? 1 : 0);
 
         chosen.yield(1);
 
-        assertThat(asked(chosen)).containsExactly("b");
+        assertThat(invokedArgs(chosen)).containsExactly("b");
     }
 
     @Test
-    void aCallInPartsDoesNotWait() {
+    void rejectsProgressiveCallInsteadOfQueueing() {
         callee("single", 1);
         TestClient caller = kit.join();
         call(caller, "a");
@@ -272,28 +272,28 @@ class ConcurrencyLimitTest {
     }
 
     @Test
-    void aCallThatACalleeDeclinesWaitsForTheNext() {
+    void queuesDeclinedCallForNextCallee() {
         Dict features = TestClient.roles(Set.of(), Set.of("call_reroute"));
-        TestClient one = kit.connect();
-        one.join(RouterKit.REALM, features);
-        one.register(PROCEDURE, options("roundrobin", 1L));
-        kit.connect(); // as above
-        TestClient other = callee("roundrobin", 1);
+        TestClient first = kit.connect();
+        first.join(RouterKit.REALM, features);
+        first.register(PROCEDURE, options("roundrobin", 1L));
+        kit.connect(); // in a cluster, puts both callees on the same node
+        TestClient second = callee("roundrobin", 1);
         TestClient caller = kit.join();
         call(caller, "a", "b");
-        assertThat(asked(one)).containsExactly("a");
-        assertThat(asked(other)).containsExactly("b");
+        assertThat(invokedArgs(first)).containsExactly("a");
+        assertThat(invokedArgs(second)).containsExactly("b");
 
-        one.fail(1, "wamp.error.unavailable");
-        assertThat(one.received()).isEmpty();
-        other.yield(1);
+        first.fail(1, "wamp.error.unavailable");
+        assertThat(first.received()).isEmpty();
+        second.yield(1);
 
-        assertThat(asked(other)).containsExactly("a");
+        assertThat(invokedArgs(second)).containsExactly("a");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "-1", "many"})
-    void aLimitThatIsNoneIsRefused(String value) {
+    void rejectsInvalidConcurrency(String value) {
         TestClient callee = kit.join();
         Object limit = value.equals("many") ? value : Long.valueOf(value);
 
@@ -305,49 +305,50 @@ class ConcurrencyLimitTest {
     }
 
     @Test
-    void aCallThatAllWhoAreLeftHaveDeclinedWaitsForNobody() {
+    void failsQueuedCallDeclinedByAllRemainingCallees() {
         Dict roles = TestClient.roles(Set.of(), Set.of("call_reroute"));
-        TestClient one = kit.connect(1, RouterKit.MSGPACK);
-        one.join(RouterKit.REALM, roles);
-        one.register(PROCEDURE, options("first", 1L));
-        TestClient other = kit.connect(1, RouterKit.MSGPACK);
-        other.join(RouterKit.REALM, roles);
-        other.register(PROCEDURE, options("first", 1L));
+        TestClient first = kit.connect(1, RouterKit.MSGPACK);
+        first.join(RouterKit.REALM, roles);
+        first.register(PROCEDURE, options("first", 1L));
+        TestClient second = kit.connect(1, RouterKit.MSGPACK);
+        second.join(RouterKit.REALM, roles);
+        second.register(PROCEDURE, options("first", 1L));
         TestClient caller = kit.join();
         call(caller, "a");
         kit.settle();
         call(kit.join(), "b");
         kit.settle();
 
-        one.fail(one.next(Message.Invocation.class).request(), "wamp.error.unavailable");
+        first.fail(first.next(Message.Invocation.class).request(), "wamp.error.unavailable");
         kit.settle();
-        other.disconnect();
+        second.disconnect();
 
         caller.next(Message.Error.class);
     }
 
     @Test
-    void aCallThatNobodyWhoIsLeftCanTakeWaitsForNobody() {
+    void failsQueuedCallUnsupportedByRemainingCallees() {
         Dict roles =
                 TestClient.roles(Set.of("payload_passthru_mode"), Set.of("payload_passthru_mode"));
-        TestClient able = kit.connect(1, RouterKit.MSGPACK);
-        able.join(RouterKit.REALM, roles);
-        able.register(PROCEDURE, options("first", 1L));
+        TestClient passthruCallee = kit.connect(1, RouterKit.MSGPACK);
+        passthruCallee.join(RouterKit.REALM, roles);
+        passthruCallee.register(PROCEDURE, options("first", 1L));
         TestClient plain = callee("first", 1);
         TestClient caller = kit.connect();
         caller.join(RouterKit.REALM, roles);
         call(caller, "a", "b");
         kit.settle();
-        long secret = caller.call(PROCEDURE, Dict.of("ppt_scheme", "x_mine"), Payload.of("?"));
+        long passthruCall =
+                caller.call(PROCEDURE, Dict.of("ppt_scheme", "x_mine"), Payload.of("?"));
         kit.settle();
 
-        able.disconnect();
+        passthruCallee.disconnect();
         plain.yield(plain.next(Message.Invocation.class).request());
 
         assertThat(caller.received())
                 .anyMatch(
                         message ->
                                 message instanceof Message.Error error
-                                        && error.request() == secret);
+                                        && error.request() == passthruCall);
     }
 }

@@ -23,18 +23,18 @@ import java.util.Map;
 
 class DealerTest {
     private static final String PROCEDURE = "com.example.procedure";
-    private static final Payload MUCH =
+    private static final Payload NESTED_PAYLOAD =
             Payload.of(List.of("ä", 1L, List.of(2L)), Map.of("key", Map.of("deep", true)));
 
     private final RouterKit kit = new RouterKit(2);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
     @Test
-    void aProcedureHasOneCallee() {
+    void rejectsDuplicateRegistration() {
         TestClient alice = kit.join();
         alice.register(PROCEDURE);
         TestClient bob = kit.join(1);
@@ -47,7 +47,7 @@ class DealerTest {
     }
 
     @Test
-    void aProcedureThatWasUnregisteredIsFreeForAnother() {
+    void allowsRegisterAfterUnregister() {
         TestClient alice = kit.join();
         long registration = alice.register(PROCEDURE);
 
@@ -59,7 +59,7 @@ class DealerTest {
     }
 
     @Test
-    void onlyWhoHoldsARegistrationMayEndIt() {
+    void rejectsUnregisterFromNonCallee() {
         long registration = kit.join().register(PROCEDURE);
         TestClient bob = kit.join();
 
@@ -72,7 +72,7 @@ class DealerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "com..example", "has space", "sharp#", "wamp.session.count"})
-    void aUriThatMayNotBeRegisteredIsRefused(String uri) {
+    void rejectsRegisterOfInvalidOrReservedUri(String uri) {
         TestClient alice = kit.join();
 
         alice.send(new Message.Register(1, Dict.EMPTY, Uri.of(uri)));
@@ -82,23 +82,24 @@ class DealerTest {
 
     @ParameterizedTest
     @CsvSource({"0,0", "0,1", "1,0"})
-    void aCallGoesToTheCalleeAndItsResultBack(int callerLoop, int calleeLoop) {
+    void routesCallAndResult(int callerLoop, int calleeLoop) {
         TestClient callee = kit.join(calleeLoop);
         long registration = callee.register(PROCEDURE);
         TestClient caller = kit.join(callerLoop, RouterKit.JSON);
 
-        long request = caller.call(PROCEDURE, MUCH);
+        long request = caller.call(PROCEDURE, NESTED_PAYLOAD);
         Message.Invocation invocation = callee.next(Message.Invocation.class);
-        callee.send(new Message.Yield(invocation.request(), Dict.EMPTY, MUCH));
+        callee.send(new Message.Yield(invocation.request(), Dict.EMPTY, NESTED_PAYLOAD));
         Message.Result result = caller.next(Message.Result.class);
 
-        assertThat(invocation).isEqualTo(new Message.Invocation(1, registration, Dict.EMPTY, MUCH));
-        assertThat(result).isEqualTo(new Message.Result(request, Dict.EMPTY, MUCH));
+        assertThat(invocation)
+                .isEqualTo(new Message.Invocation(1, registration, Dict.EMPTY, NESTED_PAYLOAD));
+        assertThat(result).isEqualTo(new Message.Result(request, Dict.EMPTY, NESTED_PAYLOAD));
     }
 
     @ParameterizedTest
     @CsvSource({"0,0", "0,1", "1,0"})
-    void anErrorOfTheCalleeGoesToTheCaller(int callerLoop, int calleeLoop) {
+    void forwardsCalleeErrorToCaller(int callerLoop, int calleeLoop) {
         TestClient callee = kit.join(calleeLoop);
         callee.register(PROCEDURE);
         TestClient caller = kit.join(callerLoop, RouterKit.JSON);
@@ -107,14 +108,16 @@ class DealerTest {
         long invocation = callee.next(Message.Invocation.class).request();
         Uri error = Uri.of("com.example.error.full");
         Dict details = Dict.of("more", 1L);
-        callee.send(new Message.Error(Message.INVOCATION, invocation, details, error, MUCH));
+        callee.send(
+                new Message.Error(Message.INVOCATION, invocation, details, error, NESTED_PAYLOAD));
 
         assertThat(caller.next(Message.Error.class))
-                .isEqualTo(new Message.Error(Message.CALL, request, details, error, MUCH));
+                .isEqualTo(
+                        new Message.Error(Message.CALL, request, details, error, NESTED_PAYLOAD));
     }
 
     @Test
-    void aSessionMayCallItself() {
+    void allowsSessionToCallItself() {
         TestClient alice = kit.join();
         alice.register(PROCEDURE);
 
@@ -125,7 +128,7 @@ class DealerTest {
     }
 
     @Test
-    void whoCallsItselfAndLeavesLeavesNothingBehind() {
+    void cleansUpSelfCallOnDisconnect() {
         TestClient alice = kit.join();
         alice.register(PROCEDURE);
         alice.call(PROCEDURE, "me");
@@ -136,7 +139,7 @@ class DealerTest {
     }
 
     @Test
-    void aProcedureThatNobodyRegisteredCannotBeCalled() {
+    void rejectsCallToUnknownProcedure() {
         TestClient caller = kit.join();
 
         caller.call(PROCEDURE);
@@ -147,7 +150,7 @@ class DealerTest {
     }
 
     @Test
-    void aUriThatIsNoneCannotBeCalled() {
+    void rejectsCallToInvalidUri() {
         TestClient caller = kit.join();
 
         caller.call("com..example");
@@ -157,24 +160,24 @@ class DealerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void invocationsAreNumberedFromOneByCallee(int loop) {
-        TestClient one = kit.join(loop);
-        TestClient other = kit.join(loop);
-        one.register(PROCEDURE);
-        other.register("com.example.other");
+    void numbersInvocationsSequentiallyPerCallee(int loop) {
+        TestClient first = kit.join(loop);
+        TestClient second = kit.join(loop);
+        first.register(PROCEDURE);
+        second.register("com.example.other");
         TestClient caller = kit.join();
 
         for (long i = 1; i <= 3; i++) {
             caller.call(PROCEDURE);
             caller.call("com.example.other");
-            assertThat(one.next(Message.Invocation.class).request()).isEqualTo(i);
-            assertThat(other.next(Message.Invocation.class).request()).isEqualTo(i);
+            assertThat(first.next(Message.Invocation.class).request()).isEqualTo(i);
+            assertThat(second.next(Message.Invocation.class).request()).isEqualTo(i);
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void callsOfACalleeThatLeavesEnd(int loop) {
+    void failsPendingCallsWhenCalleeLeaves(int loop) {
         TestClient callee = kit.join(loop);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
@@ -193,7 +196,7 @@ class DealerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aCalleeIsInterruptedWhenItsCallerLeaves(int loop) {
+    void interruptsCalleeWhenCallerLeaves(int loop) {
         TestClient callee = kit.join(loop);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
@@ -203,12 +206,12 @@ class DealerTest {
         caller.disconnect();
 
         assertThat(callee.next(Message.Interrupt.class))
-                .isEqualTo(new Message.Interrupt(invocation, interrupted("killnowait")));
+                .isEqualTo(new Message.Interrupt(invocation, interruptOptions("killnowait")));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aCalleeThatCannotBeInterruptedHearsNothingWhenItsCallerLeaves(int loop) {
+    void sendsNoInterruptOnCallerDisconnectIfCalleeLacksCanceling(int loop) {
         TestClient callee = kit.joinUninterruptible(loop);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
@@ -219,12 +222,12 @@ class DealerTest {
         callee.yield(invocation);
 
         assertThat(callee.received()).isEmpty();
-        assertThat(callee.connection().isGone()).isFalse();
+        assertThat(callee.connection().isClosed()).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void skipAnswersTheCallerAndLeavesTheCalleeAlone(int loop) {
+    void skipModeFailsCallWithoutInterrupt(int loop) {
         TestClient callee = kit.join(loop);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
@@ -241,7 +244,7 @@ class DealerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void killNoWaitAnswersTheCallerAndInterruptsTheCallee(int loop) {
+    void killNoWaitModeFailsCallAndInterruptsCallee(int loop) {
         TestClient callee = kit.join(loop);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
@@ -252,7 +255,7 @@ class DealerTest {
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
         assertThat(callee.next(Message.Interrupt.class))
-                .isEqualTo(new Message.Interrupt(invocation, interrupted("killnowait")));
+                .isEqualTo(new Message.Interrupt(invocation, interruptOptions("killnowait")));
         callee.fail(invocation, "wamp.error.canceled");
         assertThat(callee.received()).isEmpty();
         assertThat(caller.received()).isEmpty();
@@ -260,7 +263,7 @@ class DealerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void killInterruptsTheCalleeWhoseAnswerTheCallerGets(int loop) {
+    void killModeInterruptsCalleeAndForwardsItsResponse(int loop) {
         TestClient callee = kit.join(loop);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
@@ -269,7 +272,7 @@ class DealerTest {
 
         caller.cancel(call, "kill");
         assertThat(callee.next(Message.Interrupt.class))
-                .isEqualTo(new Message.Interrupt(invocation, interrupted("kill")));
+                .isEqualTo(new Message.Interrupt(invocation, interruptOptions("kill")));
         assertThat(caller.received()).isEmpty();
 
         callee.fail(invocation, "wamp.error.canceled", "half done");
@@ -278,9 +281,9 @@ class DealerTest {
         assertThat(error.payload().args()).containsExactly("half done");
     }
 
-    /** Its answer and the INTERRUPT may have crossed. */
+    /** The YIELD and the INTERRUPT may have crossed. */
     @Test
-    void aCalleeMayAnswerAnInterruptOfWhatItHasAnswered() {
+    void toleratesErrorAfterYieldForInterruptedInvocation() {
         TestClient callee = kit.join();
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
@@ -296,7 +299,7 @@ class DealerTest {
     }
 
     @Test
-    void aCallThatIsBeingKilledMayStillBeAbandoned() {
+    void allowsKillNoWaitAfterKill() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
@@ -314,7 +317,7 @@ class DealerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"skip", "kill", "killnowait"})
-    void cancellingIsSkippingForACalleeWithoutTheFeature(String mode) {
+    void fallsBackToSkipIfCalleeLacksCanceling(String mode) {
         TestClient callee = kit.joinUninterruptible(1);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
@@ -330,17 +333,17 @@ class DealerTest {
     }
 
     @Test
-    void whatIsNotPendingCannotBeCancelledAndThatIsNoFault() {
+    void ignoresCancelOfUnknownCall() {
         TestClient caller = kit.join();
 
         caller.cancel(4711, "kill");
 
         assertThat(caller.received()).isEmpty();
-        assertThat(caller.connection().isGone()).isFalse();
+        assertThat(caller.connection().isClosed()).isFalse();
     }
 
     @Test
-    void cancellingNeedsTheRightToIt() {
+    void ignoresCancelWithoutPermission() {
         kit.realms(RouterKit.OPEN_REALM.replace("\"wamp.cancel\",", ""));
         TestClient callee = kit.join();
         callee.register(PROCEDURE);
@@ -350,15 +353,15 @@ class DealerTest {
 
         caller.cancel(call, "killnowait");
 
-        assertThat(caller.received()).isEmpty(); // clients do not understand an ERROR to CANCEL
+        assertThat(caller.received()).isEmpty(); // clients cannot handle an ERROR for CANCEL
         assertThat(callee.received()).isEmpty();
         callee.yield(invocation);
         assertThat(caller.next(Message.Result.class).request()).isEqualTo(call);
     }
 
     @Test
-    void aCallLargerThanItsCalleeTakesIsRefused() {
-        TestClient callee = kit.joinTaking(1024);
+    void failsCallExceedingCalleeSizeLimit() {
+        TestClient callee = kit.joinWithMaxMessageSize(1024);
         callee.register(PROCEDURE);
         TestClient caller = kit.join(1);
 
@@ -371,10 +374,10 @@ class DealerTest {
     }
 
     @Test
-    void aResultLargerThanItsCallerTakesIsAnError() {
+    void failsResponseExceedingCallerSizeLimit() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE);
-        TestClient caller = kit.joinTaking(1024);
+        TestClient caller = kit.joinWithMaxMessageSize(1024);
 
         caller.call(PROCEDURE);
         callee.yield(callee.next(Message.Invocation.class).request(), "x".repeat(2000));
@@ -389,10 +392,10 @@ class DealerTest {
     }
 
     @Test
-    void aCallerMayHaveSoManyCallsOpen() {
+    void enforcesPendingCallLimit() {
         kit.limits(limits(4 << 20, 3));
-        TestClient one = kit.join();
-        one.register(PROCEDURE);
+        TestClient first = kit.join();
+        first.register(PROCEDURE);
         TestClient caller = kit.join();
         for (int i = 0; i < 3; i++) {
             caller.call(PROCEDURE);
@@ -401,33 +404,33 @@ class DealerTest {
         caller.call(PROCEDURE);
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
 
-        one.yield(one.next(Message.Invocation.class).request());
+        first.yield(first.next(Message.Invocation.class).request());
         caller.next(Message.Result.class);
         caller.call(PROCEDURE);
         assertThat(caller.received()).isEmpty();
     }
 
     @Test
-    void aCalleeMayHaveSoManyInvocationsOpen() {
+    void enforcesPendingInvocationLimit() {
         kit.limits(limits(4 << 20, 3));
         TestClient callee = kit.join();
         callee.register(PROCEDURE);
-        TestClient one = kit.join();
-        TestClient other = kit.join(1);
-        one.call(PROCEDURE);
-        one.call(PROCEDURE);
-        other.call(PROCEDURE);
+        TestClient first = kit.join();
+        TestClient second = kit.join(1);
+        first.call(PROCEDURE);
+        first.call(PROCEDURE);
+        second.call(PROCEDURE);
         kit.settle();
 
-        other.call(PROCEDURE);
+        second.call(PROCEDURE);
 
-        assertThat(other.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
-        assertThat(kit.counters().callsOverflowed.sum()).isOne();
+        assertThat(second.next(Message.Error.class).error()).isEqualTo(WampError.UNAVAILABLE);
+        assertThat(kit.counters().invocationsRejected.sum()).isOne();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aCalleeThatDoesNotReadRefusesCallsAtOnce(int loop) {
+    void rejectsCallsToSlowCallee(int loop) {
         kit.burstBytes(0);
         kit.limits(limits(20_000, 1000));
         TestClient callee = kit.join(loop);
@@ -443,16 +446,16 @@ class DealerTest {
         kit.advance(Duration.ofMillis(251));
 
         assertThat(caller.connection().isReading()).isTrue();
-        List<Message.Error> refused = caller.received(Message.Error.class);
-        assertThat(refused).isNotEmpty();
-        assertThat(refused).extracting(Message.Error::error).containsOnly(WampError.UNAVAILABLE);
+        List<Message.Error> rejected = caller.received(Message.Error.class);
+        assertThat(rejected).isNotEmpty();
+        assertThat(rejected).extracting(Message.Error::error).containsOnly(WampError.UNAVAILABLE);
         kit.advance(Duration.ofSeconds(11));
-        assertThat(callee.connection().isGone()).isTrue();
-        assertThat(caller.received(Message.Error.class)).hasSize(30 - refused.size());
+        assertThat(callee.connection().isClosed()).isTrue();
+        assertThat(caller.received(Message.Error.class)).hasSize(30 - rejected.size());
     }
 
     @Test
-    void aRouterThatIsAboutToStopTakesNoCalls() {
+    void rejectsNewCallsWhileDraining() {
         TestClient callee = kit.join();
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
@@ -467,7 +470,7 @@ class DealerTest {
         caller.next(Message.Result.class);
     }
 
-    private static Dict interrupted(String mode) {
+    private static Dict interruptOptions(String mode) {
         return Dict.of(Map.of("mode", mode, "reason", "wamp.error.canceled"));
     }
 
@@ -475,68 +478,68 @@ class DealerTest {
         return limits(kit.limits(), outboundBytes, pendingCalls);
     }
 
-    static Limits limits(Limits usual, int outboundBytes, int pendingCalls) {
+    static Limits limits(Limits base, int outboundBytes, int pendingCalls) {
         return new Limits(
-                usual.hello(),
-                usual.goodbye(),
+                base.helloTimeout(),
+                base.goodbyeTimeout(),
                 outboundBytes,
-                usual.slow(),
+                base.slowConsumerTimeout(),
                 pendingCalls,
-                usual.callTimeoutMillis(),
-                usual.longestCallMillis(),
-                usual.subscriptions(),
-                usual.registrations(),
-                usual.sessions(),
+                base.callTimeoutMillis(),
+                base.maxCallTimeoutMillis(),
+                base.maxSubscriptions(),
+                base.maxRegistrations(),
+                base.maxConnections(),
                 true);
     }
 
-    static Limits registrations(Limits usual, int registrations) {
+    static Limits registrations(Limits base, int registrations) {
         return new Limits(
-                usual.hello(),
-                usual.goodbye(),
-                usual.outboundBytes(),
-                usual.slow(),
-                usual.pendingCalls(),
-                usual.callTimeoutMillis(),
-                usual.longestCallMillis(),
-                usual.subscriptions(),
+                base.helloTimeout(),
+                base.goodbyeTimeout(),
+                base.outboundBytes(),
+                base.slowConsumerTimeout(),
+                base.maxPendingCalls(),
+                base.callTimeoutMillis(),
+                base.maxCallTimeoutMillis(),
+                base.maxSubscriptions(),
                 registrations,
-                usual.sessions(),
+                base.maxConnections(),
                 true);
     }
 
-    static Limits anyIds(Limits usual) {
+    static Limits looseIds(Limits base) {
         return new Limits(
-                usual.hello(),
-                usual.goodbye(),
-                usual.outboundBytes(),
-                usual.slow(),
-                usual.pendingCalls(),
-                usual.callTimeoutMillis(),
-                usual.longestCallMillis(),
-                usual.subscriptions(),
-                usual.registrations(),
-                usual.sessions(),
+                base.helloTimeout(),
+                base.goodbyeTimeout(),
+                base.outboundBytes(),
+                base.slowConsumerTimeout(),
+                base.maxPendingCalls(),
+                base.callTimeoutMillis(),
+                base.maxCallTimeoutMillis(),
+                base.maxSubscriptions(),
+                base.maxRegistrations(),
+                base.maxConnections(),
                 false);
     }
 
-    static Limits timeouts(Limits usual, int callTimeoutMillis, int longestCallMillis) {
+    static Limits timeouts(Limits base, int callTimeoutMillis, int maxCallTimeoutMillis) {
         return new Limits(
-                usual.hello(),
-                usual.goodbye(),
-                usual.outboundBytes(),
-                usual.slow(),
-                usual.pendingCalls(),
+                base.helloTimeout(),
+                base.goodbyeTimeout(),
+                base.outboundBytes(),
+                base.slowConsumerTimeout(),
+                base.maxPendingCalls(),
                 callTimeoutMillis,
-                longestCallMillis,
-                usual.subscriptions(),
-                usual.registrations(),
-                usual.sessions(),
+                maxCallTimeoutMillis,
+                base.maxSubscriptions(),
+                base.maxRegistrations(),
+                base.maxConnections(),
                 true);
     }
 
     @Test
-    void whoeverHadManyProceduresGivesThemUpALittleAtATime() {
+    void releasesManyRegistrationsIncrementally() {
         TestClient callee = kit.join();
         for (int i = 0; i < 3000; i++) {
             callee.register("com.example.procedure" + i);

@@ -2,6 +2,6 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.core.AcrossNodes;
 
-/** Who takes a procedure and who had it are on different nodes. */
+/** The new and the replaced callees are on different nodes. */
 @AcrossNodes
 class ForcedRegistrationAcrossNodesTest extends ForcedRegistrationTest {}

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.Map;
 import java.util.Set;
 
-/** REGISTER with {@code force_reregister}. */
+/** Tests REGISTER with {@code force_reregister}. */
 class ForcedRegistrationTest {
     private static final String PROCEDURE = "com.example.procedure";
     private static final Dict FORCED = Dict.of("force_reregister", true);
@@ -25,23 +25,23 @@ class ForcedRegistrationTest {
     private final RouterKit kit = new RouterKit(2);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
-    /** A callee that understands that it loses a registration. */
+    /** Joins a callee that supports registration revocation. */
     private TestClient callee() {
         TestClient callee = kit.connect();
         callee.join(RouterKit.REALM, TestClient.roles(Set.of(), Set.of("registration_revocation")));
         return callee;
     }
 
-    private Message.Error refusal(TestClient client, Dict options) {
+    private Message.Error registerExpectingError(TestClient client, Dict options) {
         client.send(new Message.Register(client.nextRequest(), options, Uri.of(PROCEDURE)));
         return client.next(Message.Error.class);
     }
 
-    private void assertAnswers(TestClient callee) {
+    private void assertReceivesCalls(TestClient callee) {
         TestClient caller = kit.join(1);
         caller.call(PROCEDURE);
         callee.yield(callee.next(Message.Invocation.class).request(), "here");
@@ -49,115 +49,119 @@ class ForcedRegistrationTest {
     }
 
     @Test
-    void takesTheProcedureFromWhoHasIt() {
-        TestClient before = callee();
-        long registration = before.register(PROCEDURE);
-        TestClient after = callee();
+    void replacesExistingCallee() {
+        TestClient original = callee();
+        long registration = original.register(PROCEDURE);
+        TestClient replacement = callee();
 
-        after.register(PROCEDURE, FORCED);
+        replacement.register(PROCEDURE, FORCED);
 
-        Message.Unregistered told = before.next(Message.Unregistered.class);
-        assertThat(told.request()).isZero();
-        assertThat(told.details().asMap())
+        Message.Unregistered revocation = original.next(Message.Unregistered.class);
+        assertThat(revocation.request()).isZero();
+        assertThat(revocation.details().asMap())
                 .containsEntry("registration", registration)
                 .containsEntry("reason", "wamp.error.procedure_already_exists");
-        assertAnswers(after);
+        assertReceivesCalls(replacement);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"roundrobin", "last"})
-    void takesItFromAllWhoShareItInAnotherWay(String policy) {
-        TestClient one = callee();
-        TestClient other = callee();
-        one.register(PROCEDURE, Dict.of("invoke", policy));
-        other.register(PROCEDURE, Dict.of("invoke", policy));
-        TestClient after = callee();
+    void replacesAllCalleesWithDifferentPolicy(String policy) {
+        TestClient first = callee();
+        TestClient second = callee();
+        first.register(PROCEDURE, Dict.of("invoke", policy));
+        second.register(PROCEDURE, Dict.of("invoke", policy));
+        TestClient replacement = callee();
 
-        after.register(PROCEDURE, FORCED);
+        replacement.register(PROCEDURE, FORCED);
 
-        one.next(Message.Unregistered.class);
-        other.next(Message.Unregistered.class);
-        assertAnswers(after);
-        assertAnswers(after);
+        first.next(Message.Unregistered.class);
+        second.next(Message.Unregistered.class);
+        assertReceivesCalls(replacement);
+        assertReceivesCalls(replacement);
     }
 
     @Test
-    void joinsThoseWhoShareItInTheSameWay() {
-        TestClient before = callee();
-        before.register(PROCEDURE, Dict.of("invoke", "first"));
+    void joinsSharedRegistrationWithSamePolicy() {
+        TestClient original = callee();
+        original.register(PROCEDURE, Dict.of("invoke", "first"));
 
         callee().register(PROCEDURE, FORCED.with("invoke", "first"));
 
-        assertAnswers(before);
+        assertReceivesCalls(original);
     }
 
     @Test
-    void canBeAnsweredInKind() {
-        TestClient one = callee();
-        TestClient other = callee();
-        one.register(PROCEDURE);
-        other.register(PROCEDURE, FORCED);
-        one.next(Message.Unregistered.class);
+    void allowsReplacedCalleeToForceAgain() {
+        TestClient first = callee();
+        TestClient second = callee();
+        first.register(PROCEDURE);
+        second.register(PROCEDURE, FORCED);
+        first.next(Message.Unregistered.class);
 
-        one.register(PROCEDURE, FORCED);
+        first.register(PROCEDURE, FORCED);
 
-        other.next(Message.Unregistered.class);
-        assertAnswers(one);
+        second.next(Message.Unregistered.class);
+        assertReceivesCalls(first);
     }
 
     @Test
-    void whoHasLostItTakesNothingAlongWhenLeaving() {
-        TestClient before = kit.join();
-        before.register(PROCEDURE);
-        TestClient after = callee();
-        after.register(PROCEDURE, FORCED);
+    void survivesDisconnectOfReplacedCallee() {
+        TestClient original = kit.join();
+        original.register(PROCEDURE);
+        TestClient replacement = callee();
+        replacement.register(PROCEDURE, FORCED);
 
-        before.disconnect();
+        original.disconnect();
 
-        assertThat(before.received()).isEmpty();
-        assertAnswers(after);
+        assertThat(original.received()).isEmpty();
+        assertReceivesCalls(replacement);
     }
 
     @Test
-    void whoHasLostItTakesNothingAlongWhenLeavingAtTheSameMoment() {
-        TestClient before = kit.join(1);
-        TestClient after = callee();
-        before.register(PROCEDURE);
-        after.send(new Message.Register(after.nextRequest(), FORCED, Uri.of(PROCEDURE)));
-        before.connection().disconnect();
+    void survivesConcurrentDisconnectOfReplacedCallee() {
+        TestClient original = kit.join(1);
+        TestClient replacement = callee();
+        original.register(PROCEDURE);
+        replacement.send(
+                new Message.Register(replacement.nextRequest(), FORCED, Uri.of(PROCEDURE)));
+        original.connection().disconnect();
         while (kit.loop(0).step()) {}
         kit.settle();
 
-        after.next(Message.Registered.class);
+        replacement.next(Message.Registered.class);
 
-        assertAnswers(after);
+        assertReceivesCalls(replacement);
     }
 
     @Test
-    void nobodyTakesItFromItself() {
+    void rejectsReplacingOwnRegistration() {
         TestClient callee = callee();
         callee.register(PROCEDURE);
 
-        assertThat(refusal(callee, FORCED).error()).isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
-        assertAnswers(callee);
+        assertThat(registerExpectingError(callee, FORCED).error())
+                .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
+        assertReceivesCalls(callee);
     }
 
     @Test
-    void needsARightOfItsOwn() {
+    void requiresForceReregisterPermission() {
         kit.realms(RouterKit.OPEN_REALM.replace("\"wamp.force_reregister\", ", ""));
-        TestClient before = callee();
-        before.register(PROCEDURE);
+        TestClient original = callee();
+        original.register(PROCEDURE);
 
-        Message.Error error = refusal(callee(), FORCED);
+        Message.Error error = registerExpectingError(callee(), FORCED);
 
         assertThat(error.error()).isEqualTo(WampError.OPTION_NOT_ALLOWED);
         assertThat(error.payload().args().toString()).contains("wamp.force_reregister");
-        assertAnswers(before);
+        assertReceivesCalls(original);
     }
 
     @Test
-    void anythingButABooleanIsRefused() {
-        assertThat(refusal(callee(), Dict.of(Map.of("force_reregister", "yes"))).error())
+    void rejectsNonBooleanOption() {
+        assertThat(
+                        registerExpectingError(callee(), Dict.of(Map.of("force_reregister", "yes")))
+                                .error())
                 .isEqualTo(WampError.INVALID_ARGUMENT);
     }
 }

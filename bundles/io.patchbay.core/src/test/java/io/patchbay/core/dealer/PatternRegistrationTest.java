@@ -21,7 +21,7 @@ class PatternRegistrationTest {
     private final RouterKit kit = new RouterKit(2);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
@@ -34,7 +34,7 @@ class PatternRegistrationTest {
         "a1.b2.c55.d4.e5, 4",
         "a1.b2.c88.d4.e5.f6.g7, 6"
     })
-    void aCallGoesToTheBestMatch(String uri, int best) {
+    void routesToBestMatch(String uri, int best) {
         TestClient callee = kit.join();
         long[] registrations = {
             callee.register("a1.b2.c3.d4.e55", Dict.of("match", "exact")),
@@ -58,7 +58,7 @@ class PatternRegistrationTest {
     }
 
     @Test
-    void ofTwoWildcardsTheOneWithMoreBeforeItsFirstIsBetter() {
+    void prefersWildcardPatternWithLongerLiteralPrefix() {
         TestClient callee = kit.join();
         callee.register("a1.b2..d4.e5", Dict.of("match", "wildcard"));
         long better = callee.register("a1.b2.c33..e5", Dict.of("match", "wildcard"));
@@ -69,7 +69,7 @@ class PatternRegistrationTest {
     }
 
     @Test
-    void aPrefixIsOneOfTheText() {
+    void matchesPrefixRegardlessOfComponentBoundary() {
         TestClient callee = kit.join();
         callee.register("com.myapp.myobject1", Dict.of("match", "prefix"));
 
@@ -81,7 +81,7 @@ class PatternRegistrationTest {
     }
 
     @Test
-    void whatMatchesNothingIsNoProcedure() {
+    void rejectsCallWithoutMatch() {
         TestClient callee = kit.join();
         callee.register("a1.b2.c3", Dict.of("match", "prefix"));
         callee.register("a1.b2..d4", Dict.of("match", "wildcard"));
@@ -92,25 +92,25 @@ class PatternRegistrationTest {
     }
 
     @Test
-    void patternsAreSharedAsProceduresAre() {
+    void supportsSharedPatternRegistrations() {
         Dict options = Dict.of(Map.of("match", "prefix", "invoke", "roundrobin"));
-        TestClient one = kit.join();
-        TestClient other = kit.join(1);
+        TestClient first = kit.join();
+        TestClient second = kit.join(1);
 
-        assertThat(one.register("com.example", options))
-                .isEqualTo(other.register("com.example", options));
+        assertThat(first.register("com.example", options))
+                .isEqualTo(second.register("com.example", options));
         TestClient caller = kit.join();
         caller.call("com.example.one");
         caller.call("com.example.two");
 
-        assertThat(one.next(Message.Invocation.class).details())
+        assertThat(first.next(Message.Invocation.class).details())
                 .isEqualTo(Dict.of("procedure", "com.example.one"));
-        assertThat(other.next(Message.Invocation.class).details())
+        assertThat(second.next(Message.Invocation.class).details())
                 .isEqualTo(Dict.of("procedure", "com.example.two"));
     }
 
     @Test
-    void theSameTextUnderAnotherPolicyIsAnotherRegistration() {
+    void createsSeparateRegistrationPerMatchPolicy() {
         TestClient callee = kit.join();
         long exact = callee.register("com.example");
         long prefix = callee.register("com.example", Dict.of("match", "prefix"));
@@ -136,7 +136,7 @@ class PatternRegistrationTest {
         "wildcard, com.bondy..add, wamp.error.invalid_uri",
         "regex, com.example, wamp.error.invalid_argument"
     })
-    void whatIsNoPatternIsRefused(String match, String uri, String error) {
+    void rejectsInvalidOrReservedPattern(String match, String uri, String error) {
         TestClient callee = kit.join();
 
         callee.send(new Message.Register(1, Dict.of("match", match), Uri.of(uri)));
@@ -146,7 +146,7 @@ class PatternRegistrationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"wamp.application.none", "bondy.none", "com.leapsight.bondy.none"})
-    void aPatternOfAnApplicationDoesNotTakeWhatIsReserved(String reserved) {
+    void doesNotMatchReservedUrisWithApplicationPatterns(String reserved) {
         TestClient callee = kit.join();
         callee.register("", Dict.of("match", "prefix"));
         callee.register("..none", Dict.of("match", "wildcard"));
@@ -158,7 +158,7 @@ class PatternRegistrationTest {
     }
 
     @Test
-    void aSessionMayHoldSoManyRegistrations() {
+    void enforcesRegistrationLimitPerSession() {
         kit.limits(DealerTest.registrations(kit.limits(), 2));
         TestClient callee = kit.join();
         callee.register("com.example.one");
@@ -173,7 +173,7 @@ class PatternRegistrationTest {
     }
 
     @Test
-    void aPatternMayBeRegisteredIfAllIsGrantedThatItMatches() {
+    void requiresGrantCoveringEntirePattern() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"uri\": \"\", \"match\": \"prefix\"",

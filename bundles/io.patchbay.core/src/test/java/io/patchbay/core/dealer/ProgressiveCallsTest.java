@@ -28,15 +28,15 @@ class ProgressiveCallsTest {
     private final RouterKit kit = new RouterKit(2);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
-    private static long begin(TestClient caller, Object... args) {
+    private static long startCall(TestClient caller, Object... args) {
         return caller.call(PROCEDURE, PROGRESS, Payload.of(args));
     }
 
-    private static void proceed(TestClient caller, long call, Dict options, Object... args) {
+    private static void sendChunk(TestClient caller, long call, Dict options, Object... args) {
         caller.send(new Message.Call(call, options, Uri.of(PROCEDURE), Payload.of(args)));
     }
 
@@ -48,14 +48,14 @@ class ProgressiveCallsTest {
 
     @ParameterizedTest
     @CsvSource({"0,0", "0,1", "1,0"})
-    void partsOfACallAreInvocationsWithOneId(int callerLoop, int calleeLoop) {
+    void deliversChunksWithSameInvocationId(int callerLoop, int calleeLoop) {
         TestClient callee = kit.join(calleeLoop);
         long registration = callee.register(PROCEDURE);
         TestClient caller = kit.join(callerLoop, RouterKit.JSON);
 
-        long call = begin(caller, "one");
-        proceed(caller, call, PROGRESS, "two");
-        proceed(caller, call, Dict.EMPTY, "three");
+        long call = startCall(caller, "one");
+        sendChunk(caller, call, PROGRESS, "two");
+        sendChunk(caller, call, Dict.EMPTY, "three");
         assertThat(callee.received())
                 .containsExactly(
                         new Message.Invocation(1, registration, PROGRESS, Payload.of("one")),
@@ -68,34 +68,34 @@ class ProgressiveCallsTest {
     }
 
     @Test
-    void resultsMayComeInPartsMeanwhile() {
+    void interleavesProgressiveResultsWithChunks() {
         TestClient callee = callee(1);
         TestClient caller = kit.join();
         Dict both = Dict.of(Map.of("progress", true, "receive_progress", true));
         long call = caller.call(PROCEDURE, both, Payload.of("one"));
         assertThat(callee.next(Message.Invocation.class).details()).isEqualTo(both);
 
-        callee.yieldPart(1, "ONE");
+        callee.yieldProgress(1, "ONE");
         assertThat(caller.next(Message.Result.class).payload().args()).containsExactly("ONE");
-        proceed(caller, call, PROGRESS, "two");
+        sendChunk(caller, call, PROGRESS, "two");
         assertThat(callee.next(Message.Invocation.class).details()).isEqualTo(both);
-        callee.yieldPart(1, "TWO");
+        callee.yieldProgress(1, "TWO");
         assertThat(caller.next(Message.Result.class).payload().args()).containsExactly("TWO");
-        proceed(caller, call, Dict.EMPTY);
+        sendChunk(caller, call, Dict.EMPTY);
         callee.yield(1);
 
         assertThat(caller.next(Message.Result.class).details()).isEqualTo(Dict.EMPTY);
     }
 
     @Test
-    void optionsOfTheFirstPartHoldForAll() {
+    void appliesOptionsOfFirstChunkToAll() {
         TestClient callee = callee(1);
         TestClient caller = kit.join();
         Dict first = Dict.of(Map.of("progress", true, "_mine", 1L));
         long call = caller.call(PROCEDURE, first, Payload.EMPTY);
 
-        proceed(caller, call, Dict.of(Map.of("progress", true, "_other", 2L)));
-        proceed(caller, call, Dict.of("timeout", "never"));
+        sendChunk(caller, call, Dict.of(Map.of("progress", true, "_other", 2L)));
+        sendChunk(caller, call, Dict.of("timeout", "never"));
 
         assertThat(callee.received(Message.Invocation.class))
                 .extracting(Message.Invocation::details)
@@ -103,88 +103,88 @@ class ProgressiveCallsTest {
     }
 
     @Test
-    void allPartsGoToTheSameCallee() {
-        TestClient one = kit.join();
-        TestClient other = kit.join(1);
-        one.register(PROCEDURE, Dict.of("invoke", "roundrobin"));
-        other.register(PROCEDURE, Dict.of("invoke", "roundrobin"));
+    void routesAllChunksToSameCallee() {
+        TestClient firstCallee = kit.join();
+        TestClient secondCallee = kit.join(1);
+        firstCallee.register(PROCEDURE, Dict.of("invoke", "roundrobin"));
+        secondCallee.register(PROCEDURE, Dict.of("invoke", "roundrobin"));
         TestClient caller = kit.join();
 
-        long call = begin(caller);
-        long another = begin(caller);
-        proceed(caller, call, PROGRESS);
-        proceed(caller, another, Dict.EMPTY);
-        proceed(caller, call, Dict.EMPTY);
+        long call = startCall(caller);
+        long secondCall = startCall(caller);
+        sendChunk(caller, call, PROGRESS);
+        sendChunk(caller, secondCall, Dict.EMPTY);
+        sendChunk(caller, call, Dict.EMPTY);
 
-        assertThat(one.received(Message.Invocation.class)).hasSize(3);
-        assertThat(other.received(Message.Invocation.class)).hasSize(2);
+        assertThat(firstCallee.received(Message.Invocation.class)).hasSize(3);
+        assertThat(secondCallee.received(Message.Invocation.class)).hasSize(2);
     }
 
     @Test
-    void aCallThatIsPassedOnDoesNotComeAfterALaterPartOfAnEarlierOne() {
-        TestClient one = kit.join();
-        TestClient other = kit.join();
+    void doesNotRerouteCallBehindLaterChunk() {
+        TestClient firstCallee = kit.join();
+        TestClient secondCallee = kit.join();
         TestClient caller = kit.join(1);
-        other.register("com.example.other");
-        one.register(PROCEDURE, Dict.of("invoke", "first"));
-        other.register(PROCEDURE, Dict.of("invoke", "first"));
+        secondCallee.register("com.example.other");
+        firstCallee.register(PROCEDURE, Dict.of("invoke", "first"));
+        secondCallee.register(PROCEDURE, Dict.of("invoke", "first"));
         long call = caller.call("com.example.other", PROGRESS, Payload.of("one"));
-        other.next(Message.Invocation.class);
-        one.connection().disconnect();
-        long overtaken = caller.call(PROCEDURE, "two");
+        secondCallee.next(Message.Invocation.class);
+        firstCallee.connection().disconnect();
+        long reroutedCall = caller.call(PROCEDURE, "two");
         caller.send(
                 new Message.Call(
                         call, Dict.EMPTY, Uri.of("com.example.other"), Payload.of("three")));
         while (kit.loop(1).step()) {}
         kit.settle();
 
-        assertThat(other.received(Message.Invocation.class))
+        assertThat(secondCallee.received(Message.Invocation.class))
                 .extracting(invocation -> invocation.payload().args().get(0))
                 .containsExactly("three");
-        assertThat(caller.next(Message.Error.class).request()).isEqualTo(overtaken);
+        assertThat(caller.next(Message.Error.class).request()).isEqualTo(reroutedCall);
     }
 
     @Test
-    void cancelingMayBeAnnouncedAsThatSectionSpellsIt() {
+    void acceptsAlternativeCallCancellingSpelling() {
         Set<String> features = Set.of("progressive_call_invocations", "call_cancelling");
         TestClient callee = kit.connect();
         callee.join(RouterKit.REALM, TestClient.roles(Set.of(), features));
         callee.register(PROCEDURE);
         TestClient caller = kit.join(1);
 
-        begin(caller);
+        startCall(caller);
 
         assertThat(callee.next(Message.Invocation.class).details()).isEqualTo(PROGRESS);
     }
 
     @Test
-    void partsBelongTogetherWhereRequestIdsMayBeAny() {
-        kit.limits(DealerTest.anyIds(kit.limits()));
+    void correlatesChunksWithLooseRequestIds() {
+        kit.limits(DealerTest.looseIds(kit.limits()));
         TestClient callee = callee(0);
         TestClient caller = kit.join();
 
-        proceed(caller, 4711, PROGRESS, "one");
-        proceed(caller, 17, Dict.EMPTY, "other");
-        proceed(caller, 4711, Dict.EMPTY, "two");
+        sendChunk(caller, 4711, PROGRESS, "one");
+        sendChunk(caller, 17, Dict.EMPTY, "other");
+        sendChunk(caller, 4711, Dict.EMPTY, "two");
 
         assertThat(callee.received(Message.Invocation.class))
                 .extracting(Message.Invocation::request)
                 .containsExactly(1L, 2L, 1L);
-        proceed(caller, 17, Dict.EMPTY);
+        sendChunk(caller, 17, Dict.EMPTY);
         assertThat(caller.next(Message.Abort.class).reason())
                 .isEqualTo(WampError.PROTOCOL_VIOLATION);
     }
 
     @Test
-    void otherRequestsMayComeInBetween() {
+    void allowsOtherRequestsBetweenChunks() {
         TestClient callee = callee(0);
         TestClient caller = kit.join();
-        long call = begin(caller);
+        long call = startCall(caller);
 
         caller.subscribe("com.example.topic");
-        proceed(caller, call, PROGRESS);
+        sendChunk(caller, call, PROGRESS);
         caller.call(PROCEDURE);
-        proceed(caller, call, Dict.EMPTY);
+        sendChunk(caller, call, Dict.EMPTY);
 
         assertThat(callee.received(Message.Invocation.class))
                 .extracting(Message.Invocation::request)
@@ -192,31 +192,31 @@ class ProgressiveCallsTest {
     }
 
     @Test
-    void aPartThatComesAfterTheCallHasEndedIsIgnored() {
+    void ignoresChunkAfterCallHasEnded() {
         TestClient callee = callee(1);
         TestClient caller = kit.join();
-        long call = begin(caller);
+        long call = startCall(caller);
         callee.next(Message.Invocation.class);
         callee.fail(1, "com.example.enough");
         caller.next(Message.Error.class);
 
-        proceed(caller, call, PROGRESS);
-        proceed(caller, call, Dict.EMPTY);
+        sendChunk(caller, call, PROGRESS);
+        sendChunk(caller, call, Dict.EMPTY);
 
         assertThat(callee.received()).isEmpty();
         assertThat(caller.received()).isEmpty();
-        assertThat(caller.connection().isGone()).isFalse();
+        assertThat(caller.connection().isClosed()).isFalse();
     }
 
     @Test
-    void aPartThatCrossesTheAnswerIsIgnored() {
+    void ignoresChunkCrossingFinalResult() {
         TestClient callee = callee(1);
         TestClient caller = kit.join();
-        long call = begin(caller);
+        long call = startCall(caller);
         callee.next(Message.Invocation.class);
 
         callee.yield(1);
-        proceed(caller, call, PROGRESS);
+        sendChunk(caller, call, PROGRESS);
         while (kit.loop(0).step() || kit.loop(1).step()) {}
 
         caller.next(Message.Result.class);
@@ -224,26 +224,26 @@ class ProgressiveCallsTest {
     }
 
     @Test
-    void aCallerThatDidNotAnnounceItViolatesTheProtocol() {
+    void abortsCallerThatDidNotAnnounceFeature() {
         callee(0);
         TestClient caller = kit.connect();
         caller.join(RouterKit.REALM, TestClient.roles(Set.of(), Set.of()));
 
-        begin(caller);
+        startCall(caller);
 
         assertThat(caller.next(Message.Abort.class).reason())
                 .isEqualTo(WampError.PROTOCOL_VIOLATION);
     }
 
     @Test
-    void inARealmWithoutTheFeatureItViolatesTheProtocol() {
+    void abortsCallerIfFeatureIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"grants\"",
                         "\"features_off\": [\"progressive_call_invocations\"], \"grants\""));
         TestClient caller = kit.join();
 
-        begin(caller);
+        startCall(caller);
 
         assertThat(caller.next(Message.Abort.class).reason())
                 .isEqualTo(WampError.PROTOCOL_VIOLATION);
@@ -251,13 +251,13 @@ class ProgressiveCallsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"progressive_call_invocations", "call_canceling"})
-    void aCalleeThatCannotTakePartsFailsTheCall(String feature) {
+    void failsCallIfCalleeLacksFeature(String feature) {
         TestClient callee = kit.connect();
         callee.join(RouterKit.REALM, TestClient.roles(Set.of(), Set.of(feature)));
         callee.register(PROCEDURE);
         TestClient caller = kit.join(1);
 
-        begin(caller);
+        startCall(caller);
 
         assertThat(caller.next(Message.Error.class).error())
                 .isEqualTo(WampError.FEATURE_NOT_SUPPORTED);
@@ -265,23 +265,23 @@ class ProgressiveCallsTest {
     }
 
     @Test
-    void aSecondCallWithTheIdOfOneThatTakesNoMoreViolatesTheProtocol() {
+    void abortsOnChunkAfterFinalChunk() {
         callee(0);
         TestClient caller = kit.join();
-        long call = begin(caller);
-        proceed(caller, call, Dict.EMPTY);
+        long call = startCall(caller);
+        sendChunk(caller, call, Dict.EMPTY);
 
-        proceed(caller, call, Dict.EMPTY);
+        sendChunk(caller, call, Dict.EMPTY);
 
         assertThat(caller.next(Message.Abort.class).reason())
                 .isEqualTo(WampError.PROTOCOL_VIOLATION);
     }
 
     @Test
-    void anotherProcedureUnderTheSameIdViolatesTheProtocol() {
+    void abortsOnChunkWithDifferentProcedure() {
         callee(0);
         TestClient caller = kit.join();
-        long call = begin(caller);
+        long call = startCall(caller);
 
         caller.send(new Message.Call(call, PROGRESS, Uri.of("com.other"), Payload.EMPTY));
 
@@ -290,13 +290,13 @@ class ProgressiveCallsTest {
     }
 
     @Test
-    void aBadOptionLaterOnEndsTheCallWithOneAnswer() {
+    void failsCallOnceOnInvalidChunkOption() {
         TestClient callee = callee(1);
         TestClient caller = kit.join();
-        long call = begin(caller);
+        long call = startCall(caller);
         callee.next(Message.Invocation.class);
 
-        proceed(caller, call, Dict.of("progress", "much"));
+        sendChunk(caller, call, Dict.of("progress", "much"));
 
         Message.Error error = caller.next(Message.Error.class);
         assertThat(error.error()).isEqualTo(WampError.INVALID_ARGUMENT);
@@ -308,14 +308,14 @@ class ProgressiveCallsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aPartLargerThanTheCalleeTakesEndsTheCall(int callerLoop) {
-        TestClient callee = kit.joinTaking(1024);
+    void failsCallWhenChunkExceedsCalleeSizeLimit(int callerLoop) {
+        TestClient callee = kit.joinWithMaxMessageSize(1024);
         callee.register(PROCEDURE);
         TestClient caller = kit.join(callerLoop);
-        long call = begin(caller);
+        long call = startCall(caller);
         callee.next(Message.Invocation.class);
 
-        proceed(caller, call, PROGRESS, "x".repeat(2000));
+        sendChunk(caller, call, PROGRESS, "x".repeat(2000));
 
         assertThat(caller.next(Message.Error.class).error())
                 .isEqualTo(WampError.PAYLOAD_SIZE_EXCEEDED);
@@ -323,17 +323,17 @@ class ProgressiveCallsTest {
     }
 
     @Test
-    void aCallerIsSlowedDownToItsCalleeAndThenItsCallEnds() {
+    void throttlesCallerThenFailsCallForSlowCallee() {
         kit.burstBytes(0);
         kit.limits(DealerTest.limits(kit.limits(), 20_000, 1000));
         TestClient callee = callee(1);
         TestClient caller = kit.join();
-        long call = begin(caller);
+        long call = startCall(caller);
         kit.settle();
         callee.connection().stall();
 
         for (int i = 0; i < 30; i++) {
-            proceed(caller, call, PROGRESS, "x".repeat(2000));
+            sendChunk(caller, call, PROGRESS, "x".repeat(2000));
         }
         kit.settle();
         assertThat(caller.connection().isReading()).isFalse();
@@ -347,24 +347,24 @@ class ProgressiveCallsTest {
     }
 
     @Test
-    void aCalleeThatLeavesEndsTheCall() {
+    void failsCallWhenCalleeLeaves() {
         TestClient callee = callee(1);
         TestClient caller = kit.join();
-        long call = begin(caller);
+        long call = startCall(caller);
         callee.next(Message.Invocation.class);
 
         callee.disconnect();
-        proceed(caller, call, PROGRESS);
+        sendChunk(caller, call, PROGRESS);
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELLED);
         assertThat(caller.received()).isEmpty();
     }
 
     @Test
-    void aCallerThatLeavesInterruptsItsCallee() {
+    void interruptsCalleeWhenCallerLeaves() {
         TestClient callee = callee(1);
         TestClient caller = kit.join();
-        begin(caller);
+        startCall(caller);
         callee.next(Message.Invocation.class);
 
         caller.disconnect();
@@ -374,27 +374,27 @@ class ProgressiveCallsTest {
     }
 
     @Test
-    void aCallInPartsGoesToACalleeThatTakesIt() {
-        TestClient unable = kit.joinUninterruptible(0);
-        unable.register(PROCEDURE, Dict.of("invoke", "first"));
-        TestClient able = kit.join(1);
-        able.register(PROCEDURE, Dict.of("invoke", "first"));
+    void selectsCalleeThatSupportsProgressiveCalls() {
+        TestClient plainCallee = kit.joinUninterruptible(0);
+        plainCallee.register(PROCEDURE, Dict.of("invoke", "first"));
+        TestClient progressiveCallee = kit.join(1);
+        progressiveCallee.register(PROCEDURE, Dict.of("invoke", "first"));
         TestClient caller = kit.join();
 
         long call = caller.call(PROCEDURE, Dict.of("progress", true), Payload.EMPTY);
-        able.yield(able.next(Message.Invocation.class).request());
+        progressiveCallee.yield(progressiveCallee.next(Message.Invocation.class).request());
 
         assertThat(caller.next(Message.Result.class).request()).isEqualTo(call);
-        assertThat(unable.received()).isEmpty();
+        assertThat(plainCallee.received()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"result", "error", "cancel", "no_such_procedure"})
     void dropsLatePartsWithNonSequentialIds(String ending) {
-        kit.limits(DealerTest.anyIds(kit.limits()));
+        kit.limits(DealerTest.looseIds(kit.limits()));
         TestClient caller = kit.join();
         TestClient callee = ending.equals("no_such_procedure") ? kit.join(1) : callee(1);
-        proceed(caller, 4711, PROGRESS);
+        sendChunk(caller, 4711, PROGRESS);
         callee.received();
         switch (ending) {
             case "result" -> callee.yield(1);
@@ -404,10 +404,10 @@ class ProgressiveCallsTest {
         }
         assertThat(caller.received()).hasSize(1);
 
-        proceed(caller, 4711, PROGRESS, "late");
-        proceed(caller, 17, Dict.EMPTY, "lower ID");
-        proceed(caller, 4711, Dict.EMPTY, "late and final");
-        proceed(caller, 4711, Dict.EMPTY, "reused ID");
+        sendChunk(caller, 4711, PROGRESS, "late");
+        sendChunk(caller, 17, Dict.EMPTY, "lower ID");
+        sendChunk(caller, 4711, Dict.EMPTY, "late and final");
+        sendChunk(caller, 4711, Dict.EMPTY, "reused ID");
 
         assertThat(callee.received(Message.Invocation.class))
                 .extracting(invocation -> invocation.payload().args().getFirst())
@@ -418,13 +418,13 @@ class ProgressiveCallsTest {
 
     @Test
     void acceptsIdOfAbandonedProgressiveCallForAnotherProcedure() {
-        kit.limits(DealerTest.anyIds(kit.limits()));
+        kit.limits(DealerTest.looseIds(kit.limits()));
         TestClient callee = callee(1);
         TestClient caller = kit.join();
         long call = caller.call("com.example.missing", PROGRESS, Payload.EMPTY);
         caller.next(Message.Error.class);
 
-        proceed(caller, call, Dict.EMPTY);
+        sendChunk(caller, call, Dict.EMPTY);
 
         assertThat(callee.received(Message.Invocation.class)).hasSize(1);
     }

@@ -15,10 +15,10 @@ import java.time.Duration;
 /** Callers and callees are on different nodes. */
 @AcrossNodes
 class ProgressiveResultsAcrossNodesTest extends ProgressiveResultsTest {
-    /** The callee hears of it with the part that follows. */
+    /** Across nodes, back-pressure reaches the callee only with its next result. */
     @Override
     @Test
-    void aCalleeIsSlowedDownToItsCallerAndThenItsCallEnds() {
+    void throttlesCalleeThenFailsCallForSlowCaller() {
         kit.burstBytes(0);
         kit.limits(DealerTest.limits(kit.limits(), 20_000, 1000));
         TestClient callee = kit.join(1);
@@ -29,13 +29,13 @@ class ProgressiveResultsAcrossNodesTest extends ProgressiveResultsTest {
         caller.connection().stall();
 
         for (int i = 0; i < 6; i++) {
-            callee.yieldPart(invocation, "x".repeat(2000));
+            callee.yieldProgress(invocation, "x".repeat(2000));
             kit.settle();
         }
         assertThat(callee.connection().isReading()).isFalse();
         kit.advance(Duration.ofMillis(251));
         for (int i = 0; i < 20; i++) {
-            callee.yieldPart(invocation, "x".repeat(2000));
+            callee.yieldProgress(invocation, "x".repeat(2000));
             kit.settle();
         }
 

@@ -28,11 +28,11 @@ class ProgressiveResultsTest {
     final RouterKit kit = new RouterKit(2);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
-    private static Payload none() {
+    private static Payload emptyPayload() {
         return Payload.EMPTY;
     }
 
@@ -44,16 +44,16 @@ class ProgressiveResultsTest {
 
     @ParameterizedTest
     @CsvSource({"0,0", "0,1", "1,0"})
-    void partsOfTheResultReachTheCallerInOrderBeforeTheFinalOne(int callerLoop, int calleeLoop) {
+    void deliversProgressiveResultsInOrderBeforeFinalResult(int callerLoop, int calleeLoop) {
         TestClient callee = kit.join(calleeLoop);
         callee.register(PROCEDURE);
         TestClient caller = kit.join(callerLoop, RouterKit.JSON);
 
-        long call = caller.call(PROCEDURE, RECEIVE, none());
+        long call = caller.call(PROCEDURE, RECEIVE, emptyPayload());
         Message.Invocation invocation = callee.next(Message.Invocation.class);
         assertThat(invocation.details()).isEqualTo(RECEIVE);
-        callee.yieldPart(invocation.request(), "one");
-        callee.yieldPart(invocation.request(), "two");
+        callee.yieldProgress(invocation.request(), "one");
+        callee.yieldProgress(invocation.request(), "two");
         callee.yield(invocation.request(), "all");
 
         assertThat(caller.received())
@@ -64,14 +64,14 @@ class ProgressiveResultsTest {
     }
 
     @Test
-    void anErrorMayFollowParts() {
+    void forwardsErrorAfterProgressiveResults() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
-        caller.call(PROCEDURE, RECEIVE, none());
+        caller.call(PROCEDURE, RECEIVE, emptyPayload());
         long invocation = callee.next(Message.Invocation.class).request();
 
-        callee.yieldPart(invocation);
+        callee.yieldProgress(invocation);
         callee.fail(invocation, "com.example.error");
 
         assertThat(caller.next(Message.Result.class).details()).isEqualTo(PROGRESS);
@@ -79,16 +79,16 @@ class ProgressiveResultsTest {
     }
 
     @Test
-    void attributesOfTheCalleeGoWithEachPart() {
+    void forwardsCustomAttributesWithEachResult() {
         TestClient callee = kit.join();
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
-        caller.call(PROCEDURE, RECEIVE, none());
+        caller.call(PROCEDURE, RECEIVE, emptyPayload());
         long invocation = callee.next(Message.Invocation.class).request();
         Dict options = Dict.of(Map.of("progress", true, "_part", 1L, "unknown", 2L));
 
-        callee.send(new Message.Yield(invocation, options, none()));
-        callee.send(new Message.Yield(invocation, Dict.of("x_total", 7L), none()));
+        callee.send(new Message.Yield(invocation, options, emptyPayload()));
+        callee.send(new Message.Yield(invocation, Dict.of("x_total", 7L), emptyPayload()));
 
         assertThat(caller.received(Message.Result.class))
                 .extracting(Message.Result::details)
@@ -97,7 +97,7 @@ class ProgressiveResultsTest {
     }
 
     @Test
-    void partsThatTheCallerDidNotAskForAreDroppedAndCounted() {
+    void dropsAndCountsUnrequestedProgressiveResults() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
@@ -105,7 +105,7 @@ class ProgressiveResultsTest {
         Message.Invocation invocation = callee.next(Message.Invocation.class);
         assertThat(invocation.details()).isEqualTo(Dict.EMPTY);
 
-        callee.yieldPart(invocation.request());
+        callee.yieldProgress(invocation.request());
         callee.yield(invocation.request(), "all");
 
         assertThat(caller.received(Message.Result.class))
@@ -120,40 +120,41 @@ class ProgressiveResultsTest {
         "progressive_call_results, progressive_call_results",
         "progressive_call_results, call_canceling"
     })
-    void whoDidNotAnnounceItIsSparedIt(String callerFeatures, String calleeFeatures) {
+    void omitsReceiveProgressUnlessBothSidesSupportIt(
+            String callerFeatures, String calleeFeatures) {
         TestClient callee = join(0, Set.of(), Set.of(calleeFeatures.split(" ")));
         callee.register(PROCEDURE);
         TestClient caller = join(1, Set.of(callerFeatures.split(" ")), Set.of());
 
-        caller.call(PROCEDURE, RECEIVE, none());
+        caller.call(PROCEDURE, RECEIVE, emptyPayload());
 
         assertThat(callee.next(Message.Invocation.class).details()).isEqualTo(Dict.EMPTY);
     }
 
     @Test
-    void partsThatComeAfterTheCallHasEndedAreIgnored() {
+    void ignoresProgressiveResultsAfterCallHasEnded() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
-        long call = caller.call(PROCEDURE, RECEIVE, none());
+        long call = caller.call(PROCEDURE, RECEIVE, emptyPayload());
         long invocation = callee.next(Message.Invocation.class).request();
         caller.cancel(call, "killnowait");
         caller.next(Message.Error.class);
         callee.next(Message.Interrupt.class);
 
-        callee.yieldPart(invocation);
-        callee.yieldPart(invocation);
+        callee.yieldProgress(invocation);
+        callee.yieldProgress(invocation);
         callee.yield(invocation);
 
         assertThat(caller.received()).isEmpty();
-        assertThat(callee.connection().isGone()).isFalse();
+        assertThat(callee.connection().isClosed()).isFalse();
     }
 
     @Test
-    void aPartOfAnInvocationThatNeverWasViolatesTheProtocol() {
+    void abortsOnProgressiveResultForUnknownInvocation() {
         TestClient callee = kit.join();
 
-        callee.yieldPart(4711);
+        callee.yieldProgress(4711);
 
         assertThat(callee.next(Message.Abort.class).reason())
                 .isEqualTo(WampError.PROTOCOL_VIOLATION);
@@ -161,11 +162,11 @@ class ProgressiveResultsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"progress", "receive_progress"})
-    void anOptionThatIsNoBooleanIsRefused(String option) {
+    void rejectsNonBooleanOption(String option) {
         TestClient callee = kit.join();
         callee.register(PROCEDURE);
 
-        callee.call(PROCEDURE, Dict.of(option, "yes"), none());
+        callee.call(PROCEDURE, Dict.of(option, "yes"), emptyPayload());
 
         Message.Error error = callee.next(Message.Error.class);
         assertThat(error.error()).isEqualTo(WampError.INVALID_ARGUMENT);
@@ -174,16 +175,16 @@ class ProgressiveResultsTest {
     }
 
     @Test
-    void aCallerThatLeavesInterruptsItsCallee() {
+    void interruptsCalleeWhenCallerLeaves() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
-        caller.call(PROCEDURE, RECEIVE, none());
+        caller.call(PROCEDURE, RECEIVE, emptyPayload());
         long invocation = callee.next(Message.Invocation.class).request();
-        callee.yieldPart(invocation);
+        callee.yieldProgress(invocation);
 
         caller.disconnect();
-        callee.yieldPart(invocation);
+        callee.yieldProgress(invocation);
 
         assertThat(callee.next(Message.Interrupt.class).options().string("mode"))
                 .isEqualTo("killnowait");
@@ -191,14 +192,14 @@ class ProgressiveResultsTest {
     }
 
     @Test
-    void aPartLargerThanTheCallerTakesEndsTheCall() {
+    void failsCallWhenResultExceedsCallerSizeLimit() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE);
-        TestClient caller = kit.joinTaking(1024);
-        caller.call(PROCEDURE, RECEIVE, none());
+        TestClient caller = kit.joinWithMaxMessageSize(1024);
+        caller.call(PROCEDURE, RECEIVE, emptyPayload());
         long invocation = callee.next(Message.Invocation.class).request();
 
-        callee.yieldPart(invocation, "x".repeat(2000));
+        callee.yieldProgress(invocation, "x".repeat(2000));
 
         assertThat(caller.next(Message.Error.class).error())
                 .isEqualTo(WampError.PAYLOAD_SIZE_EXCEEDED);
@@ -206,18 +207,18 @@ class ProgressiveResultsTest {
     }
 
     @Test
-    void aCalleeIsSlowedDownToItsCallerAndThenItsCallEnds() {
+    void throttlesCalleeThenFailsCallForSlowCaller() {
         kit.burstBytes(0);
         kit.limits(DealerTest.limits(kit.limits(), 20_000, 1000));
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE);
         TestClient caller = kit.join();
-        caller.call(PROCEDURE, RECEIVE, none());
+        caller.call(PROCEDURE, RECEIVE, emptyPayload());
         long invocation = callee.next(Message.Invocation.class).request();
         caller.connection().stall();
 
         for (int i = 0; i < 30; i++) {
-            callee.yieldPart(invocation, "x".repeat(2000));
+            callee.yieldProgress(invocation, "x".repeat(2000));
         }
         kit.settle();
         assertThat(callee.connection().isReading()).isFalse();

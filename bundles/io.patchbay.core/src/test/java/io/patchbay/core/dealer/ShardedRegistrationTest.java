@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Calls that go to the shard that their key leads to. */
+/** Tests routing calls to shards by key. */
 class ShardedRegistrationTest {
     private static final String PROCEDURE = "com.example.shards";
 
@@ -25,11 +25,11 @@ class ShardedRegistrationTest {
     private final List<TestClient> shards = new ArrayList<>();
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
-    private void open(int count) {
+    private void registerShards(int count) {
         for (int i = 0; i < count; i++) {
             TestClient shard = kit.join(i % 2);
             shard.register(PROCEDURE, Dict.of("invoke", "roundrobin"));
@@ -51,8 +51,8 @@ class ShardedRegistrationTest {
     }
 
     @Test
-    void aKeyLeadsEveryCallerToTheSameShard() {
-        open(4);
+    void routesKeyToSameShardForEveryCaller() {
+        registerShards(4);
         List<TestClient> callers = List.of(kit.join(), kit.join(), kit.join(1), kit.join(1));
         var reached = new ArrayList<Integer>();
 
@@ -68,8 +68,8 @@ class ShardedRegistrationTest {
     }
 
     @Test
-    void aPartitionedCallWithoutAKeyIsRefused() {
-        open(1);
+    void rejectsPartitionedCallWithoutKey() {
+        registerShards(1);
         TestClient caller = kit.join();
 
         caller.call(PROCEDURE, Dict.of("runmode", "partition"), Payload.EMPTY);
@@ -78,11 +78,11 @@ class ShardedRegistrationTest {
     }
 
     @Test
-    void aRealmCanBeWithout() {
+    void rejectsPartitionedCallIfFeatureIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"grants\"", "\"features_off\": [\"sharded_registration\"], \"grants\""));
-        open(1);
+        registerShards(1);
         TestClient caller = kit.join();
 
         caller.call(PROCEDURE, partition("key"), Payload.EMPTY);

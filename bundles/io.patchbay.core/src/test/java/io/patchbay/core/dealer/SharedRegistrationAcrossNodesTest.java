@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Callers and callees are on different nodes. */
 @AcrossNodes(2)
 class SharedRegistrationAcrossNodesTest extends SharedRegistrationTest {
-    /** Turns go from node to node: the first and the third callee are on one. */
+    /** The rotation is grouped by node, and the first and third callees share a node. */
     @Override
     @ParameterizedTest
     @CsvSource({
@@ -18,7 +18,7 @@ class SharedRegistrationAcrossNodesTest extends SharedRegistrationTest {
         "load, 0 2 1 0",
         "queue_least_loaded, 0 2 1 0"
     })
-    void callsGoToWhomThePolicyChooses(String policy, String expected) {
-        super.callsGoToWhomThePolicyChooses(policy, expected);
+    void selectsCalleesByPolicy(String policy, String expected) {
+        super.selectsCalleesByPolicy(policy, expected);
     }
 }

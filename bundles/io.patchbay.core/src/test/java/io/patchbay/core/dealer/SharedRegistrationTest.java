@@ -28,7 +28,7 @@ class SharedRegistrationTest {
     private final List<TestClient> callees = new ArrayList<>();
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
@@ -36,7 +36,7 @@ class SharedRegistrationTest {
         return Dict.of("invoke", policy);
     }
 
-    /** Callees by turns on this loop and the other one. */
+    /** Registers callees, alternating between two event loops. */
     private void register(String policy, int count) {
         for (int i = 0; i < count; i++) {
             TestClient callee = kit.join(i % 2);
@@ -45,7 +45,7 @@ class SharedRegistrationTest {
         }
     }
 
-    /** Calls and yields which callee was asked; it answers nothing yet. */
+    /** Makes a call and returns the index of the invoked callee, leaving the call pending. */
     private int call(TestClient caller, Dict options) {
         caller.call(PROCEDURE, options, Payload.EMPTY);
         kit.settle();
@@ -54,28 +54,28 @@ class SharedRegistrationTest {
                 return i;
             }
         }
-        throw new AssertionError("nobody was asked: " + caller.received());
+        throw new AssertionError("no callee was invoked: " + caller.received());
     }
 
     private List<Integer> calls(TestClient caller, int count) {
-        var asked = new ArrayList<Integer>();
+        var invoked = new ArrayList<Integer>();
         for (int i = 0; i < count; i++) {
-            asked.add(call(caller, Dict.EMPTY));
+            invoked.add(call(caller, Dict.EMPTY));
         }
-        return asked;
+        return invoked;
     }
 
-    private static Message.Error refusal(TestClient client, Dict options) {
+    private static Message.Error registerExpectingError(TestClient client, Dict options) {
         client.send(new Message.Register(client.nextRequest(), options, Uri.of(PROCEDURE)));
         return client.next(Message.Error.class);
     }
 
     @Test
-    void allCalleesShareTheRegistration() {
-        long one = kit.join().register(PROCEDURE, invoke("roundrobin"));
-        long other = kit.join(1).register(PROCEDURE, invoke("roundrobin"));
+    void sharesRegistrationIdAmongCallees() {
+        long first = kit.join().register(PROCEDURE, invoke("roundrobin"));
+        long second = kit.join(1).register(PROCEDURE, invoke("roundrobin"));
 
-        assertThat(one).isEqualTo(other);
+        assertThat(first).isEqualTo(second);
         assertThat(kit.realm().dealer().registrationCount()).isOne();
     }
 
@@ -87,25 +87,25 @@ class SharedRegistrationTest {
         "load, 0 1 2 0",
         "queue_least_loaded, 0 1 2 0"
     })
-    void callsGoToWhomThePolicyChooses(String policy, String expected) {
+    void selectsCalleesByPolicy(String policy, String expected) {
         register(policy, 3);
 
-        List<Integer> asked = calls(kit.join(), 4);
+        List<Integer> invoked = calls(kit.join(), 4);
 
-        assertThat(String.join(" ", asked.stream().map(String::valueOf).toList()))
+        assertThat(String.join(" ", invoked.stream().map(String::valueOf).toList()))
                 .isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"random", "queue_least_loaded_sample"})
-    void callsAreSpreadOverAll(String policy) {
+    void randomPoliciesReachAllCallees(String policy) {
         register(policy, 3);
 
         assertThat(calls(kit.join(1), 100)).contains(0, 1, 2);
     }
 
     @Test
-    void whoHasAnsweredIsLessLoaded() {
+    void decreasesLoadAfterResponse() {
         register("load", 2);
         TestClient caller = kit.join();
         assertThat(calls(caller, 3)).containsExactly(0, 1, 0);
@@ -118,46 +118,46 @@ class SharedRegistrationTest {
     }
 
     @Test
-    void whoIsRelievedOfItsCallsIsLessLoaded() {
+    void decreasesLoadAfterInterrupt() {
         register("load", 2);
         TestClient caller = kit.join();
-        TestClient other = kit.join(1);
+        TestClient second = kit.join(1);
         assertThat(calls(caller, 2)).containsExactly(0, 1);
-        assertThat(call(other, Dict.EMPTY)).isZero();
+        assertThat(call(second, Dict.EMPTY)).isZero();
         caller.cancel(1, "killnowait");
-        other.disconnect();
+        second.disconnect();
         callees.forEach(TestClient::received);
 
         assertThat(calls(caller, 1)).containsExactly(0);
     }
 
-    /** The router has relieved only the caller of that call. */
+    /** Skip mode ends the call only for the caller. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void whoStillWorksOnACallThatIsSkippedIsAsLoadedAsBefore(int busy) {
+    void countsSkippedCallAsLoadUntilResponse(int busy) {
         register("load", 2);
-        TestClient one = callees.get(busy);
-        TestClient other = callees.get(1 - busy);
+        TestClient first = callees.get(busy);
+        TestClient second = callees.get(1 - busy);
         TestClient caller = kit.join();
         assertThat(calls(caller, 4)).containsExactly(0, 1, 0, 1);
-        other.yield(1);
-        other.yield(2);
+        second.yield(1);
+        second.yield(2);
         caller.cancel(1 + busy, "skip");
         caller.cancel(3 + busy, "skip");
         kit.settle();
 
         assertThat(calls(caller, 2)).containsExactly(1 - busy, 1 - busy);
 
-        other.yield(3);
-        other.yield(4);
-        one.yield(1);
-        one.yield(2);
+        second.yield(3);
+        second.yield(4);
+        first.yield(1);
+        first.yield(2);
         kit.settle();
         assertThat(calls(caller, 2)).containsExactlyInAnyOrder(0, 1);
     }
 
     @Test
-    void aKeyLeadsToTheSameCallee() {
+    void routesSameKeyToSameCallee() {
         register("jump_consistent_hash", 4);
         TestClient caller = kit.join();
 
@@ -174,7 +174,7 @@ class SharedRegistrationTest {
     }
 
     @Test
-    void aPartitionedCallGoesByItsKeyWhateverThePolicy() {
+    void routesPartitionedCallByKeyRegardlessOfPolicy() {
         register("roundrobin", 4);
         TestClient caller = kit.join();
         Dict options = Dict.of(Map.of("runmode", "partition", "rkey", "alice"));
@@ -186,7 +186,7 @@ class SharedRegistrationTest {
     }
 
     @Test
-    void aCallThatNeedsAKeyAndHasNoneIsRefused() {
+    void rejectsCallWithoutRequiredKey() {
         register("jump_consistent_hash", 1);
         TestClient caller = kit.join();
 
@@ -201,7 +201,7 @@ class SharedRegistrationTest {
 
     @ParameterizedTest
     @CsvSource({"rkey, true", "_routing_key, 1.5", "runmode, all", "runmode, 3"})
-    void aBadRoutingOptionIsRefused(String option, String value) {
+    void rejectsInvalidRoutingOption(String option, String value) {
         register("roundrobin", 1);
         TestClient caller = kit.join();
         Object bad = value.equals("true") ? true : value.equals("1.5") ? 1.5 : value;
@@ -214,8 +214,8 @@ class SharedRegistrationTest {
     }
 
     @Test
-    void anUnknownPolicyIsRefused() {
-        Message.Error error = refusal(kit.join(), invoke("any"));
+    void rejectsUnknownPolicy() {
+        Message.Error error = registerExpectingError(kit.join(), invoke("any"));
 
         assertThat(error.error()).isEqualTo(WampError.INVALID_ARGUMENT);
         assertThat(error.payload().args().toString())
@@ -223,19 +223,19 @@ class SharedRegistrationTest {
     }
 
     @Test
-    void aPolicyThatIsNoStringIsRefused() {
-        Message.Error error = refusal(kit.join(), Dict.of("invoke", 3L));
+    void rejectsNonStringPolicy() {
+        Message.Error error = registerExpectingError(kit.join(), Dict.of("invoke", 3L));
 
         assertThat(error.error()).isEqualTo(WampError.INVALID_ARGUMENT);
     }
 
     @Test
-    void anotherPolicyThanThatOfTheFirstIsRefused() {
+    void rejectsConflictingPolicy() {
         register("roundrobin", 1);
-        TestClient other = kit.join(1);
+        TestClient second = kit.join(1);
 
         for (Dict options : List.of(invoke("random"), invoke("single"), Dict.EMPTY)) {
-            Message.Error error = refusal(other, options);
+            Message.Error error = registerExpectingError(second, options);
             assertThat(error.error())
                     .hasToString("wamp.error.procedure_exists_with_different_invocation_policy");
             assertThat(error.payload().args().toString()).contains("'invoke'", "\"roundrobin\"");
@@ -243,25 +243,25 @@ class SharedRegistrationTest {
     }
 
     @Test
-    void aSingleProcedureIsNotShared() {
+    void rejectsSharingSingleRegistration() {
         register("single", 1);
 
         for (Dict options : List.of(invoke("random"), invoke("single"), Dict.EMPTY)) {
-            assertThat(refusal(kit.join(), options).error())
+            assertThat(registerExpectingError(kit.join(), options).error())
                     .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
         }
     }
 
     @Test
-    void aSessionIsACalleeOnce() {
+    void rejectsDuplicateRegisterFromSameSession() {
         register("roundrobin", 1);
 
-        assertThat(refusal(callees.get(0), invoke("roundrobin")).error())
+        assertThat(registerExpectingError(callees.get(0), invoke("roundrobin")).error())
                 .isEqualTo(WampError.PROCEDURE_ALREADY_EXISTS);
     }
 
     @Test
-    void whenAllHaveLeftAnyPolicyMayBeChosen() {
+    void allowsNewPolicyAfterAllCalleesLeave() {
         register("first", 2);
         callees.forEach(TestClient::disconnect);
 
@@ -269,10 +269,10 @@ class SharedRegistrationTest {
     }
 
     @Test
-    void whoUnregistersIsAskedNoMore() {
+    void skipsUnregisteredCallee() {
         register("roundrobin", 2);
         TestClient leaving = callees.get(0);
-        long registration = kit.realm().dealer().registry().best(Uri.of(PROCEDURE)).id();
+        long registration = kit.realm().dealer().registry().bestMatch(Uri.of(PROCEDURE)).id();
 
         leaving.send(new Message.Unregister(leaving.nextRequest(), registration));
         leaving.next(Message.Unregistered.class);
@@ -281,7 +281,7 @@ class SharedRegistrationTest {
     }
 
     @Test
-    void theNextStandsInForOneThatHasLeft() {
+    void failsOverWhenCalleeLeaves() {
         register("first", 3);
         callees.get(0).disconnect();
         assertThat(calls(kit.join(), 2)).containsExactly(1, 1);
@@ -292,14 +292,14 @@ class SharedRegistrationTest {
 
     @ParameterizedTest
     @CsvSource({"first, 0, 1", "last, 2, 1"})
-    void aCallOnItsWayToOneThatLeavesGoesToTheNext(String policy, int chosen, int next) {
+    void reroutesInFlightCallWhenCalleeLeaves(String policy, int chosen, int next) {
         register(policy, 3);
         TestClient caller = kit.join(1);
         TestClient leaving = callees.get(chosen);
         leaving.connection().disconnect();
         caller.call(PROCEDURE);
 
-        // The caller's loop first, and the leaving one before the call reaches it.
+        // Run the caller's event loop first, so that the callee leaves with the call in flight.
         while (kit.loop(1).step()) {}
         kit.settle();
 
@@ -308,11 +308,11 @@ class SharedRegistrationTest {
     }
 
     @Test
-    void aCallIsNotPassedOnWhenALaterOneWouldBeOvertaken() {
+    void doesNotRerouteIfCallOrderWouldChange() {
         register("roundrobin", 2);
         TestClient caller = kit.join(1);
         callees.get(0).connection().disconnect();
-        long one = caller.call(PROCEDURE, "one");
+        long first = caller.call(PROCEDURE, "one");
         caller.call(PROCEDURE, "two");
         while (kit.loop(1).step()) {}
         kit.settle();
@@ -320,46 +320,46 @@ class SharedRegistrationTest {
         assertThat(callees.get(1).received(Message.Invocation.class))
                 .extracting(invocation -> invocation.payload().args().get(0))
                 .containsExactly("two");
-        assertThat(caller.next(Message.Error.class).request()).isEqualTo(one);
+        assertThat(caller.next(Message.Error.class).request()).isEqualTo(first);
     }
 
     @Test
-    void theNextStandsInForOneThatDoesNotKeepUp() {
+    void failsOverFromOverloadedCallee() {
         kit.limits(DealerTest.limits(kit.limits(), 4 << 20, 2));
         register("first", 2);
-        TestClient one = kit.join();
-        TestClient other = kit.join(1);
-        assertThat(calls(one, 2)).containsExactly(0, 0);
+        TestClient first = kit.join();
+        TestClient second = kit.join(1);
+        assertThat(calls(first, 2)).containsExactly(0, 0);
 
-        assertThat(calls(other, 2)).containsExactly(1, 1);
+        assertThat(calls(second, 2)).containsExactly(1, 1);
 
         callees.get(0).yield(1);
         callees.get(1).yield(1);
-        one.next(Message.Result.class);
-        other.next(Message.Result.class);
+        first.next(Message.Result.class);
+        second.next(Message.Result.class);
         kit.advance(Duration.ofMillis(100));
-        assertThat(calls(other, 1)).containsExactly(0);
+        assertThat(calls(second, 1)).containsExactly(0);
     }
 
     @Test
-    void whoIsRelievedOfTooManyCallsIsAskedAgain() {
+    void selectsCalleeAgainAfterOverloadClears() {
         kit.limits(DealerTest.limits(kit.limits(), 4 << 20, 1));
         register("first", 2);
-        TestClient one = kit.join();
-        TestClient other = kit.join(1);
-        assertThat(calls(one, 1)).containsExactly(0);
-        assertThat(calls(other, 1)).containsExactly(1);
+        TestClient first = kit.join();
+        TestClient second = kit.join(1);
+        assertThat(calls(first, 1)).containsExactly(0);
+        assertThat(calls(second, 1)).containsExactly(1);
 
-        one.cancel(1, "killnowait");
+        first.cancel(1, "killnowait");
         callees.get(0).next(Message.Interrupt.class);
-        other.cancel(1, "killnowait");
+        second.cancel(1, "killnowait");
         callees.get(1).next(Message.Interrupt.class);
 
         assertThat(calls(kit.join(), 1)).containsExactly(0);
     }
 
     @Test
-    void whenNobodyKeepsUpTheCallerHearsAtOnce() {
+    void failsImmediatelyWhenAllCalleesAreOverloaded() {
         kit.limits(DealerTest.limits(kit.limits(), 4 << 20, 1));
         register("first", 2);
         calls(kit.join(), 1);
@@ -372,11 +372,11 @@ class SharedRegistrationTest {
     }
 
     @Test
-    void aCallThatArrivesAfterUnregisteringIsNotInvoked() {
+    void doesNotInvokeCalleeAfterUnregister() {
         register("single", 1);
         TestClient callee = callees.get(0);
         TestClient caller = kit.join(1);
-        long registration = kit.realm().dealer().registry().best(Uri.of(PROCEDURE)).id();
+        long registration = kit.realm().dealer().registry().bestMatch(Uri.of(PROCEDURE)).id();
         callee.send(new Message.Unregister(callee.nextRequest(), registration));
         caller.call(PROCEDURE);
         while (kit.loop(1).step()) {}

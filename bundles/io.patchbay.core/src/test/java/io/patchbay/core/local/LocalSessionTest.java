@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.WampFailure;
-import io.patchbay.api.transport.Loop;
+import io.patchbay.api.session.WampException;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.RouterKit;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
 import io.patchbay.testkit.TestClient;
@@ -39,17 +39,17 @@ class LocalSessionTest {
     private final List<Payload> events = new ArrayList<>();
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
     @Test
-    void thereIsNoSessionWithoutARealm() {
+    void opensNoSessionForUnknownRealm() {
         assertThat(kit.localSessions().open(Uri.of("nowhere"), session.identity())).isEmpty();
     }
 
     @Test
-    void aSessionIsFoundWhileItIsInItsRealm() {
+    void findsSessionOnlyWhileJoined() {
         TestClient client = kit.join(1);
         Uri realm = Uri.of(RouterKit.REALM);
         long id = client.session();
@@ -64,35 +64,37 @@ class LocalSessionTest {
     }
 
     @Test
-    void whoWatchesLearnsWhichRealmsCanBeJoined() {
-        var told = new ArrayList<String>();
-        try (LocalSessions.Watch watch = kit.localSessions().watch(telling(told))) {
+    void notifiesListenerOfOpenedAndClosedRealms() {
+        var received = new ArrayList<String>();
+        try (LocalSessions.ListenerRegistration watch =
+                kit.localSessions().watch(recordingListener(received))) {
             kit.realms("[{\"uri\": \"realm1\"}, {\"uri\": \"com.second\"}]");
             kit.realms("[{\"uri\": \"realm1\", \"description\": \"other\"}]");
         }
         kit.realms(RouterKit.OPEN_REALM.replace("realm1", "com.third"));
 
-        assertThat(told).containsExactly("opened realm1", "opened com.second", "closed com.second");
+        assertThat(received)
+                .containsExactly("opened realm1", "opened com.second", "closed com.second");
     }
 
-    private LocalSessions.RealmListener telling(List<String> told) {
+    private LocalSessions.RealmListener recordingListener(List<String> received) {
         return new LocalSessions.RealmListener() {
             @Override
             public void opened(Uri realm) {
                 assertThat(kit.realms().find(realm)).isPresent();
-                told.add("opened " + realm);
+                received.add("opened " + realm);
             }
 
             @Override
             public void closed(Uri realm) {
-                told.add("closed " + realm);
+                received.add("closed " + realm);
             }
         };
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void callsARemoteCallee(int loop) {
+    void callsRemoteCallee(int loop) {
         TestClient callee = kit.join(loop);
         callee.register(PROCEDURE.toString());
 
@@ -106,7 +108,7 @@ class LocalSessionTest {
     }
 
     @Test
-    void getsNoResultInParts() {
+    void plainCallIgnoresReceiveProgress() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE.toString());
 
@@ -115,7 +117,7 @@ class LocalSessionTest {
                         .toCompletableFuture();
         Message.Invocation invocation = callee.next(Message.Invocation.class);
         assertThat(invocation.details()).isEqualTo(Dict.EMPTY);
-        callee.yieldPart(invocation.request(), "part");
+        callee.yieldProgress(invocation.request(), "part");
         callee.yield(invocation.request(), "all");
         kit.settle();
 
@@ -123,35 +125,35 @@ class LocalSessionTest {
     }
 
     @Test
-    void getsAResultInPartsIfItAsksForThem() {
+    void receivesProgressiveResultsOnRequest() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE.toString());
-        var parts = new ArrayList<Object>();
+        var progress = new ArrayList<Object>();
 
         LocalSession.Call call =
-                session.begin(
+                session.startCall(
                         PROCEDURE,
                         Dict.of("receive_progress", true),
                         Payload.EMPTY,
-                        (details, payload) -> parts.addAll(payload.args()));
+                        (details, payload) -> progress.addAll(payload.args()));
         CompletableFuture<LocalSession.Result> result = future(call.result());
         long invocation = callee.next(Message.Invocation.class).request();
-        callee.yieldPart(invocation, "one");
-        callee.yieldPart(invocation, "two");
+        callee.yieldProgress(invocation, "one");
+        callee.yieldProgress(invocation, "two");
         callee.yield(invocation, "all");
         kit.settle();
 
-        assertThat(parts).containsExactly("one", "two");
+        assertThat(progress).containsExactly("one", "two");
         assertThat(result.join().payload().args()).containsExactly("all");
     }
 
     @Test
-    void tellsTheCalleeThatItGivesUp() {
+    void interruptsCalleeOnCancel() {
         TestClient callee = kit.join(1);
         callee.register(PROCEDURE.toString());
 
         LocalSession.Call call =
-                session.begin(PROCEDURE, Dict.EMPTY, Payload.EMPTY, (details, payload) -> {});
+                session.startCall(PROCEDURE, Dict.EMPTY, Payload.EMPTY, (details, payload) -> {});
         CompletableFuture<LocalSession.Result> result = future(call.result());
         long invocation = callee.next(Message.Invocation.class).request();
         call.cancel();
@@ -159,12 +161,12 @@ class LocalSessionTest {
 
         assertThat(callee.next(Message.Interrupt.class).request()).isEqualTo(invocation);
         assertThatThrownBy(result::join)
-                .hasCauseInstanceOf(WampFailure.class)
+                .hasCauseInstanceOf(WampException.class)
                 .hasMessageContaining("wamp.error.cancel");
     }
 
     @Test
-    void tellsWhetherItIsStillThere() {
+    void reportsOpenUntilClosed() {
         assertThat(session.isOpen()).isTrue();
 
         session.close();
@@ -175,7 +177,7 @@ class LocalSessionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void answersARemoteCaller(int loop) {
+    void respondsToRemoteCaller(int loop) {
         settled(
                 session.register(
                         PROCEDURE,
@@ -190,15 +192,15 @@ class LocalSessionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void anAnswerIsCanceledWhenItsCallerGivesUpOrGoes(int loop) {
-        var answers = new ArrayList<CompletableFuture<Payload>>();
+    void cancelsHandlerFutureOnCancelOrDisconnect(int loop) {
+        var results = new ArrayList<CompletableFuture<Payload>>();
         settled(
                 session.register(
                         PROCEDURE,
                         Dict.EMPTY,
                         (details, payload) -> {
-                            answers.add(new CompletableFuture<>());
-                            return answers.getLast();
+                            results.add(new CompletableFuture<>());
+                            return results.getLast();
                         }));
         TestClient caller = kit.join(loop);
         long canceled = caller.call(PROCEDURE.toString());
@@ -209,17 +211,17 @@ class LocalSessionTest {
         kit.settle();
 
         assertThat(caller.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
-        assertThat(answers).extracting(CompletableFuture::isCancelled).containsExactly(true, false);
+        assertThat(results).extracting(CompletableFuture::isCancelled).containsExactly(true, false);
 
         caller.disconnect();
         kit.settle();
 
-        assertThat(answers).allMatch(CompletableFuture::isCancelled);
+        assertThat(results).allMatch(CompletableFuture::isCancelled);
     }
 
     @Test
-    void failuresOfAHandlerAreErrorsToTheCaller() {
-        var failure = new WampFailure(Uri.of("com.example.full"), Payload.of("no room"));
+    void convertsHandlerExceptionsToErrors() {
+        var failure = new WampException(Uri.of("com.example.full"), Payload.of("no room"));
         settled(
                 session.register(
                         Uri.of("com.example.fails"),
@@ -235,19 +237,19 @@ class LocalSessionTest {
         TestClient caller = kit.join();
 
         caller.call("com.example.fails");
-        Message.Error told = caller.next(Message.Error.class);
-        assertThat(told.error()).isEqualTo(failure.error());
-        assertThat(told.payload().args()).containsExactly("no room");
+        Message.Error received = caller.next(Message.Error.class);
+        assertThat(received.error()).isEqualTo(failure.error());
+        assertThat(received.payload().args()).containsExactly("no room");
 
         caller.call("com.example.throws");
-        Message.Error untold = caller.next(Message.Error.class);
-        assertThat(untold.error()).isEqualTo(Uri.of("wamp.error.runtime_error"));
-        assertThat(untold.payload().args()).doesNotContain("secret");
+        Message.Error masked = caller.next(Message.Error.class);
+        assertThat(masked.error()).isEqualTo(Uri.of("wamp.error.runtime_error"));
+        assertThat(masked.payload().args()).doesNotContain("secret");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void hearsRemoteEventsUntilItUnsubscribes(int loop) {
+    void receivesEventsUntilUnsubscribed(int loop) {
         LocalSession.Handle handle = settled(subscribe());
         TestClient publisher = kit.join(loop);
 
@@ -263,7 +265,7 @@ class LocalSessionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void eachOfTwoHandlersOfATopicHearsItUntilItIsReleased(int loop) {
+    void releasesHandlersOfSameTopicIndependently(int loop) {
         LocalSession.Handle first = settled(subscribe());
         LocalSession.Handle second = settled(subscribe());
         TestClient publisher = kit.join(loop);
@@ -285,36 +287,36 @@ class LocalSessionTest {
     }
 
     @Test
-    void aPayloadIsSentOnAfterItsSerializerHasGoneAndThatIsNotRemembered() {
-        var remembered = new WeakReference<>(sendOnAfterItsSerializerHasGone());
+    void republishesPayloadWithoutLeakingRemovedSerializer() {
+        var reference = new WeakReference<>(republishAfterSerializerRemoval());
 
         await().until(
                         () -> {
                             System.gc();
-                            return remembered.get() == null;
+                            return reference.get() == null;
                         });
     }
 
-    private Serializer sendOnAfterItsSerializerHasGone() {
+    private Serializer republishAfterSerializerRemoval() {
         settled(subscribe());
         TestClient subscriber = kit.join(0, RouterKit.JSON);
         subscriber.subscribe("com.example.other");
-        Serializer leaving = new MsgPackSerializer();
-        TestClient publisher = kit.join(0, leaving);
+        Serializer removed = new MsgPackSerializer();
+        TestClient publisher = kit.join(0, removed);
         publisher.publish(TOPIC.toString(), "text");
         publisher.disconnect();
-        kit.state(0).codecs().forget(leaving);
+        kit.state(0).codecs().evict(removed);
 
         session.publish(Uri.of("com.example.other"), Dict.EMPTY, events.remove(0));
 
         Message.Event event = subscriber.next(Message.Event.class);
         assertThat(event.payload().args()).containsExactly("text");
-        kit.forget(publisher);
-        return leaving;
+        kit.untrack(publisher);
+        return removed;
     }
 
     @Test
-    void aHandlerThatFailsDoesNotDisturbOthers() {
+    void isolatesEventHandlerExceptions() {
         settled(
                 session.subscribe(
                         TOPIC,
@@ -341,7 +343,7 @@ class LocalSessionTest {
     }
 
     @Test
-    void whatTheRouterRefusesFailsTheStage() {
+    void failsStageOnRejectedRequest() {
         assertFails(
                 session.call(PROCEDURE, Dict.EMPTY, Payload.EMPTY), WampError.NO_SUCH_PROCEDURE);
         assertFails(
@@ -355,7 +357,7 @@ class LocalSessionTest {
     }
 
     @Test
-    void whatFailsInsideTheRouterFailsTheStageToo() {
+    void failsStageOnInternalError() {
         kit.authorizer(
                 (session, action, uri, match) -> {
                     throw new IllegalStateException("out of order");
@@ -367,10 +369,10 @@ class LocalSessionTest {
     }
 
     @Test
-    void aHandlerIsInPlaceBeforeTheFirstEventComes() {
+    void installsHandlerBeforeFirstEvent() {
         var loop = new EagerLoop();
         kit.add(loop);
-        var sessions = new LocalRealmSessions(kit.realms(), kit.doorman(), kit, loop);
+        var sessions = new LocalRealmSessions(kit.realms(), kit.handshakeService(), kit, loop);
         Uri realm = Uri.of(RouterKit.REALM);
         LocalSession subscriber = sessions.open(realm, session.identity()).orElseThrow();
         LocalSession publisher = sessions.open(realm, session.identity()).orElseThrow();
@@ -383,8 +385,11 @@ class LocalSessionTest {
         publisher.close();
     }
 
-    /** As if the loop had done its part before who gave it a task goes on. */
-    private static final class EagerLoop implements Loop {
+    /**
+     * Runs tasks inline, as if the event loop always finished before the submitting thread
+     * continued.
+     */
+    private static final class EagerLoop implements EventLoopExecutor {
         Runnable afterNextTask = () -> {};
 
         @Override
@@ -412,7 +417,7 @@ class LocalSessionTest {
     }
 
     @Test
-    void closingEndsAllThatTheSessionHas() {
+    void releasesSubscriptionsAndCallsOnClose() {
         settled(subscribe());
         TestClient callee = kit.join();
         callee.register(PROCEDURE.toString());
@@ -429,7 +434,7 @@ class LocalSessionTest {
     }
 
     @Test
-    void theEndOfItsRealmIsItsEnd() {
+    void closesWhenRealmIsRemoved() {
         var pending = future(session.call(PROCEDURE, Dict.EMPTY, Payload.EMPTY));
         kit.settle();
         assertThat(pending).isCompletedExceptionally();
@@ -459,6 +464,7 @@ class LocalSessionTest {
                 .withThrowableThat()
                 .havingRootCause()
                 .isInstanceOfSatisfying(
-                        WampFailure.class, failure -> assertThat(failure.error()).isEqualTo(error));
+                        WampException.class,
+                        failure -> assertThat(failure.error()).isEqualTo(error));
     }
 }

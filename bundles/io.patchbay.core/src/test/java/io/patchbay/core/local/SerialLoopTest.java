@@ -19,7 +19,7 @@ class SerialLoopTest {
     }
 
     @Test
-    void tasksRunOnTheLoop() {
+    void runsTasksOnLoopThread() {
         var inLoop = new CompletableFuture<Boolean>();
 
         loop.execute(() -> inLoop.complete(loop.inLoop()));
@@ -29,11 +29,11 @@ class SerialLoopTest {
     }
 
     @Test
-    void aTimerThatWasCancelledDoesNotFire() {
+    void doesNotFireCanceledTimer() {
         var fired = new AtomicInteger();
         var after = new CompletableFuture<Boolean>();
 
-        // On the loop, which cannot fire the timer before it is cancelled.
+        // Scheduled on the event loop so that the timer cannot fire before it is canceled.
         loop.execute(
                 () -> {
                     loop.schedule(fired::incrementAndGet, Duration.ofMillis(1)).cancel();
@@ -45,15 +45,15 @@ class SerialLoopTest {
     }
 
     @Test
-    void aLoopThatHasEndedDropsTasksAndItsThread() {
+    void dropsTasksAndEndsThreadAfterStop() {
         var thread = new CompletableFuture<Thread>();
         loop.execute(() -> thread.complete(Thread.currentThread()));
-        Thread ended = thread.join();
+        Thread loopThread = thread.join();
 
         loop.stop();
         loop.execute(() -> {});
         loop.schedule(() -> {}, Duration.ofMillis(1)).cancel();
 
-        await().until(() -> !ended.isAlive());
+        await().until(() -> !loopThread.isAlive());
     }
 }

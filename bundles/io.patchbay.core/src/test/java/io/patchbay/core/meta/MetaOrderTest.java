@@ -18,36 +18,36 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Who follows the meta events of subscriptions knows what there is, on whatever loop it lives. */
+/** Tests that subscription meta events give observers a consistent view on every event loop. */
 class MetaOrderTest {
     private static final int LOOPS = 2;
-    private static final int MEMBERS = 4;
+    private static final int CLIENTS = 4;
     private static final Uri TOPIC = Uri.of("com.example.topic");
 
-    /** What one client makes of the events of the one topic that there is. */
-    private static final class Follower {
+    /** A client that reconstructs the state of one subscription from meta events. */
+    private static final class Observer {
         final TestClient client;
         final Set<Long> subscribers = new HashSet<>();
         boolean exists;
 
-        Follower(TestClient client) {
+        Observer(TestClient client) {
             this.client = client;
             client.subscribe("wamp.subscription.", Dict.of("match", "prefix"));
             client.received();
         }
 
-        void follow(long subscription) {
+        void applyEvents(long subscription) {
             for (Message.Event event : client.received(Message.Event.class)) {
                 List<Object> args = event.payload().args();
                 String topic = event.details().string("topic", "");
                 if (!topic.endsWith("on_create")) {
                     assertThat(args.get(1)).isEqualTo(subscription);
                 }
-                follow(topic, (long) args.get(0));
+                applyEvents(topic, (long) args.get(0));
             }
         }
 
-        private void follow(String topic, long session) {
+        private void applyEvents(String topic, long session) {
             switch (topic) {
                 case "wamp.subscription.on_create" -> {
                     assertThat(exists).isFalse();
@@ -69,42 +69,42 @@ class MetaOrderTest {
     }
 
     @Property(tries = 300)
-    void followersSeeEverythingInTheOrderInWhichItHappened(
+    void deliversMetaEventsInOrderOfChanges(
             @ForAll @Size(max = 100) List<@IntRange(max = 1 << 16) Integer> actions) {
         var kit = new RouterKit(LOOPS);
-        var followers = new ArrayList<Follower>();
-        var members = new ArrayList<TestClient>();
-        for (int i = 0; i < MEMBERS; i++) {
-            members.add(kit.join(i % LOOPS));
+        var observers = new ArrayList<Observer>();
+        var clients = new ArrayList<TestClient>();
+        for (int i = 0; i < CLIENTS; i++) {
+            clients.add(kit.join(i % LOOPS));
         }
-        long subscription = members.get(0).subscribe(TOPIC.toString());
-        members.get(0).send(unsubscribe(members.get(0), subscription));
-        members.get(0).received();
+        long subscription = clients.get(0).subscribe(TOPIC.toString());
+        clients.get(0).send(unsubscribe(clients.get(0), subscription));
+        clients.get(0).received();
         for (int i = 0; i < LOOPS; i++) {
-            followers.add(new Follower(kit.join(i)));
+            observers.add(new Observer(kit.join(i)));
         }
-        followers.forEach(follower -> follower.client.received());
+        observers.forEach(observer -> observer.client.received());
 
         for (int action : actions) {
-            TestClient member = members.get(action % MEMBERS);
-            switch (action / MEMBERS % 3) {
+            TestClient client = clients.get(action % CLIENTS);
+            switch (action / CLIENTS % 3) {
                 case 0 ->
-                        member.send(new Message.Subscribe(member.nextRequest(), Dict.EMPTY, TOPIC));
-                case 1 -> member.send(unsubscribe(member, subscription));
+                        client.send(new Message.Subscribe(client.nextRequest(), Dict.EMPTY, TOPIC));
+                case 1 -> client.send(unsubscribe(client, subscription));
                 default -> kit.loop(action / 16 % LOOPS).step();
             }
         }
-        members.get(0).disconnect();
+        clients.get(0).disconnect();
 
-        for (Follower follower : followers) {
-            follower.follow(subscription);
-            assertThat(follower.exists).isEqualTo(!follower.subscribers.isEmpty());
+        for (Observer observer : observers) {
+            observer.applyEvents(subscription);
+            assertThat(observer.exists).isEqualTo(!observer.subscribers.isEmpty());
         }
-        assertThat(followers.get(0).subscribers).isEqualTo(followers.get(1).subscribers);
+        assertThat(observers.get(0).subscribers).isEqualTo(observers.get(1).subscribers);
         kit.close();
     }
 
-    private static Message unsubscribe(TestClient member, long subscription) {
-        return new Message.Unsubscribe(member.nextRequest(), subscription);
+    private static Message unsubscribe(TestClient client, long subscription) {
+        return new Message.Unsubscribe(client.nextRequest(), subscription);
     }
 }

@@ -1,8 +1,8 @@
 package io.patchbay.core.meta;
 
-import static io.patchbay.core.meta.Asking.ask;
-import static io.patchbay.core.meta.Asking.dict;
-import static io.patchbay.core.meta.Asking.refusal;
+import static io.patchbay.core.meta.MetaCalls.call;
+import static io.patchbay.core.meta.MetaCalls.callExpectingError;
+import static io.patchbay.core.meta.MetaCalls.dict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,29 +21,29 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** What clients say about their procedures, topics and errors, and others ask for. */
+/** Tests interface reflection for procedures, topics and errors. */
 class ReflectionTest {
     private static final String ORDER = "com.example.order";
-    private static final Map<String, Object> ABOUT_ORDER =
+    private static final Map<String, Object> ORDER_DEFINITION =
             Map.of("type", "procedure", "args", List.of("item"), "uri", ORDER);
 
     private final RouterKit kit = new RouterKit(2);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
     private static void define(TestClient client, String uri, String type) {
-        ask(client, "wamp.reflect.define", uri, Map.of("type", type));
+        call(client, "wamp.reflect.define", uri, Map.of("type", type));
     }
 
     private static Object list(TestClient client, String kind) {
-        return ask(client, "wamp.reflection." + kind + ".list").get(0);
+        return call(client, "wamp.reflection." + kind + ".list").get(0);
     }
 
     @Test
-    void whatIsDescribedIsListedByItsKind() {
+    void listsDefinitionsByKind() {
         TestClient shop = kit.join();
         define(shop, ORDER, "procedure");
         define(shop, "com.example.cancel", "procedure");
@@ -58,39 +58,40 @@ class ReflectionTest {
     }
 
     @Test
-    void whoeverAsksGetsTheDescription() {
-        ask(
+    void returnsDefinitionToOtherSessions() {
+        call(
                 kit.join(),
                 "wamp.reflect.define",
                 ORDER,
                 Map.of("type", "procedure", "args", List.of("item")));
 
         for (TestClient client : List.of(kit.join(), kit.join())) {
-            assertThat(dict(ask(client, "wamp.reflect.describe", ORDER))).isEqualTo(ABOUT_ORDER);
-            assertThat(dict(ask(client, "wamp.reflection.procedure.describe", ORDER)))
-                    .isEqualTo(ABOUT_ORDER);
-            assertThat(ask(client, "wamp.reflection.topic.describe", ORDER).get(0)).isNull();
-            assertThat(ask(client, "wamp.reflect.describe", "com.example.other").get(0)).isNull();
+            assertThat(dict(call(client, "wamp.reflect.describe", ORDER)))
+                    .isEqualTo(ORDER_DEFINITION);
+            assertThat(dict(call(client, "wamp.reflection.procedure.describe", ORDER)))
+                    .isEqualTo(ORDER_DEFINITION);
+            assertThat(call(client, "wamp.reflection.topic.describe", ORDER).get(0)).isNull();
+            assertThat(call(client, "wamp.reflect.describe", "com.example.other").get(0)).isNull();
         }
     }
 
     @Test
-    void aDescriptionLastsUntilAllWhoGaveItAreGone() {
-        TestClient one = kit.join();
-        TestClient asking = kit.join();
-        TestClient other = kit.join();
-        define(one, ORDER, "procedure");
-        define(other, ORDER, "procedure");
+    void keepsDefinitionUntilLastAuthorLeaves() {
+        TestClient first = kit.join();
+        TestClient caller = kit.join();
+        TestClient second = kit.join();
+        define(first, ORDER, "procedure");
+        define(second, ORDER, "procedure");
 
-        one.disconnect();
-        assertThat(list(asking, "procedure")).isEqualTo(List.of(ORDER));
+        first.disconnect();
+        assertThat(list(caller, "procedure")).isEqualTo(List.of(ORDER));
 
-        other.disconnect();
-        assertThat(list(asking, "procedure")).isEqualTo(List.of());
+        second.disconnect();
+        assertThat(list(caller, "procedure")).isEqualTo(List.of());
     }
 
     @Test
-    void subscribersHearWhatIsDescribedAndWhatIsNoMore() {
+    void publishesDefineAndUndefineEvents() {
         TestClient listener = kit.join();
         listener.subscribe("wamp.reflect.on_define");
         listener.subscribe("wamp.reflect.on_undefine");
@@ -98,13 +99,13 @@ class ReflectionTest {
         define(shop, ORDER, "procedure");
         define(shop, ORDER, "procedure");
         define(shop, "com.example.on_order", "topic");
-        ask(shop, "wamp.reflect.define", Arrays.asList(ORDER, null).toArray());
+        call(shop, "wamp.reflect.define", Arrays.asList(ORDER, null).toArray());
         shop.disconnect();
 
-        var heard = new ArrayList<List<Object>>();
-        listener.received(Message.Event.class).forEach(event -> heard.add(event.payload().args()));
+        var events = new ArrayList<List<Object>>();
+        listener.received(Message.Event.class).forEach(event -> events.add(event.payload().args()));
 
-        assertThat(heard)
+        assertThat(events)
                 .containsExactly(
                         List.of(ORDER, "procedure"),
                         List.of("com.example.on_order", "topic"),
@@ -113,7 +114,7 @@ class ReflectionTest {
     }
 
     @Test
-    void onlyWhatOneMayProvideIsDescribedAndOnlyWhatOneMayUseIsSeen() {
+    void enforcesPermissionsForDefiningAndViewing() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"grants\": [",
@@ -129,11 +130,13 @@ class ReflectionTest {
 
         for (TestClient client : List.of(kit.join(), kit.join())) {
             assertThat(list(client, "procedure")).isEqualTo(List.of());
-            assertThat(ask(client, "wamp.reflect.describe", ORDER).get(0)).isNull();
+            assertThat(call(client, "wamp.reflect.describe", ORDER).get(0)).isNull();
             assertThat(list(client, "topic")).isEqualTo(List.of("com.example.on_order"));
             assertThat(list(client, "error")).isEqualTo(List.of("com.example.sold_out"));
             for (String type : List.of("procedure", "topic", "error")) {
-                assertThat(refusal(client, "wamp.reflect.define", ORDER, Map.of("type", type)))
+                assertThat(
+                                callExpectingError(
+                                        client, "wamp.reflect.define", ORDER, Map.of("type", type)))
                         .extracting(Message.Error::error)
                         .isEqualTo(WampError.NOT_AUTHORIZED);
             }
@@ -146,24 +149,30 @@ class ReflectionTest {
         "a b, procedure, wamp.error.invalid_uri",
         "wamp.session.list, procedure, wamp.error.invalid_uri"
     })
-    void whatCannotBeDescribedIsRefused(String uri, String type, String error) {
-        assertThat(refusal(kit.join(), "wamp.reflect.define", uri, Map.of("type", type)).error())
+    void rejectsInvalidDefinition(String uri, String type, String error) {
+        assertThat(
+                        callExpectingError(
+                                        kit.join(),
+                                        "wamp.reflect.define",
+                                        uri,
+                                        Map.of("type", type))
+                                .error())
                 .hasToString(error);
     }
 
     @Test
-    void thereIsRoomForSoMuch() {
+    void enforcesSizeAndCountLimits() {
         TestClient client = kit.join();
         Map<String, Object> large = Map.of("type", "topic", "text", "x".repeat(9000));
 
-        assertThat(refusal(client, "wamp.reflect.define", "com.example", large).error())
+        assertThat(callExpectingError(client, "wamp.reflect.define", "com.example", large).error())
                 .isEqualTo(WampError.PAYLOAD_SIZE_EXCEEDED);
 
         for (int i = 0; i < 1000; i++) {
             define(client, "com.example.t" + i, "topic");
         }
         assertThat(
-                        refusal(
+                        callExpectingError(
                                         client,
                                         "wamp.reflect.define",
                                         "com.example.more",
@@ -174,12 +183,12 @@ class ReflectionTest {
     }
 
     @Test
-    void aRealmCanBeWithout() {
+    void hidesProceduresIfFeatureIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"grants\"", "\"features_off\": [\"reflection\"], \"grants\""));
 
-        assertThat(refusal(kit.join(), "wamp.reflection.topic.list").error())
+        assertThat(callExpectingError(kit.join(), "wamp.reflection.topic.list").error())
                 .isEqualTo(WampError.NO_SUCH_PROCEDURE);
     }
 }

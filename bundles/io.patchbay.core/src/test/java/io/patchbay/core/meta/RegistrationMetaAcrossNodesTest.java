@@ -2,6 +2,6 @@ package io.patchbay.core.meta;
 
 import io.patchbay.core.AcrossNodes;
 
-/** Who asks and whoever it is about are on different nodes. */
+/** The meta API caller and the callees are on different nodes. */
 @AcrossNodes
 class RegistrationMetaAcrossNodesTest extends RegistrationMetaTest {}

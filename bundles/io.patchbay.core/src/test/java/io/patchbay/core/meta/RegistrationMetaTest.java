@@ -1,9 +1,9 @@
 package io.patchbay.core.meta;
 
-import static io.patchbay.core.meta.Asking.ask;
-import static io.patchbay.core.meta.Asking.dict;
-import static io.patchbay.core.meta.Asking.refusal;
-import static io.patchbay.core.meta.Asking.with;
+import static io.patchbay.core.meta.MetaCalls.call;
+import static io.patchbay.core.meta.MetaCalls.callExpectingError;
+import static io.patchbay.core.meta.MetaCalls.dict;
+import static io.patchbay.core.meta.MetaCalls.withKwarg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +42,7 @@ class RegistrationMetaTest {
     }
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
@@ -52,17 +52,17 @@ class RegistrationMetaTest {
         return client.next(Message.Registered.class).registration();
     }
 
-    private static long share(TestClient client) {
+    private static long registerShared(TestClient client) {
         return register(client, PROCEDURE, Map.of("invoke", "roundrobin"));
     }
 
     @Test
-    void listGivesAllIdsByPolicy() {
+    void listReturnsIdsByMatchPolicy() {
         long exact = alice.register(PROCEDURE);
         long prefix = register(alice, "com.", Map.of("match", "prefix"));
         long wildcard = register(alice, "com..procedure", Map.of("match", "wildcard"));
 
-        assertThat(ask(alice, "wamp.registration.list"))
+        assertThat(call(alice, "wamp.registration.list"))
                 .containsExactly(
                         Map.of(
                                 "exact", List.of(exact),
@@ -71,7 +71,7 @@ class RegistrationMetaTest {
     }
 
     @Test
-    void longListsAreReadPageByPage() {
+    void listSupportsPagination() {
         var registered = new ArrayList<Long>();
         for (int i = 0; i < 7; i++) {
             registered.add(alice.register(PROCEDURE + i));
@@ -80,16 +80,16 @@ class RegistrationMetaTest {
 
         Payload second = Payload.of(List.of(), Map.of("limit", 3L, "after", registered.get(2)));
 
-        assertThat(dict(ask(alice, "wamp.registration.list", second)))
+        assertThat(dict(call(alice, "wamp.registration.list", second)))
                 .containsEntry("exact", registered.subList(3, 6));
-        double id = registered.get(5); // as some clients write integers above 2^32
+        double id = registered.get(5); // some clients encode integers above 2^32 as doubles
         Payload third = Payload.of(List.of(), Map.of("after", id));
-        assertThat(dict(ask(alice, "wamp.registration.list", third)))
+        assertThat(dict(call(alice, "wamp.registration.list", third)))
                 .containsEntry("exact", registered.subList(6, 7));
     }
 
     @Test
-    void payloadThatOnlyItsReceiverUnderstandsIsNotForTheRouter() {
+    void rejectsPassthruPayload() {
         TestClient client = kit.connect();
         client.join(RouterKit.REALM, TestClient.roles(Set.of("payload_passthru_mode"), Set.of()));
 
@@ -100,16 +100,17 @@ class RegistrationMetaTest {
     }
 
     @Test
-    void lookupFindsWhatWasRegisteredUnderThatPolicy() {
+    void lookupFindsRegistrationByUriAndPolicy() {
         long exact = alice.register(PROCEDURE);
         long prefix = register(alice, PROCEDURE, Map.of("match", "prefix"));
 
-        assertThat(ask(alice, "wamp.registration.lookup", PROCEDURE)).containsExactly(exact);
-        assertThat(ask(alice, "wamp.registration.lookup", PROCEDURE, Map.of("match", "prefix")))
+        assertThat(call(alice, "wamp.registration.lookup", PROCEDURE)).containsExactly(exact);
+        assertThat(call(alice, "wamp.registration.lookup", PROCEDURE, Map.of("match", "prefix")))
                 .containsExactly(prefix);
-        assertThat(ask(alice, "wamp.registration.lookup", "com.example.other")).containsOnlyNulls();
+        assertThat(call(alice, "wamp.registration.lookup", "com.example.other"))
+                .containsOnlyNulls();
         assertThat(
-                        refusal(
+                        callExpectingError(
                                         alice,
                                         "wamp.registration.lookup",
                                         PROCEDURE,
@@ -119,22 +120,22 @@ class RegistrationMetaTest {
     }
 
     @Test
-    void matchFindsTheOneThatACallWouldGoTo() {
+    void matchReturnsBestRegistration() {
         long prefix = register(alice, "com.", Map.of("match", "prefix"));
-        assertThat(ask(alice, "wamp.registration.match", PROCEDURE)).containsExactly(prefix);
+        assertThat(call(alice, "wamp.registration.match", PROCEDURE)).containsExactly(prefix);
 
         long exact = alice.register(PROCEDURE);
-        assertThat(ask(alice, "wamp.registration.match", PROCEDURE)).containsExactly(exact);
-        assertThat(ask(alice, "wamp.registration.match", "org.example")).containsOnlyNulls();
-        assertThat(refusal(alice, "wamp.registration.match").error())
+        assertThat(call(alice, "wamp.registration.match", PROCEDURE)).containsExactly(exact);
+        assertThat(call(alice, "wamp.registration.match", "org.example")).containsOnlyNulls();
+        assertThat(callExpectingError(alice, "wamp.registration.match").error())
                 .isEqualTo(WampError.INVALID_ARGUMENT);
     }
 
     @Test
-    void getTellsWhatARegistrationIs() {
-        long id = share(alice);
+    void getReturnsRegistrationDetails() {
+        long id = registerShared(alice);
 
-        Map<String, Object> details = dict(ask(alice, "wamp.registration.get", id));
+        Map<String, Object> details = dict(call(alice, "wamp.registration.get", id));
 
         assertThat(details)
                 .containsOnlyKeys("id", "created", "uri", "match", "invoke")
@@ -148,54 +149,59 @@ class RegistrationMetaTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"get", "list_callees", "count_callees"})
-    void whatIsNoRegistrationIsRefused(String procedure) {
-        assertThat(refusal(alice, "wamp.registration." + procedure, 4711L).error())
+    void rejectsUnknownOrInvalidRegistrationId(String procedure) {
+        assertThat(callExpectingError(alice, "wamp.registration." + procedure, 4711L).error())
                 .isEqualTo(WampError.NO_SUCH_REGISTRATION);
-        assertThat(refusal(alice, "wamp.registration." + procedure, true).error())
+        assertThat(callExpectingError(alice, "wamp.registration." + procedure, true).error())
                 .isEqualTo(WampError.INVALID_ARGUMENT);
     }
 
     @Test
-    void calleesAreCountedAndListed() {
-        long id = share(alice);
+    void countsAndListsCallees() {
+        long id = registerShared(alice);
         TestClient bob = kit.connect(1, RouterKit.MSGPACK);
         long bobId = bob.join(RouterKit.REALM).session();
-        share(bob);
-        long least = Math.min(aliceId, bobId);
+        registerShared(bob);
+        long lowestId = Math.min(aliceId, bobId);
 
-        assertThat(ask(alice, "wamp.registration.count_callees", id)).containsExactly(2L);
-        List<?> all = (List<?>) ask(alice, "wamp.registration.list_callees", id).get(0);
+        assertThat(call(alice, "wamp.registration.count_callees", id)).containsExactly(2L);
+        List<?> all = (List<?>) call(alice, "wamp.registration.list_callees", id).get(0);
         assertThat(all).map(Long.class::cast).containsExactlyInAnyOrder(aliceId, bobId);
-        assertThat(ask(alice, "wamp.registration.list_callees", with(List.of(id), "limit", 1L)))
-                .containsExactly(List.of(least));
+        assertThat(
+                        call(
+                                alice,
+                                "wamp.registration.list_callees",
+                                withKwarg(List.of(id), "limit", 1L)))
+                .containsExactly(List.of(lowestId));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aCalleeThatUnderstandsItIsToldThatItWasRemoved(int loop) {
+    void removeCalleeNotifiesClientSupportingRevocation(int loop) {
         TestClient bob = kit.connect(loop, RouterKit.MSGPACK);
         Map<String, Object> revocable =
                 Map.of("callee", Map.of("features", Map.of("registration_revocation", true)));
         long bobId = bob.join(RouterKit.REALM, Dict.of("roles", revocable)).session();
         long id = bob.register(PROCEDURE);
 
-        Payload payload = with(List.of(id, bobId), "reason", "moved");
-        assertThat(ask(alice, "wamp.registration.remove_callee", payload)).isEmpty();
+        Payload payload = withKwarg(List.of(id, bobId), "reason", "moved");
+        assertThat(call(alice, "wamp.registration.remove_callee", payload)).isEmpty();
 
         assertThat(bob.next(Message.Unregistered.class))
                 .isEqualTo(
                         new Message.Unregistered(
                                 0, Dict.of(Map.of("registration", id, "reason", "moved"))));
-        assertThat(refusal(alice, PROCEDURE).error()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
+        assertThat(callExpectingError(alice, PROCEDURE).error())
+                .isEqualTo(WampError.NO_SUCH_PROCEDURE);
     }
 
     @Test
-    void aCalleeThatDoesNotUnderstandItIsRemovedSilently() {
+    void removeCalleeIsSilentWithoutRevocationSupport() {
         TestClient bob = kit.connect(1, RouterKit.MSGPACK);
         long bobId = bob.join(RouterKit.REALM).session();
         long id = bob.register(PROCEDURE);
 
-        ask(alice, "wamp.registration.remove_callee", id, bobId);
+        call(alice, "wamp.registration.remove_callee", id, bobId);
 
         assertThat(bob.received()).isEmpty();
         bob.send(new Message.Unregister(bob.nextRequest(), id));
@@ -203,7 +209,7 @@ class RegistrationMetaTest {
     }
 
     @Test
-    void aCalleeThatIsRemovedStillAnswersWhatItWasAskedBefore() {
+    void removedCalleeCompletesPendingInvocations() {
         TestClient bob = kit.connect(1, RouterKit.MSGPACK);
         long bobId = bob.join(RouterKit.REALM).session();
         long id = bob.register(PROCEDURE);
@@ -211,29 +217,30 @@ class RegistrationMetaTest {
         caller.call(PROCEDURE);
         Message.Invocation invocation = bob.next(Message.Invocation.class);
 
-        ask(alice, "wamp.registration.remove_callee", id, bobId);
+        call(alice, "wamp.registration.remove_callee", id, bobId);
         bob.yield(invocation.request(), "answer");
 
         assertThat(caller.next(Message.Result.class).payload().args()).containsExactly("answer");
     }
 
     @Test
-    void removingWhatIsNotThereIsRefused() {
+    void removeCalleeRejectsUnknownTarget() {
         TestClient bob = kit.connect(1, RouterKit.MSGPACK);
         long bobId = bob.join(RouterKit.REALM).session();
         long id = alice.register(PROCEDURE);
         String procedure = "wamp.registration.remove_callee";
 
-        assertThat(refusal(alice, procedure, id, bobId).error())
+        assertThat(callExpectingError(alice, procedure, id, bobId).error())
                 .isEqualTo(WampError.NO_SUCH_REGISTRATION);
-        assertThat(refusal(alice, procedure, id, 4711L).error())
+        assertThat(callExpectingError(alice, procedure, id, 4711L).error())
                 .isEqualTo(WampError.NO_SUCH_SESSION);
-        assertThat(refusal(alice, procedure, id).error()).isEqualTo(WampError.INVALID_ARGUMENT);
+        assertThat(callExpectingError(alice, procedure, id).error())
+                .isEqualTo(WampError.INVALID_ARGUMENT);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void theLifeOfARegistrationIsAnnounced(int loop) {
+    void publishesLifecycleEvents(int loop) {
         for (String event : List.of("on_create", "on_register", "on_unregister", "on_delete")) {
             alice.subscribe("wamp.registration." + event);
         }
@@ -242,9 +249,9 @@ class RegistrationMetaTest {
         TestClient carol = kit.connect(1, RouterKit.MSGPACK);
         long carolId = carol.join(RouterKit.REALM).session();
 
-        long id = share(bob);
+        long id = registerShared(bob);
         List<Message.Event> created = alice.received(Message.Event.class);
-        share(carol);
+        registerShared(carol);
         bob.send(new Message.Unregister(bob.nextRequest(), id));
         kit.settle();
         carol.disconnect();
@@ -265,7 +272,7 @@ class RegistrationMetaTest {
     }
 
     @Test
-    void aRegistrationThatIsRefusedIsNotAnnounced() {
+    void publishesNoEventForRejectedRegistration() {
         alice.register(PROCEDURE);
         alice.subscribe("wamp.registration.on_register");
         TestClient bob = kit.join();
@@ -277,7 +284,7 @@ class RegistrationMetaTest {
     }
 
     @Test
-    void aRealmWithoutThemHasNeitherProceduresNorEvents() {
+    void hidesProceduresAndEventsIfFeatureIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
@@ -286,7 +293,7 @@ class RegistrationMetaTest {
         alice.register(PROCEDURE);
 
         assertThat(alice.received()).isEmpty();
-        assertThat(refusal(alice, "wamp.registration.list").error())
+        assertThat(callExpectingError(alice, "wamp.registration.list").error())
                 .isEqualTo(WampError.NO_SUCH_PROCEDURE);
     }
 }

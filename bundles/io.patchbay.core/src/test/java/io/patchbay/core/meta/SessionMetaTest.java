@@ -1,9 +1,9 @@
 package io.patchbay.core.meta;
 
-import static io.patchbay.core.meta.Asking.ask;
-import static io.patchbay.core.meta.Asking.dict;
-import static io.patchbay.core.meta.Asking.refusal;
-import static io.patchbay.core.meta.Asking.with;
+import static io.patchbay.core.meta.MetaCalls.call;
+import static io.patchbay.core.meta.MetaCalls.callExpectingError;
+import static io.patchbay.core.meta.MetaCalls.dict;
+import static io.patchbay.core.meta.MetaCalls.withKwarg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,7 +37,7 @@ class SessionMetaTest {
     private final Map<TestClient, Long> ids = new HashMap<>();
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
@@ -47,7 +47,7 @@ class SessionMetaTest {
 
     private TestClient join(int loop, String authid, String authrole) {
         var identity = new Identity(authid, authrole, "anonymous", "test", Dict.EMPTY);
-        kit.authenticateBy(
+        kit.addAuthMethod(
                 "anonymous",
                 new ScriptedAuth(
                         () -> CompletableFuture.completedStage(new AuthOutcome.Accepted(identity)),
@@ -66,42 +66,42 @@ class SessionMetaTest {
     }
 
     @Test
-    void countTellsHowManySessionsThereAre() {
+    void countReturnsNumberOfSessions() {
         TestClient alice = join("alice", "anonymous");
         TestClient bob = join("bob", "anonymous");
 
-        assertThat(ask(alice, "wamp.session.count")).containsExactly(2L);
+        assertThat(call(alice, "wamp.session.count")).containsExactly(2L);
 
         bob.disconnect();
-        assertThat(ask(alice, "wamp.session.count")).containsExactly(1L);
+        assertThat(call(alice, "wamp.session.count")).containsExactly(1L);
     }
 
     @Test
-    void countAndListTakeRolesToFilterBy() {
+    void countAndListFilterByRole() {
         TestClient alice = join("alice", "anonymous");
         join("bob", "staff");
         join("carol", "guest");
 
         List<String> roles = List.of("staff", "anonymous");
 
-        assertThat(ask(alice, "wamp.session.count", roles)).containsExactly(2L);
-        assertThat(ask(alice, "wamp.session.count", List.of())).containsExactly(0L);
-        assertThat(ask(alice, "wamp.session.list", List.of("anonymous")))
+        assertThat(call(alice, "wamp.session.count", roles)).containsExactly(2L);
+        assertThat(call(alice, "wamp.session.count", List.of())).containsExactly(0L);
+        assertThat(call(alice, "wamp.session.list", List.of("anonymous")))
                 .containsExactly(List.of(id(alice)));
     }
 
     @Test
-    void listGivesTheIdsOfAllSessions() {
+    void listReturnsAllSessionIds() {
         TestClient alice = join("alice", "anonymous");
         TestClient bob = join(1, "bob", "anonymous");
 
-        List<?> list = (List<?>) ask(alice, "wamp.session.list").get(0);
+        List<?> list = (List<?>) call(alice, "wamp.session.list").get(0);
 
         assertThat(list).hasSize(2).map(Long.class::cast).contains(id(alice), id(bob));
     }
 
     @Test
-    void longListsAreReadPageByPage() {
+    void listSupportsPagination() {
         TestClient alice = join("alice", "anonymous");
         for (int i = 0; i < 9; i++) {
             join("bob", "anonymous");
@@ -112,7 +112,7 @@ class SessionMetaTest {
         do {
             Object after = listed.isEmpty() ? 0L : listed.get(listed.size() - 1);
             Payload payload = Payload.of(List.of(), Map.of("limit", 4L, "after", after));
-            page = (List<?>) ask(alice, "wamp.session.list", payload).get(0);
+            page = (List<?>) call(alice, "wamp.session.list", payload).get(0);
             assertThat(page).hasSizeLessThanOrEqualTo(4);
             listed.addAll(page);
         } while (!page.isEmpty());
@@ -122,10 +122,12 @@ class SessionMetaTest {
 
     @ParameterizedTest
     @CsvSource({"limit,0", "limit,-1", "after,-1"})
-    void pagesThatDoNotExistAreRefused(String keyword, long value) {
+    void rejectsInvalidPaginationArguments(String keyword, long value) {
         TestClient alice = join("alice", "anonymous");
 
-        Message.Error error = refusal(alice, "wamp.session.list", with(List.of(), keyword, value));
+        Message.Error error =
+                callExpectingError(
+                        alice, "wamp.session.list", withKwarg(List.of(), keyword, value));
 
         assertThat(error.error()).isEqualTo(WampError.INVALID_ARGUMENT);
         assertThat(error.payload().args().get(0).toString())
@@ -133,7 +135,7 @@ class SessionMetaTest {
     }
 
     @Test
-    void manySessionsAreGoneThroughInTurnsWhileTheCallerIsNotRead() {
+    void scansSessionsIncrementallyWithCallerPaused() {
         TestClient alice = join("alice", "anonymous");
         for (int i = 0; i < 2_500; i++) {
             kit.local("bob");
@@ -142,7 +144,7 @@ class SessionMetaTest {
         alice.call("wamp.session.list");
         kit.loop(0).step();
         assertThat(alice.connection().isReading()).isFalse();
-        assertThat(alice.connection().take()).isNull();
+        assertThat(alice.connection().pollSent()).isNull();
 
         List<?> list = (List<?>) alice.next(Message.Result.class).payload().args().get(0);
 
@@ -151,7 +153,7 @@ class SessionMetaTest {
     }
 
     @Test
-    void aCallerThatLeavesEndsWhatItBegan() {
+    void stopsScanWhenCallerDisconnects() {
         TestClient alice = join("alice", "anonymous");
         for (int i = 0; i < 2_500; i++) {
             kit.local("bob");
@@ -162,19 +164,19 @@ class SessionMetaTest {
 
         alice.disconnect();
 
-        assertThat(alice.connection().take()).isNull();
+        assertThat(alice.connection().pollSent()).isNull();
     }
 
     @Test
-    void getTellsWhoASessionIsAndHowItCame() {
+    void getReturnsIdentityAndTransport() {
         TestClient alice = join("alice", "anonymous");
         TestClient bob = kit.connect(1, RouterKit.JSON);
         Dict details = TestClient.ALL_ROLES.with("agent", "wampy.js v7");
         long bobId = bob.join(RouterKit.REALM, details).session();
 
-        Map<String, Object> told = dict(ask(alice, "wamp.session.get", bobId));
+        Map<String, Object> result = dict(call(alice, "wamp.session.get", bobId));
 
-        assertThat(told)
+        assertThat(result)
                 .isEqualTo(
                         Map.of(
                                 "session", bobId,
@@ -192,21 +194,21 @@ class SessionMetaTest {
     }
 
     @Test
-    void getTellsALongAgentInShort() {
+    void getTruncatesLongAgent() {
         TestClient alice = join("alice", "anonymous");
         TestClient bob = kit.connect();
         Dict details = TestClient.ALL_ROLES.with("agent", "x".repeat(10_000));
         long bobId = bob.join(RouterKit.REALM, details).session();
 
-        assertThat(dict(ask(alice, "wamp.session.get", bobId)))
+        assertThat(dict(call(alice, "wamp.session.get", bobId)))
                 .containsEntry("agent", "x".repeat(200) + "…");
     }
 
     @Test
-    void getOfASessionThatIsNotThereIsRefused() {
+    void getRejectsUnknownSession() {
         TestClient alice = join("alice", "anonymous");
 
-        Message.Error error = refusal(alice, "wamp.session.get", 4711L);
+        Message.Error error = callExpectingError(alice, "wamp.session.get", 4711L);
 
         assertThat(error.error()).isEqualTo(Uri.of("wamp.error.no_such_session"));
         assertThat(error.payload().args()).containsExactly("there is no session 4711");
@@ -214,26 +216,26 @@ class SessionMetaTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"wamp.session.get", "wamp.session.kill", "wamp.session.modify_details"})
-    void whatIsNoIdIsRefused(String procedure) {
+    void rejectsInvalidSessionId(String procedure) {
         TestClient alice = join("alice", "anonymous");
 
         for (Object bad : List.of("17", 0L, -1L, 1.5, true, List.of())) {
-            Message.Error error = refusal(alice, procedure, bad, Map.of());
+            Message.Error error = callExpectingError(alice, procedure, bad, Map.of());
 
             assertThat(error.error()).isEqualTo(WampError.INVALID_ARGUMENT);
             assertThat(error.payload().args().get(0).toString())
                     .startsWith("argument 'session' is ")
                     .endsWith(", expected an id");
         }
-        assertThat(refusal(alice, procedure.replace("modify_details", "get")).error())
+        assertThat(callExpectingError(alice, procedure.replace("modify_details", "get")).error())
                 .isEqualTo(WampError.INVALID_ARGUMENT);
     }
 
     @Test
-    void anIdMayComeAsAFloatingPointNumber() {
+    void acceptsFloatingPointSessionId() {
         TestClient alice = join("alice", "anonymous");
 
-        assertThat(ask(alice, "wamp.session.get", (double) id(alice))).hasSize(1);
+        assertThat(call(alice, "wamp.session.get", (double) id(alice))).hasSize(1);
     }
 
     @ParameterizedTest
@@ -243,10 +245,10 @@ class SessionMetaTest {
         "wamp.session.kill_by_authid,authid,a string",
         "wamp.session.kill_by_authrole,authrole,a string"
     })
-    void anArgumentOfTheWrongTypeIsRefused(String procedure, String argument, String expected) {
+    void rejectsArgumentOfWrongType(String procedure, String argument, String expected) {
         TestClient alice = join("alice", "anonymous");
 
-        Message.Error error = refusal(alice, procedure, 17L);
+        Message.Error error = callExpectingError(alice, procedure, 17L);
 
         assertThat(error.error()).isEqualTo(WampError.INVALID_ARGUMENT);
         assertThat(error.payload().args())
@@ -254,45 +256,45 @@ class SessionMetaTest {
     }
 
     @Test
-    void argumentsThatAreTooLargeAreRefused() {
+    void rejectsOversizedArguments() {
         TestClient alice = join("alice", "anonymous");
         List<String> roles = Collections.nCopies(20_000, "role");
 
-        assertThat(refusal(alice, "wamp.session.list", roles).error())
+        assertThat(callExpectingError(alice, "wamp.session.list", roles).error())
                 .isEqualTo(WampError.PAYLOAD_SIZE_EXCEEDED);
     }
 
     @Test
-    void aResultThatIsTooLargeForTheCallerIsRefused() {
-        TestClient alice = kit.joinTaking(1024);
+    void failsResultExceedingCallerSizeLimit() {
+        TestClient alice = kit.joinWithMaxMessageSize(1024);
         for (int i = 0; i < 200; i++) {
             kit.local("bob");
         }
         kit.settle();
 
-        assertThat(refusal(alice, "wamp.session.list").error())
+        assertThat(callExpectingError(alice, "wamp.session.list").error())
                 .isEqualTo(WampError.PAYLOAD_SIZE_EXCEEDED);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void killEndsASessionWithGoodbye(int loop) {
+    void killSendsGoodbye(int loop) {
         TestClient alice = join("alice", "anonymous");
         TestClient bob = join(loop, "bob", "anonymous");
 
-        assertThat(ask(alice, "wamp.session.kill", id(bob))).isEmpty();
+        assertThat(call(alice, "wamp.session.kill", id(bob))).isEmpty();
 
         assertThat(goodbye(bob)).isEqualTo(new Message.Goodbye(Dict.EMPTY, WampError.KILLED));
-        assertThat(ask(alice, "wamp.session.count")).containsExactly(1L);
+        assertThat(call(alice, "wamp.session.count")).containsExactly(1L);
     }
 
     @Test
-    void killTellsReasonAndMessage() {
+    void killForwardsReasonAndMessage() {
         TestClient alice = join("alice", "anonymous");
         TestClient bob = join("bob", "anonymous");
         Map<String, Object> kwargs = Map.of("reason", "com.example.late", "message", "Go to bed.");
 
-        ask(alice, "wamp.session.kill", Payload.of(List.of(id(bob)), kwargs));
+        call(alice, "wamp.session.kill", Payload.of(List.of(id(bob)), kwargs));
 
         assertThat(goodbye(bob))
                 .isEqualTo(
@@ -308,69 +310,76 @@ class SessionMetaTest {
                 "wamp.session.kill_by_authrole",
                 "wamp.session.kill_all"
             })
-    void aReasonThatIsNoUriIsRefusedAndNobodyIsKilled(String procedure) {
+    void killRejectsInvalidReasonOrMessage(String procedure) {
         TestClient alice = join("alice", "anonymous");
         TestClient bob = join("bob", "anonymous");
-        Object whom = procedure.endsWith("kill") ? (Object) id(bob) : "bob";
+        Object target = procedure.endsWith("kill") ? (Object) id(bob) : "bob";
 
         for (Object bad : List.of("", "not a uri", "a..b", "a#b", 17L)) {
-            Message.Error error = refusal(alice, procedure, with(List.of(whom), "reason", bad));
+            Message.Error error =
+                    callExpectingError(alice, procedure, withKwarg(List.of(target), "reason", bad));
 
             assertThat(error.error()).isEqualTo(WampError.INVALID_URI);
         }
         for (Object bad : List.of(17L, "x".repeat(1001))) {
-            Message.Error error = refusal(alice, procedure, with(List.of(whom), "message", bad));
+            Message.Error error =
+                    callExpectingError(
+                            alice, procedure, withKwarg(List.of(target), "message", bad));
 
             assertThat(error.error()).isEqualTo(WampError.INVALID_ARGUMENT);
         }
-        assertThat(ask(alice, "wamp.session.count")).containsExactly(2L);
+        assertThat(call(alice, "wamp.session.count")).containsExactly(2L);
     }
 
     @Test
-    void killOfTheCallersOwnSessionIsRefused() {
+    void killRejectsOwnSession() {
         TestClient alice = join("alice", "anonymous");
 
-        assertThat(refusal(alice, "wamp.session.kill", id(alice)).error())
+        assertThat(callExpectingError(alice, "wamp.session.kill", id(alice)).error())
                 .isEqualTo(WampError.NO_SUCH_SESSION);
-        assertThat(refusal(alice, "wamp.session.kill", 4711L).error())
+        assertThat(callExpectingError(alice, "wamp.session.kill", 4711L).error())
                 .isEqualTo(WampError.NO_SUCH_SESSION);
     }
 
     @Test
-    void theRoutersOwnSessionsCannotBeKilledOrChanged() {
+    void protectsTrustedSessionsFromKillAndModify() {
         TestClient alice = join("alice", "anonymous");
-        LocalSession own = kit.local(Identity.TRUSTED);
+        LocalSession trusted = kit.local(Identity.TRUSTED);
 
-        assertThat(refusal(alice, "wamp.session.kill", own.id()).error())
+        assertThat(callExpectingError(alice, "wamp.session.kill", trusted.id()).error())
                 .isEqualTo(WampError.NOT_AUTHORIZED);
         assertThat(
-                        refusal(alice, "wamp.session.modify_details", own.id(), Map.of("floor", 2L))
+                        callExpectingError(
+                                        alice,
+                                        "wamp.session.modify_details",
+                                        trusted.id(),
+                                        Map.of("floor", 2L))
                                 .error())
                 .isEqualTo(WampError.NOT_AUTHORIZED);
-        assertThat(ask(alice, "wamp.session.kill_all")).containsExactly(0L);
-        assertThat(ask(alice, "wamp.session.kill_by_authrole", Identity.TRUSTED))
+        assertThat(call(alice, "wamp.session.kill_all")).containsExactly(0L);
+        assertThat(call(alice, "wamp.session.kill_by_authrole", Identity.TRUSTED))
                 .containsExactly(0L);
     }
 
     @Test
-    void theRoutersOwnSessionsAreNotTold() {
+    void hidesTrustedSessions() {
         TestClient alice = join("alice", "anonymous");
         alice.subscribe("wamp.session.on_join");
 
         kit.local(Identity.TRUSTED);
 
         assertThat(alice.received(Message.Event.class)).isEmpty();
-        assertThat(ask(alice, "wamp.session.count")).containsExactly(1L);
-        assertThat(ask(alice, "wamp.session.list")).containsExactly(List.of(id(alice)));
+        assertThat(call(alice, "wamp.session.count")).containsExactly(1L);
+        assertThat(call(alice, "wamp.session.list")).containsExactly(List.of(id(alice)));
     }
 
     @Test
-    void killByAuthidEndsAllOthersOfThatPrincipalAndNamesThem() {
+    void killByAuthidSkipsCallerAndReturnsIds() {
         TestClient alice = join("alice", "anonymous");
         TestClient other = join(1, "alice", "staff");
         TestClient bob = join("bob", "anonymous");
 
-        assertThat(ask(alice, "wamp.session.kill_by_authid", "alice"))
+        assertThat(call(alice, "wamp.session.kill_by_authid", "alice"))
                 .containsExactly(List.of(id(other)));
 
         assertThat(goodbye(other).reason()).isEqualTo(WampError.KILLED);
@@ -378,25 +387,25 @@ class SessionMetaTest {
     }
 
     @Test
-    void killByAuthroleEndsAllOthersInThatRoleAndCountsThem() {
+    void killByAuthroleSkipsCallerAndReturnsCount() {
         TestClient alice = join("alice", "anonymous");
         TestClient bob = join(1, "bob", "anonymous");
         TestClient carol = join("carol", "staff");
 
-        assertThat(ask(alice, "wamp.session.kill_by_authrole", "anonymous")).containsExactly(1L);
+        assertThat(call(alice, "wamp.session.kill_by_authrole", "anonymous")).containsExactly(1L);
 
         assertThat(goodbye(bob).reason()).isEqualTo(WampError.KILLED);
         assertThat(carol.received()).isEmpty();
     }
 
     @Test
-    void killAllEndsAllOthersCountsThemAndIsNotAnnounced() {
+    void killAllReturnsCountAndSuppressesLeaveEvents() {
         TestClient alice = join("alice", "anonymous");
         alice.subscribe("wamp.session.on_leave");
         TestClient bob = join(1, "bob", "anonymous");
         TestClient carol = join("carol", "staff");
 
-        assertThat(ask(alice, "wamp.session.kill_all")).containsExactly(2L);
+        assertThat(call(alice, "wamp.session.kill_all")).containsExactly(2L);
 
         assertThat(goodbye(bob).reason()).isEqualTo(WampError.KILLED);
         assertThat(goodbye(carol).reason()).isEqualTo(WampError.KILLED);
@@ -405,7 +414,7 @@ class SessionMetaTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void joiningAndLeavingAreAnnounced(int loop) {
+    void publishesJoinAndLeaveEvents(int loop) {
         TestClient alice = join("alice", "anonymous");
         long joins = alice.subscribe("wamp.session.on_join");
         long leaves = alice.subscribe("wamp.session.on_leave");
@@ -427,15 +436,15 @@ class SessionMetaTest {
     }
 
     @Test
-    void leavingIsAnnouncedHoweverASessionEnds() {
+    void publishesLeaveEventOnDisconnectAbortAndKill() {
         TestClient alice = join("alice", "anonymous");
         alice.subscribe("wamp.session.on_leave");
         TestClient lost = join("lost", "anonymous");
-        TestClient wrong = join(1, "wrong", "anonymous");
+        TestClient violator = join(1, "wrong", "anonymous");
         TestClient killed = join("killed", "anonymous");
 
         lost.disconnect();
-        wrong.send(new Message.Hello(Uri.of(RouterKit.REALM), TestClient.ALL_ROLES));
+        violator.send(new Message.Hello(Uri.of(RouterKit.REALM), TestClient.ALL_ROLES));
         assertThat(alice.received(Message.Event.class))
                 .extracting(event -> event.payload().args().get(1))
                 .containsExactly("lost", "wrong");
@@ -446,7 +455,7 @@ class SessionMetaTest {
     }
 
     @Test
-    void metaTopicsAreTheRoutersAlone() {
+    void rejectsPublishAndRegisterOnMetaUris() {
         TestClient alice = join("alice", "anonymous");
 
         alice.publish("wamp.session.on_join", Dict.of("acknowledge", true), Payload.EMPTY);
@@ -457,24 +466,24 @@ class SessionMetaTest {
     }
 
     @Test
-    void detailsAreAddedChangedAndRemoved() {
+    void modifyDetailsAddsUpdatesAndRemovesKeys() {
         TestClient alice = join("alice", "anonymous");
         TestClient bob = join(1, "bob", "anonymous");
-        ask(alice, "wamp.session.modify_details", id(bob), Map.of("floor", 2L, "x_desk", "a"));
+        call(alice, "wamp.session.modify_details", id(bob), Map.of("floor", 2L, "x_desk", "a"));
 
         var changes = new HashMap<String, Object>();
         changes.put("floor", 3L);
         changes.put("x_desk", null);
-        assertThat(ask(alice, "wamp.session.modify_details", id(bob), changes)).isEmpty();
+        assertThat(call(alice, "wamp.session.modify_details", id(bob), changes)).isEmpty();
 
-        assertThat(dict(ask(alice, "wamp.session.get", id(bob))))
+        assertThat(dict(call(alice, "wamp.session.get", id(bob))))
                 .containsEntry("floor", 3L)
                 .doesNotContainKey("x_desk")
                 .containsEntry("authid", "bob");
     }
 
     @Test
-    void detailsThatIdentifyASessionOrAreTooManyAreRefused() {
+    void modifyDetailsRejectsReservedKeysAndOversizedValues() {
         TestClient alice = join("alice", "anonymous");
 
         for (Object bad :
@@ -484,26 +493,27 @@ class SessionMetaTest {
                         Map.of("text", "x".repeat(20_000)),
                         Map.of("list", List.of(new byte[10_000], "x".repeat(7_000))),
                         "floor")) {
-            Message.Error error = refusal(alice, "wamp.session.modify_details", id(alice), bad);
+            Message.Error error =
+                    callExpectingError(alice, "wamp.session.modify_details", id(alice), bad);
 
             assertThat(error.error()).isEqualTo(WampError.INVALID_ARGUMENT);
         }
-        assertThat(dict(ask(alice, "wamp.session.get", id(alice))))
+        assertThat(dict(call(alice, "wamp.session.get", id(alice))))
                 .containsEntry("authrole", "anonymous")
                 .doesNotContainKey("text");
     }
 
     @Test
-    void callsAreAuthorizedLikeOthers() {
+    void requiresCallPermission() {
         kit.realms(RouterKit.OPEN_REALM.replace("\"wamp.call\", ", ""));
         TestClient alice = join("alice", "anonymous");
 
-        assertThat(refusal(alice, "wamp.session.kill_all").error())
+        assertThat(callExpectingError(alice, "wamp.session.kill_all").error())
                 .isEqualTo(WampError.NOT_AUTHORIZED);
     }
 
     @Test
-    void aRealmWithoutThemHasNeitherProceduresNorEvents() {
+    void hidesProceduresAndEventsIfFeatureIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
@@ -513,7 +523,7 @@ class SessionMetaTest {
 
         join("bob", "anonymous");
 
-        assertThat(refusal(alice, "wamp.session.count").error())
+        assertThat(callExpectingError(alice, "wamp.session.count").error())
                 .isEqualTo(WampError.NO_SUCH_PROCEDURE);
     }
 }

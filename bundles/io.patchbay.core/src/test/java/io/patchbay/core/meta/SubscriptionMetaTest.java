@@ -1,9 +1,9 @@
 package io.patchbay.core.meta;
 
-import static io.patchbay.core.meta.Asking.ask;
-import static io.patchbay.core.meta.Asking.dict;
-import static io.patchbay.core.meta.Asking.refusal;
-import static io.patchbay.core.meta.Asking.with;
+import static io.patchbay.core.meta.MetaCalls.call;
+import static io.patchbay.core.meta.MetaCalls.callExpectingError;
+import static io.patchbay.core.meta.MetaCalls.dict;
+import static io.patchbay.core.meta.MetaCalls.withKwarg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +42,7 @@ class SubscriptionMetaTest {
     }
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
@@ -53,12 +53,12 @@ class SubscriptionMetaTest {
     }
 
     @Test
-    void listGivesAllIdsByPolicy() {
+    void listReturnsIdsByMatchPolicy() {
         long exact = alice.subscribe(TOPIC);
         long prefix = subscribe(alice, "com.", "prefix");
         long wildcard = subscribe(alice, "com..topic", "wildcard");
 
-        assertThat(ask(alice, "wamp.subscription.list"))
+        assertThat(call(alice, "wamp.subscription.list"))
                 .containsExactly(
                         Map.of(
                                 "exact", List.of(exact),
@@ -67,7 +67,7 @@ class SubscriptionMetaTest {
     }
 
     @Test
-    void longListsAreReadPageByPage() {
+    void listSupportsPagination() {
         var subscribed = new ArrayList<Long>();
         for (int i = 0; i < 7; i++) {
             subscribed.add(alice.subscribe(TOPIC + i));
@@ -77,29 +77,35 @@ class SubscriptionMetaTest {
         Payload second = Payload.of(List.of(), Map.of("limit", 3L, "after", subscribed.get(2)));
         Payload last = Payload.of(List.of(), Map.of("limit", 3L, "after", subscribed.get(6)));
 
-        assertThat(dict(ask(alice, "wamp.subscription.list", second)))
+        assertThat(dict(call(alice, "wamp.subscription.list", second)))
                 .containsEntry("exact", subscribed.subList(3, 6));
-        assertThat(dict(ask(alice, "wamp.subscription.list", last)))
+        assertThat(dict(call(alice, "wamp.subscription.list", last)))
                 .containsEntry("exact", List.of());
-        assertThat(refusal(alice, "wamp.subscription.list", with(List.of(), "limit", "3")).error())
+        assertThat(
+                        callExpectingError(
+                                        alice,
+                                        "wamp.subscription.list",
+                                        withKwarg(List.of(), "limit", "3"))
+                                .error())
                 .isEqualTo(WampError.INVALID_ARGUMENT);
     }
 
     @Test
-    void lookupFindsWhatWasSubscribedUnderThatPolicy() {
+    void lookupFindsSubscriptionByUriAndPolicy() {
         long exact = alice.subscribe(TOPIC);
         long prefix = subscribe(alice, TOPIC, "prefix");
 
-        assertThat(ask(alice, "wamp.subscription.lookup", TOPIC)).containsExactly(exact);
-        assertThat(ask(alice, "wamp.subscription.lookup", TOPIC, Map.of("match", "prefix")))
+        assertThat(call(alice, "wamp.subscription.lookup", TOPIC)).containsExactly(exact);
+        assertThat(call(alice, "wamp.subscription.lookup", TOPIC, Map.of("match", "prefix")))
                 .containsExactly(prefix);
-        assertThat(ask(alice, "wamp.subscription.lookup", TOPIC, Map.of("match", "wildcard")))
+        assertThat(call(alice, "wamp.subscription.lookup", TOPIC, Map.of("match", "wildcard")))
                 .containsOnlyNulls();
-        assertThat(ask(alice, "wamp.subscription.lookup", "com.example.other")).containsOnlyNulls();
+        assertThat(call(alice, "wamp.subscription.lookup", "com.example.other"))
+                .containsOnlyNulls();
     }
 
     @Test
-    void lookupRefusesWhatIsNoUriNoOptionsOrNoPolicy() {
+    void lookupRejectsInvalidArguments() {
         for (Payload bad :
                 List.of(
                         Payload.EMPTY,
@@ -107,35 +113,35 @@ class SubscriptionMetaTest {
                         Payload.of(TOPIC, "exact"),
                         Payload.of(TOPIC, Map.of("match", "regex")),
                         Payload.of(TOPIC, Map.of("match", 1L)))) {
-            assertThat(refusal(alice, "wamp.subscription.lookup", bad).error())
+            assertThat(callExpectingError(alice, "wamp.subscription.lookup", bad).error())
                     .isEqualTo(WampError.INVALID_ARGUMENT);
         }
     }
 
     @Test
-    void matchFindsAllThatGetAnEventOfTheTopic() {
+    void matchReturnsAllMatchingSubscriptions() {
         long exact = alice.subscribe(TOPIC);
         long prefix = subscribe(alice, "com.", "prefix");
         long wildcard = subscribe(alice, "com..topic", "wildcard");
         alice.subscribe("com.example.other");
 
-        List<?> found = (List<?>) ask(alice, "wamp.subscription.match", TOPIC).get(0);
+        List<?> found = (List<?>) call(alice, "wamp.subscription.match", TOPIC).get(0);
 
         assertThat(found).map(Long.class::cast).containsExactlyInAnyOrder(exact, prefix, wildcard);
         Payload first = Payload.of(List.of(TOPIC), Map.of("limit", 1L));
         alice.call("wamp.subscription.match", first);
         assertThat(alice.next(Message.Result.class).payload().args())
                 .containsExactly(List.of(Math.min(exact, Math.min(prefix, wildcard))));
-        assertThat(ask(alice, "wamp.subscription.match", "org.example")).containsOnlyNulls();
-        assertThat(refusal(alice, "wamp.subscription.match", 1L).error())
+        assertThat(call(alice, "wamp.subscription.match", "org.example")).containsOnlyNulls();
+        assertThat(callExpectingError(alice, "wamp.subscription.match", 1L).error())
                 .isEqualTo(WampError.INVALID_ARGUMENT);
     }
 
     @Test
-    void getTellsWhatASubscriptionIs() {
+    void getReturnsSubscriptionDetails() {
         long id = subscribe(alice, "com.", "prefix");
 
-        Map<String, Object> details = dict(ask(alice, "wamp.subscription.get", id));
+        Map<String, Object> details = dict(call(alice, "wamp.subscription.get", id));
 
         assertThat(details)
                 .containsOnlyKeys("id", "created", "uri", "match")
@@ -148,17 +154,17 @@ class SubscriptionMetaTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"get", "list_subscribers", "count_subscribers"})
-    void whatIsNoSubscriptionIsRefused(String procedure) {
-        assertThat(refusal(alice, "wamp.subscription." + procedure, 4711L).error())
+    void rejectsUnknownOrInvalidSubscriptionId(String procedure) {
+        assertThat(callExpectingError(alice, "wamp.subscription." + procedure, 4711L).error())
                 .isEqualTo(WampError.NO_SUCH_SUBSCRIPTION);
-        assertThat(refusal(alice, "wamp.subscription." + procedure, "4711").error())
+        assertThat(callExpectingError(alice, "wamp.subscription." + procedure, "4711").error())
                 .isEqualTo(WampError.INVALID_ARGUMENT);
-        assertThat(refusal(alice, "wamp.subscription." + procedure).error())
+        assertThat(callExpectingError(alice, "wamp.subscription." + procedure).error())
                 .isEqualTo(WampError.INVALID_ARGUMENT);
     }
 
     @Test
-    void subscribersAreCountedAndListedOnWhateverLoopTheyLive() {
+    void countsAndListsSubscribersAcrossLoops() {
         long id = alice.subscribe(TOPIC);
         var sessions = new ArrayList<Long>();
         for (int i = 0; i < 6; i++) {
@@ -169,26 +175,26 @@ class SubscriptionMetaTest {
         sessions.add(aliceId);
         sessions.sort(null);
 
-        assertThat(ask(alice, "wamp.subscription.count_subscribers", id)).containsExactly(7L);
-        List<?> all = (List<?>) ask(alice, "wamp.subscription.list_subscribers", id).get(0);
+        assertThat(call(alice, "wamp.subscription.count_subscribers", id)).containsExactly(7L);
+        List<?> all = (List<?>) call(alice, "wamp.subscription.list_subscribers", id).get(0);
         assertThat(all).map(Long.class::cast).containsExactlyInAnyOrderElementsOf(sessions);
         Map<String, Object> page = Map.of("limit", 2L, "after", sessions.get(1));
-        assertThat(ask(alice, "wamp.subscription.list_subscribers", Payload.of(List.of(id), page)))
+        assertThat(call(alice, "wamp.subscription.list_subscribers", Payload.of(List.of(id), page)))
                 .containsExactly(sessions.subList(2, 4));
         assertThat(alice.connection().isReading()).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void aSubscriberThatUnderstandsItIsToldThatItWasRemoved(int loop) {
+    void removeSubscriberNotifiesClientSupportingRevocation(int loop) {
         TestClient bob = kit.connect(loop, RouterKit.MSGPACK);
         Map<String, Object> revocable =
                 Map.of("subscriber", Map.of("features", Map.of("subscription_revocation", true)));
         long bobId = bob.join(RouterKit.REALM, Dict.of("roles", revocable)).session();
         long id = bob.subscribe(TOPIC);
 
-        Payload payload = with(List.of(id, bobId), "reason", "moved");
-        assertThat(ask(alice, "wamp.subscription.remove_subscriber", payload)).isEmpty();
+        Payload payload = withKwarg(List.of(id, bobId), "reason", "moved");
+        assertThat(call(alice, "wamp.subscription.remove_subscriber", payload)).isEmpty();
 
         assertThat(bob.next(Message.Unsubscribed.class))
                 .isEqualTo(
@@ -200,12 +206,12 @@ class SubscriptionMetaTest {
     }
 
     @Test
-    void aSubscriberThatDoesNotUnderstandItIsRemovedSilently() {
+    void removeSubscriberIsSilentWithoutRevocationSupport() {
         TestClient bob = kit.connect(1, RouterKit.MSGPACK);
         long bobId = bob.join(RouterKit.REALM).session();
         long id = bob.subscribe(TOPIC);
 
-        ask(alice, "wamp.subscription.remove_subscriber", id, bobId);
+        call(alice, "wamp.subscription.remove_subscriber", id, bobId);
 
         alice.publish(TOPIC, "event");
         assertThat(bob.received()).isEmpty();
@@ -214,29 +220,36 @@ class SubscriptionMetaTest {
     }
 
     @Test
-    void removingWhatIsNotThereIsRefused() {
+    void removeSubscriberRejectsInvalidTarget() {
         TestClient bob = kit.connect(1, RouterKit.MSGPACK);
         long bobId = bob.join(RouterKit.REALM).session();
         long id = alice.subscribe(TOPIC);
         String procedure = "wamp.subscription.remove_subscriber";
 
-        assertThat(refusal(alice, procedure, id, bobId).error())
+        assertThat(callExpectingError(alice, procedure, id, bobId).error())
                 .isEqualTo(WampError.NO_SUCH_SUBSCRIPTION);
-        assertThat(refusal(alice, procedure, 4711L, bobId).error())
+        assertThat(callExpectingError(alice, procedure, 4711L, bobId).error())
                 .isEqualTo(WampError.NO_SUCH_SUBSCRIPTION);
-        assertThat(refusal(alice, procedure, id, 4711L).error())
+        assertThat(callExpectingError(alice, procedure, id, 4711L).error())
                 .isEqualTo(WampError.NO_SUCH_SESSION);
-        long own = kit.local(Identity.TRUSTED).id();
-        assertThat(refusal(alice, procedure, id, own).error()).isEqualTo(WampError.NOT_AUTHORIZED);
-        assertThat(refusal(alice, procedure, id).error()).isEqualTo(WampError.INVALID_ARGUMENT);
-        assertThat(refusal(alice, procedure, with(List.of(id, bobId), "reason", 1L)).error())
+        long trustedId = kit.local(Identity.TRUSTED).id();
+        assertThat(callExpectingError(alice, procedure, id, trustedId).error())
+                .isEqualTo(WampError.NOT_AUTHORIZED);
+        assertThat(callExpectingError(alice, procedure, id).error())
+                .isEqualTo(WampError.INVALID_ARGUMENT);
+        assertThat(
+                        callExpectingError(
+                                        alice,
+                                        procedure,
+                                        withKwarg(List.of(id, bobId), "reason", 1L))
+                                .error())
                 .isEqualTo(WampError.INVALID_ARGUMENT);
         assertThat(alice.connection().isReading()).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    void theLifeOfASubscriptionIsAnnounced(int loop) {
+    void publishesLifecycleEvents(int loop) {
         for (String event : List.of("on_create", "on_subscribe", "on_unsubscribe", "on_delete")) {
             alice.subscribe("wamp.subscription." + event);
             alice.received();
@@ -269,7 +282,7 @@ class SubscriptionMetaTest {
     }
 
     @Test
-    void whatIsSubscribedTwiceIsAnnouncedOnce() {
+    void publishesOneEventForRepeatedSubscribe() {
         alice.subscribe("wamp.subscription.on_subscribe");
         alice.received();
         TestClient bob = kit.join();
@@ -281,7 +294,7 @@ class SubscriptionMetaTest {
     }
 
     @Test
-    void patternsHearOfMetaEventsWithTheirTopic() {
+    void includesTopicInMetaEventsForPatterns() {
         subscribe(alice, "wamp.subscription.", "prefix");
         alice.received();
         TestClient bob = kit.join(1);
@@ -294,7 +307,7 @@ class SubscriptionMetaTest {
     }
 
     @Test
-    void aRealmWithoutThemHasNeitherProceduresNorEvents() {
+    void hidesProceduresAndEventsIfFeatureIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
@@ -303,7 +316,7 @@ class SubscriptionMetaTest {
         alice.subscribe(TOPIC);
 
         assertThat(alice.received()).isEmpty();
-        assertThat(refusal(alice, "wamp.subscription.list").error())
+        assertThat(callExpectingError(alice, "wamp.subscription.list").error())
                 .isEqualTo(WampError.NO_SUCH_PROCEDURE);
     }
 }

@@ -2,6 +2,6 @@ package io.patchbay.core.meta;
 
 import io.patchbay.core.AcrossNodes;
 
-/** Those who hear of it are on another node. */
+/** The subscribers are on a different node than the session with the testaments. */
 @AcrossNodes
 class TestamentAcrossNodesTest extends TestamentTest {}

@@ -1,8 +1,8 @@
 package io.patchbay.core.meta;
 
-import static io.patchbay.core.meta.Asking.ask;
-import static io.patchbay.core.meta.Asking.refusal;
-import static io.patchbay.core.meta.Asking.with;
+import static io.patchbay.core.meta.MetaCalls.call;
+import static io.patchbay.core.meta.MetaCalls.callExpectingError;
+import static io.patchbay.core.meta.MetaCalls.withKwarg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,70 +27,74 @@ class TestamentTest {
     private static final String TOPIC = "com.example.last.words";
 
     private final RouterKit kit = new RouterKit(2);
-    private final TestClient heir = kit.joinAs(1, "heir", "staff");
+    private final TestClient subscriber = kit.joinAs(1, "heir", "staff");
     private final TestClient client = kit.joinAs(0, "alice", "staff");
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
-    private void add(String words, String scope) {
-        assertThat(ask(client, ADD, with(List.of(TOPIC, List.of(words), Map.of()), "scope", scope)))
+    private void add(String text, String scope) {
+        assertThat(
+                        call(
+                                client,
+                                ADD,
+                                withKwarg(List.of(TOPIC, List.of(text), Map.of()), "scope", scope)))
                 .isEmpty();
     }
 
-    private List<Object> heard() {
-        return heir.received(Message.Event.class).stream()
+    private List<Object> receivedEvents() {
+        return subscriber.received(Message.Event.class).stream()
                 .map(event -> event.payload().args().getFirst())
                 .toList();
     }
 
     @Test
-    void isPublishedWhenTheConnectionIsLost() {
-        heir.subscribe(TOPIC);
-        ask(client, ADD, TOPIC, List.of("Seeya!"), Map.of("my_name", "app1"));
-        assertThat(heir.received()).isEmpty();
+    void publishesOnConnectionLoss() {
+        subscriber.subscribe(TOPIC);
+        call(client, ADD, TOPIC, List.of("Seeya!"), Map.of("my_name", "app1"));
+        assertThat(subscriber.received()).isEmpty();
 
         client.disconnect();
 
-        assertThat(heir.next(Message.Event.class).payload())
+        assertThat(subscriber.next(Message.Event.class).payload())
                 .isEqualTo(Payload.of(List.of("Seeya!"), Map.of("my_name", "app1")));
-        assertThat(heir.received()).isEmpty();
+        assertThat(subscriber.received()).isEmpty();
     }
 
     @Test
-    void thoseForADetachedSessionComeFirstAndEachKindInItsOrder() {
-        heir.subscribe(TOPIC);
+    void publishesDetachedBeforeDestroyedInInsertionOrder() {
+        subscriber.subscribe(TOPIC);
         add("destroyed 1", "destroyed");
         add("detached 1", "detached");
-        ask(client, ADD, TOPIC, List.of("destroyed 2"));
+        call(client, ADD, TOPIC, List.of("destroyed 2"));
         add("detached 2", "detached");
 
         client.send(new Message.Goodbye(Dict.EMPTY, WampError.CLOSE_REALM));
 
-        assertThat(heard())
+        assertThat(receivedEvents())
                 .containsExactly("detached 1", "detached 2", "destroyed 1", "destroyed 2");
     }
 
     @Test
-    void thoseOfOneKindCanBeTakenBack() {
-        heir.subscribe(TOPIC);
-        assertThat(ask(client, FLUSH)).isEmpty();
+    void flushRemovesOnlyGivenScope() {
+        subscriber.subscribe(TOPIC);
+        assertThat(call(client, FLUSH)).isEmpty();
         add("destroyed", "destroyed");
         add("detached", "detached");
 
-        ask(client, FLUSH);
+        call(client, FLUSH);
         client.disconnect();
 
-        assertThat(heard()).containsExactly("detached");
+        assertThat(receivedEvents()).containsExactly("detached");
     }
 
     @Test
-    void isPublishedAsTheSessionWouldHaveDoneIt() {
+    void appliesPublishOptionsAndSessionIdentity() {
         TestClient guest = kit.joinAs(1, "bob", "guest");
         guest.subscribe(TOPIC);
-        heir.subscribe(TOPIC);
+        subscriber.subscribe(TOPIC);
         Map<String, Object> options =
                 Map.of(
                         "eligible_authrole",
@@ -101,11 +105,11 @@ class TestamentTest {
                         true,
                         "x_more",
                         1L);
-        ask(client, ADD, with(List.of(TOPIC), "publish_options", options));
+        call(client, ADD, withKwarg(List.of(TOPIC), "publish_options", options));
 
         client.disconnect();
 
-        Dict details = heir.next(Message.Event.class).details();
+        Dict details = subscriber.next(Message.Event.class).details();
         assertThat(details.string("publisher_authid")).isEqualTo("alice");
         assertThat(details.integer("publisher", 0)).isEqualTo(client.session());
         assertThat(details.integer("x_more", 0)).isOne();
@@ -113,79 +117,81 @@ class TestamentTest {
     }
 
     @Test
-    void isNotPublishedWhereAllSessionsAreEnded() {
-        heir.subscribe(TOPIC);
+    void doesNotPublishAfterKillAll() {
+        subscriber.subscribe(TOPIC);
         add("unheard", "destroyed");
 
-        ask(heir, "wamp.session.kill_all");
+        call(subscriber, "wamp.session.kill_all");
 
-        assertThat(heard()).isEmpty();
+        assertThat(receivedEvents()).isEmpty();
     }
 
     @Test
-    void whatCouldNotBePublishedIsRefusedAtOnce() {
-        assertThat(refusal(client, ADD, "no uri", List.of()).error())
+    void rejectsInvalidOrUnauthorizedTestament() {
+        assertThat(callExpectingError(client, ADD, "no uri", List.of()).error())
                 .isEqualTo(WampError.INVALID_URI);
-        assertThat(refusal(client, ADD, "wamp.session.on_join", List.of()).error())
+        assertThat(callExpectingError(client, ADD, "wamp.session.on_join", List.of()).error())
                 .isEqualTo(WampError.INVALID_URI);
-        assertThat(refusal(client, ADD).error()).isEqualTo(WampError.INVALID_ARGUMENT);
-        assertThat(refusal(client, ADD, TOPIC, "no list").error())
-                .isEqualTo(WampError.INVALID_ARGUMENT);
-        assertThat(refusal(client, ADD, with(List.of(TOPIC), "scope", "later")).error())
+        assertThat(callExpectingError(client, ADD).error()).isEqualTo(WampError.INVALID_ARGUMENT);
+        assertThat(callExpectingError(client, ADD, TOPIC, "no list").error())
                 .isEqualTo(WampError.INVALID_ARGUMENT);
         assertThat(
-                        refusal(
+                        callExpectingError(client, ADD, withKwarg(List.of(TOPIC), "scope", "later"))
+                                .error())
+                .isEqualTo(WampError.INVALID_ARGUMENT);
+        assertThat(
+                        callExpectingError(
                                         client,
                                         ADD,
-                                        with(
+                                        withKwarg(
                                                 List.of(TOPIC),
                                                 "publish_options",
                                                 Map.of("eligible", "all")))
                                 .error())
                 .isEqualTo(WampError.INVALID_ARGUMENT);
         kit.realms(RouterKit.OPEN_REALM.replace("\"wamp.publish\", ", ""));
-        assertThat(refusal(client, ADD, TOPIC, List.of()).error())
+        assertThat(callExpectingError(client, ADD, TOPIC, List.of()).error())
                 .isEqualTo(WampError.NOT_AUTHORIZED);
     }
 
     @Test
-    void oneSessionDoesNotLeaveAnyAmount() {
+    void enforcesSizeLimitPerSession() {
         String large = "x".repeat(30_000);
         add(large, "destroyed");
         add(large, "detached");
 
-        assertThat(refusal(client, ADD, TOPIC, List.of(large)).error())
+        assertThat(callExpectingError(client, ADD, TOPIC, List.of(large)).error())
                 .isEqualTo(WampError.UNAVAILABLE);
-        ask(client, FLUSH);
+        call(client, FLUSH);
         add(large, "destroyed");
     }
 
     @Test
-    void nullsAreArgumentsLikeOthers() {
-        heir.subscribe(TOPIC);
+    void preservesNullArguments() {
+        subscriber.subscribe(TOPIC);
         List<Object> args = new ArrayList<>(Collections.singletonList(null));
-        ask(client, ADD, TOPIC, args);
+        call(client, ADD, TOPIC, args);
 
         client.disconnect();
 
-        assertThat(heir.next(Message.Event.class).payload().args()).isEqualTo(args);
+        assertThat(subscriber.next(Message.Event.class).payload().args()).isEqualTo(args);
     }
 
     private static final Map<String, Object> PASSTHRU =
             Map.of("publish_options", Map.of("ppt_scheme", "x_mine"));
 
     @Test
-    void whatItsSessionHasNotAnnouncedIsRefusedAtOnce() {
-        Message.Error refusal =
-                refusal(client, ADD, Payload.of(List.of(TOPIC, List.of("?")), PASSTHRU));
+    void rejectsPassthruIfNotAnnounced() {
+        Message.Error error =
+                callExpectingError(client, ADD, Payload.of(List.of(TOPIC, List.of("?")), PASSTHRU));
 
-        assertThat(refusal.error()).isEqualTo(WampError.FEATURE_NOT_SUPPORTED);
-        assertThat(client.connection().isGone()).isFalse();
+        assertThat(error.error()).isEqualTo(WampError.FEATURE_NOT_SUPPORTED);
+        assertThat(client.connection().isClosed()).isFalse();
     }
 
     @Test
-    void whatTheRealmIsWithoutInTheMeantimeIsNotPublished() {
-        heir.subscribe(TOPIC);
+    void skipsTestamentWhoseFeatureWasDisabled() {
+        subscriber.subscribe(TOPIC);
         TestClient other = kit.connect();
         other.join(
                 RouterKit.REALM,
@@ -196,7 +202,7 @@ class TestamentTest {
                                 Map.of(),
                                 "publisher",
                                 Map.of("features", Map.of("payload_passthru_mode", true)))));
-        ask(other, ADD, Payload.of(List.of(TOPIC, List.of("?")), PASSTHRU));
+        call(other, ADD, Payload.of(List.of(TOPIC, List.of("?")), PASSTHRU));
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
@@ -204,6 +210,6 @@ class TestamentTest {
 
         other.disconnect();
 
-        assertThat(heard()).isEmpty();
+        assertThat(receivedEvents()).isEmpty();
     }
 }

@@ -22,18 +22,18 @@ import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A realm that is without some features. */
+/** Tests realms with disabled features. */
 class FeatureTest {
     private static final Uri TOPIC = Uri.of("com.example.topic");
 
     private final RouterKit kit = new RouterKit();
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
-    private void without(String feature) {
+    private void disable(String feature) {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
@@ -41,8 +41,8 @@ class FeatureTest {
     }
 
     @Test
-    void doesNotAnnounceIt() {
-        without("call_canceling");
+    void omitsDisabledFeatureFromWelcome() {
+        disable("call_canceling");
 
         Dict roles = kit.connect().join(RouterKit.REALM).details().dict("roles");
 
@@ -51,8 +51,8 @@ class FeatureTest {
     }
 
     @Test
-    void whereCallsCannotBeCanceledNothingGoesInParts() {
-        without("call_canceling");
+    void disablingCancelingDisablesProgressiveFeatures() {
+        disable("call_canceling");
         kit.join().register("com.example.procedure");
         TestClient caller = kit.connect();
 
@@ -62,16 +62,16 @@ class FeatureTest {
         assertThat(dealer.dict("features").asMap())
                 .doesNotContainKeys("progressive_call_results", "progressive_call_invocations");
         assertThat(caller.next(Message.Error.class).payload().args())
-                .containsExactly("this realm is without progressive_call_results");
+                .containsExactly("feature progressive_call_results is disabled in this realm");
     }
 
     @Test
-    void refusesAnOptionThatAsksForIt() {
-        without("publisher_exclusion");
+    void rejectsOptionOfDisabledFeature() {
+        disable("publisher_exclusion");
         TestClient client = kit.join();
         Dict acknowledged = Dict.of("acknowledge", true);
 
-        long refused =
+        long rejected =
                 client.publish(
                         TOPIC.toString(), acknowledged.with("exclude_me", false), Payload.EMPTY);
         client.publish(TOPIC.toString(), acknowledged.with("exclude_me", true), Payload.EMPTY);
@@ -79,16 +79,16 @@ class FeatureTest {
         client.publish(TOPIC.toString(), acknowledged, Payload.EMPTY);
 
         Message.Error error = client.next(Message.Error.class);
-        assertThat(error.request()).isEqualTo(refused);
+        assertThat(error.request()).isEqualTo(rejected);
         assertThat(error.error()).isEqualTo(WampError.OPTION_NOT_ALLOWED);
         assertThat(error.payload().args())
-                .containsExactly("this realm is without publisher_exclusion");
+                .containsExactly("feature publisher_exclusion is disabled in this realm");
         assertThat(client.received(Message.Published.class)).hasSize(2);
     }
 
     @Test
-    void dropsAMessageThatAsksForItAndHasNoAnswer() {
-        without("call_canceling");
+    void ignoresCancelIfCancelingIsDisabled() {
+        disable("call_canceling");
         TestClient callee = kit.join();
         callee.register("com.example.procedure");
         TestClient caller = kit.join();
@@ -101,11 +101,11 @@ class FeatureTest {
         assertThat(caller.next(Message.Result.class).request()).isEqualTo(call);
     }
 
-    /** Else nobody could manage such a realm, or call into it by HTTP. */
+    /** The management API and the HTTP gateway depend on these features. */
     @ParameterizedTest
     @ValueSource(strings = {"pattern_based_registration", "caller_identification", "call_timeout"})
-    void thePartsOfTheRouterHaveItAllTheSame(String feature) {
-        without(feature);
+    void exemptsInProcessSessions(String feature) {
+        disable(feature);
         LocalSession callee = kit.local("callee");
         LocalSession caller = kit.local("caller");
         var callers = new ArrayList<@Nullable Object>();
@@ -117,25 +117,25 @@ class FeatureTest {
                     callers.add(details.get("caller"));
                     return CompletableFuture.completedFuture(payload);
                 });
-        CompletionStage<Payload> answer =
+        CompletionStage<Payload> result =
                 caller.call(
                         Uri.of("com.example.one"), Dict.of("timeout", 60_000L), Payload.of("one"));
         kit.settle();
 
-        assertThat(answer.toCompletableFuture().join().args()).containsExactly("one");
+        assertThat(result.toCompletableFuture().join().args()).containsExactly("one");
         assertThat(callers).containsExactly(caller.id());
     }
 
     @Test
-    void isLeftAsItWasByAFeatureThatDoesNotExist() {
-        without("time_travel");
+    void keepsRealmUnchangedOnUnknownFeature() {
+        disable("time_travel");
 
-        assertThat(kit.realm().offers(Feature.CALL_CANCELING)).isTrue();
-        assertThat(kit.realm().offers(Feature.PUBLISHER_EXCLUSION)).isTrue();
+        assertThat(kit.realm().isEnabled(Feature.CALL_CANCELING)).isTrue();
+        assertThat(kit.realm().isEnabled(Feature.PUBLISHER_EXCLUSION)).isTrue();
     }
 
     @Test
-    void tellsNobodyWhoPublishesOrCallsWhateverItsRulesSay() {
+    void disabledIdentificationOverridesDisclosureRules() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
@@ -156,12 +156,12 @@ class FeatureTest {
     }
 
     @Test
-    void forgetsWhatItRetainedWhenItStopsToRetain() {
+    void clearsRetainedEventsWhenRetentionIsDisabled() {
         Dict retained = Dict.of("retain", true);
         TestClient client = kit.join();
         client.publish(TOPIC.toString(), retained, Payload.of("old"));
         kit.settle();
-        without("event_retention");
+        disable("event_retention");
         client.publish(TOPIC.toString(), retained, Payload.of("new"));
         kit.settle();
         kit.realms(RouterKit.OPEN_REALM);
@@ -173,16 +173,16 @@ class FeatureTest {
     }
 
     @Test
-    void takesBackPatternsThatItNoLongerHas() {
+    void revokesPatternsWhenFeatureIsDisabled() {
         TestClient client = kit.join();
         client.subscribe("com.", Dict.of("match", "prefix"));
         client.subscribe("com.example");
         client.register("com..procedure", Dict.of("match", "wildcard"));
 
-        without("pattern_based_subscription");
+        disable("pattern_based_subscription");
         assertThat(kit.realm().broker().subscriptionCount()).isOne();
         assertThat(kit.realm().dealer().registrationCount()).isOne();
-        without("pattern_based_registration");
+        disable("pattern_based_registration");
         assertThat(kit.realm().dealer().registrationCount()).isZero();
     }
 }

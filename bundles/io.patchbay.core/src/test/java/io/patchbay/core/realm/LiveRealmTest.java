@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Realms that change while sessions are in them. */
+/** Tests realm changes while sessions are open. */
 class LiveRealmTest {
     private static final String NO_GRANTS =
             RouterKit.OPEN_REALM.replace("\"roles\": [\"anonymous\", \"all\"]", "\"roles\": []");
@@ -38,19 +38,19 @@ class LiveRealmTest {
                             Map.of("features", Map.of("registration_revocation", true))));
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
     @Test
-    void theNameOfARealmIsTheSameInUpperCase() {
+    void matchesRealmNameIgnoringCase() {
         kit.connect().join("REALM1");
 
         assertThat(kit.realm().sessionCount()).isOne();
     }
 
     @Test
-    void grantsThatGoAreGoneForOpenSessions() {
+    void appliesRemovedGrantsToOpenSessions() {
         TestClient alice = kit.join();
         alice.subscribe("com.example.topic");
         alice.register("com.example.procedure");
@@ -69,7 +69,7 @@ class LiveRealmTest {
     }
 
     @Test
-    void whatIsNoLongerGrantedIsTakenFromThoseWhoHaveIt() {
+    void revokesSubscriptionsAndRegistrationsNoLongerGranted() {
         TestClient alice = kit.connect();
         alice.join(RouterKit.REALM, REVOCABLE);
         long subscription = alice.subscribe("com.example.topic");
@@ -79,9 +79,9 @@ class LiveRealmTest {
 
         kit.realms(RouterKit.OPEN_REALM.replace("\"wamp.subscribe\", ", ""));
 
-        Dict told = Dict.of("reason", "wamp.error.not_authorized");
+        Dict details = Dict.of("reason", "wamp.error.not_authorized");
         assertThat(alice.next(Message.Unsubscribed.class))
-                .isEqualTo(new Message.Unsubscribed(0, told.with("subscription", subscription)));
+                .isEqualTo(new Message.Unsubscribed(0, details.with("subscription", subscription)));
         kit.join().publish("com.example.topic", "secret");
         assertThat(bob.received()).isEmpty();
         assertThat(alice.received()).isEmpty();
@@ -89,11 +89,11 @@ class LiveRealmTest {
         kit.realms(NO_GRANTS);
 
         assertThat(alice.next(Message.Unregistered.class))
-                .isEqualTo(new Message.Unregistered(0, told.with("registration", registration)));
+                .isEqualTo(new Message.Unregistered(0, details.with("registration", registration)));
     }
 
     @Test
-    void grantsThatComeAreThereForOpenSessions() {
+    void appliesAddedGrantsToOpenSessions() {
         kit.realms(NO_GRANTS);
         TestClient alice = kit.join();
         alice.publish("com.example.topic", Dict.of("acknowledge", true), Payload.EMPTY);
@@ -106,7 +106,7 @@ class LiveRealmTest {
     }
 
     @Test
-    void sourcesThatGoAreClosedToNewSessions() {
+    void appliesRemovedSourcesOnlyToNewSessions() {
         TestClient alice = kit.join();
 
         kit.realms(RouterKit.OPEN_REALM.replace("0.0.0.0/0", "192.0.2.0/24"));
@@ -119,7 +119,7 @@ class LiveRealmTest {
     }
 
     @Test
-    void sessionsOfARealmThatGoesAreClosed() {
+    void closesSessionsOfRemovedRealm() {
         TestClient alice = kit.join(0);
         TestClient bob = kit.join(1);
 
@@ -135,9 +135,10 @@ class LiveRealmTest {
     }
 
     @Test
-    void whoJoinsARealmWhileItGoesIsClosed() {
+    void closesSessionJoiningDuringRealmRemoval() {
         var decision = new CompletableFuture<AuthOutcome>();
-        kit.doorman().add("ticket", new ScriptedAuth(() -> decision, signature -> decision));
+        kit.handshakeService()
+                .add("ticket", new ScriptedAuth(() -> decision, signature -> decision));
         TestClient alice = kit.connect();
         alice.send(
                 new Message.Hello(
@@ -153,19 +154,19 @@ class LiveRealmTest {
     }
 
     @Test
-    void whatChangesBetweenMakingASessionAndItsJoiningTakesEffect() {
-        // A session inside the router joins in a later turn of its loop.
+    void appliesChangesBetweenSessionCreationAndJoin() {
+        // An in-process session joins in a later event-loop iteration.
         var early = kit.local("joe");
         kit.realms(NO_GRANTS);
 
-        var refused = early.publish(Uri.of("com.example.topic"), Dict.EMPTY, Payload.EMPTY);
+        var rejected = early.publish(Uri.of("com.example.topic"), Dict.EMPTY, Payload.EMPTY);
         kit.settle();
 
-        assertThat(refused.toCompletableFuture()).isCompletedExceptionally();
+        assertThat(rejected.toCompletableFuture()).isCompletedExceptionally();
     }
 
     @Test
-    void anAuthorizerHasASayBesideTheGrants() {
+    void consultsAuthorizerInAdditionToGrants() {
         kit.authorizer(
                 (session, action, uri, match) ->
                         uri.toString().endsWith("denied")

@@ -17,23 +17,23 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A realm that says how far it trusts those who call and publish. */
+/** Tests the trust levels of callers and publishers. */
 class TrustLevelTest {
     private static final Path PAGE = Path.of("../../distribution/docs/trust-levels.md");
 
     private final RouterKit kit = new RouterKit(2);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
-    private void say(String more) {
-        kit.realms(RouterKit.OPEN_REALM.replace("\"grants\"", more + "\"grants\""));
+    private void configureRealm(String extraFields) {
+        kit.realms(RouterKit.OPEN_REALM.replace("\"grants\"", extraFields + "\"grants\""));
     }
 
-    /** The rules that the documentation shows. */
-    private static String documented() throws IOException {
+    /** Returns the example rules from the documentation. */
+    private static String documentedRules() throws IOException {
         return Files.readString(PAGE).split("```json|```")[1].strip();
     }
 
@@ -49,9 +49,8 @@ class TrustLevelTest {
         "staff, com.example.shop.secret, 0",
         "staff, com.example.else, 0"
     })
-    void calleesAndSubscribersAreToldTheLevelOfTheFirstRuleThatApplies(
-            String role, String uri, long level) throws IOException {
-        say("\"groups\": [{\"name\": \"staff\"}]," + documented() + ",");
+    void reportsLevelOfFirstMatchingRule(String role, String uri, long level) throws IOException {
+        configureRealm("\"groups\": [{\"name\": \"staff\"}]," + documentedRules() + ",");
         TestClient other = kit.join(1);
         other.register(uri);
         other.subscribe(uri);
@@ -67,15 +66,15 @@ class TrustLevelTest {
     }
 
     @Test
-    void nobodyIsToldWhereNothingIsSaid() {
+    void omitsLevelWithoutRulesEvenIfClientSendsOne() {
         TestClient other = kit.join(1);
         other.register("com.example");
         other.subscribe("com.example");
         TestClient client = kit.join();
-        Dict pretended = Dict.of("trustlevel", 9L);
+        Dict spoofed = Dict.of("trustlevel", 9L);
 
-        client.call("com.example", pretended, Payload.EMPTY);
-        client.publish("com.example", pretended, Payload.EMPTY);
+        client.call("com.example", spoofed, Payload.EMPTY);
+        client.publish("com.example", spoofed, Payload.EMPTY);
         kit.settle();
 
         assertThat(other.next(Message.Invocation.class).details()).isEqualTo(Dict.EMPTY);
@@ -83,11 +82,11 @@ class TrustLevelTest {
     }
 
     @Test
-    void whatIsSaidHoldsForThoseWhoAreThere() {
+    void appliesNewRulesToOpenSessions() {
         TestClient callee = kit.join(1);
         callee.register("com.example");
         TestClient caller = kit.join();
-        say("\"trust_levels\": [{\"uri\": \"\", \"level\": 3}],");
+        configureRealm("\"trust_levels\": [{\"uri\": \"\", \"level\": 3}],");
 
         caller.call("com.example");
 
@@ -96,8 +95,8 @@ class TrustLevelTest {
     }
 
     @Test
-    void aRealmCanBeWithout() {
-        say(
+    void omitsLevelIfFeaturesAreDisabled() {
+        configureRealm(
                 "\"features_off\": [\"call_trustlevels\", \"publication_trustlevels\"],"
                         + "\"trust_levels\": [{\"uri\": \"\", \"level\": 3}],");
         TestClient other = kit.join(1);

@@ -23,14 +23,14 @@ class FingerprintTableTest {
     private final FingerprintTable<Integer> table = new FingerprintTable<>();
 
     @Property
-    void itHoldsWhatAMapHoldsHoweverHalvesCollide(
+    void behavesLikeHashMapWithPartialKeyCollisions(
             @ForAll @Size(max = 300) List<@IntRange(max = 60) Integer> toggled,
             @ForAll @IntRange(min = 1, max = 20) int halves) {
         var table = new FingerprintTable<Integer>();
         Map<Fingerprint, Integer> model = new HashMap<>();
         for (int number : toggled) {
             var key = new Fingerprint(number % halves, number / halves);
-            table.change(key, entry -> entry == null ? number : null);
+            table.compute(key, entry -> entry == null ? number : null);
             if (model.remove(key) == null) {
                 model.put(key, number);
             }
@@ -44,14 +44,14 @@ class FingerprintTableTest {
     }
 
     @Example
-    void manyThatComeAndGoLeaveNothing() {
+    void isEmptyAfterBulkInsertAndRemove() {
         for (int round = 0; round < 3; round++) {
             for (int i = 0; i < 20_000; i++) {
                 put("text" + round + "." + i, i);
             }
             assertThat(table.size()).isEqualTo(20_000);
             for (int i = 0; i < 20_000; i++) {
-                table.change(fingerprint("text" + round + "." + i), entry -> null);
+                table.compute(fingerprint("text" + round + "." + i), entry -> null);
             }
             assertThat(table.size()).isZero();
             assertThat(table.get(fingerprint("text" + round + ".7"))).isNull();
@@ -59,7 +59,7 @@ class FingerprintTableTest {
     }
 
     @Example
-    void anEntryCanBeReplaced() {
+    void replacesExistingEntry() {
         put("text", 1);
         put("text", 2);
 
@@ -68,26 +68,26 @@ class FingerprintTableTest {
     }
 
     @Example
-    void readersFindWhatStaysWhileOthersComeAndGo() throws Exception {
+    void findsStableEntriesDuringConcurrentWrites() throws Exception {
         for (int i = 0; i < 100; i++) {
             put("stays" + i, i);
         }
-        var isOver = new AtomicBoolean();
+        var done = new AtomicBoolean();
         try (var threads = Executors.newFixedThreadPool(3)) {
-            Future<?> reader = threads.submit(() -> read(isOver));
+            Future<?> reader = threads.submit(() -> read(done));
             List<Future<?>> writers =
                     List.of(threads.submit(() -> churn("a")), threads.submit(() -> churn("b")));
             for (Future<?> writer : writers) {
                 writer.get();
             }
-            isOver.set(true);
+            done.set(true);
             reader.get();
         }
         assertThat(table.size()).isEqualTo(100);
     }
 
     @Example
-    void whatIsNotThereIsNeverFoundWhileOthersCome() throws Exception {
+    void neverFindsAbsentKeysDuringConcurrentWrites() throws Exception {
         List<Fingerprint> absent =
                 IntStream.range(0, 1_000).mapToObj(i -> fingerprint("absent" + i)).toList();
         try (var threads = Executors.newSingleThreadExecutor()) {
@@ -101,21 +101,21 @@ class FingerprintTableTest {
         }
     }
 
-    private void read(AtomicBoolean isOver) {
+    private void read(AtomicBoolean done) {
         do {
             for (int i = 0; i < 100; i++) {
                 assertThat(table.get(fingerprint("stays" + i))).isEqualTo(i);
             }
-        } while (!isOver.get());
+        } while (!done.get());
     }
 
     private void churn(String name) {
         for (int i = 0; i < 50_000; i++) {
             put(name + i % 700, i);
-            table.change(fingerprint(name + (i + 350) % 700), entry -> null);
+            table.compute(fingerprint(name + (i + 350) % 700), entry -> null);
         }
         for (int i = 0; i < 700; i++) {
-            table.change(fingerprint(name + i), entry -> null);
+            table.compute(fingerprint(name + i), entry -> null);
         }
     }
 
@@ -124,6 +124,6 @@ class FingerprintTableTest {
     }
 
     private void put(String text, int value) {
-        table.change(fingerprint(text), entry -> value);
+        table.compute(fingerprint(text), entry -> value);
     }
 }

@@ -21,43 +21,43 @@ class IdTableTest {
     private final IdTable<Long> table = new IdTable<>();
 
     @Property(tries = 200)
-    void isLikeATreeMap(
+    void behavesLikeTreeMap(
             @ForAll @Size(max = 10_000) List<@LongRange(min = Ids.MIN, max = Ids.MAX) Long> ids,
             @ForAll @LongRange(min = Ids.MIN, max = Ids.MAX) long first,
             @ForAll long order) {
-        var mixed = new IdTable<String>();
+        var actual = new IdTable<String>();
         var model = new TreeMap<Long, String>();
 
         for (int i = 0; i < ids.size(); i++) {
             long id = ids.get(i);
             String entry = "entry" + i;
-            assertThat(mixed.add(id, entry)).isEqualTo(model.putIfAbsent(id, entry) == null);
+            assertThat(actual.add(id, entry)).isEqualTo(model.putIfAbsent(id, entry) == null);
             if ((order >>> i % 64 & 1) == 0) {
-                mixed.remove(ids.get(i / 2));
+                actual.remove(ids.get(i / 2));
                 model.remove(ids.get(i / 2));
             }
         }
 
-        assertThat(ids).allMatch(id -> mixed.get(id) == model.get(id));
-        assertThat(mixed.from(first))
+        assertThat(ids).allMatch(id -> actual.get(id) == model.get(id));
+        assertThat(actual.from(first))
                 .toIterable()
                 .containsExactlyElementsOf(model.tailMap(first).values());
     }
 
     @Example
-    void whoGoesThroughItSeesWhatIsThereAllTheWhile() {
-        List<Long> lasting = LongStream.range(0, 100).mapToObj(i -> i * STEP + 1).toList();
-        lasting.forEach(id -> table.add(id, id));
-        Iterator<Long> walk = table.from(Ids.MIN);
+    void iteratorReturnsStableEntriesDespiteModification() {
+        List<Long> stableIds = LongStream.range(0, 100).mapToObj(i -> i * STEP + 1).toList();
+        stableIds.forEach(id -> table.add(id, id));
+        Iterator<Long> iterator = table.from(Ids.MIN);
         for (int i = 0; i < 50; i++) {
-            assertThat(walk.next()).isEqualTo(lasting.get(i));
+            assertThat(iterator.next()).isEqualTo(stableIds.get(i));
         }
 
         for (long id = 2; id < 49 * STEP; id += STEP / 100) {
             table.add(id, id);
         }
-        lasting.subList(0, 50).forEach(table::remove);
+        stableIds.subList(0, 50).forEach(table::remove);
 
-        assertThat(walk).toIterable().containsExactlyElementsOf(lasting.subList(50, 100));
+        assertThat(iterator).toIterable().containsExactlyElementsOf(stableIds.subList(50, 100));
     }
 }

@@ -17,7 +17,7 @@ import java.util.Map;
 
 class LongMapTest {
     @Property(tries = 500)
-    void isLikeAHashMap(@ForAll("keys") @Size(max = 400) List<Long> keys, @ForAll long order) {
+    void behavesLikeHashMap(@ForAll("keys") @Size(max = 400) List<Long> keys, @ForAll long order) {
         var map = new LongMap<String>();
         Map<Long, String> model = new HashMap<>();
 
@@ -42,7 +42,7 @@ class LongMapTest {
         assertThat(keys).allMatch(key -> map.get(key) == null);
     }
 
-    /** Some that come again, some that stand close together, and some from the whole id space. */
+    /** Generates repeated keys, clustered keys and keys from the full ID range. */
     @Provide
     Arbitrary<List<Long>> keys() {
         return Arbitraries.oneOf(
@@ -53,7 +53,7 @@ class LongMapTest {
     }
 
     @Property(tries = 20)
-    void shrinksAgain(@ForAll("keys") @Size(min = 300, max = 400) List<Long> keys) {
+    void shrinksAfterRemoval(@ForAll("keys") @Size(min = 300, max = 400) List<Long> keys) {
         var map = new LongMap<Long>();
         for (int round = 0; round < 3; round++) {
             keys.forEach(key -> map.put(key, key));
@@ -65,16 +65,16 @@ class LongMapTest {
     }
 
     @Example
-    void removesAValueOnlyIfItIsThisVeryOneThatIsThere() {
+    void conditionalRemoveComparesByIdentity() {
         var map = new LongMap<List<String>>();
-        List<String> there = new ArrayList<>();
-        map.put(1, there);
+        List<String> stored = new ArrayList<>();
+        map.put(1, stored);
 
         assertThat(map.remove(1, new ArrayList<>())).isFalse();
-        assertThat(map.remove(2, there)).isFalse();
-        assertThat(map.get(1)).isSameAs(there);
-        assertThat(map.remove(1, there)).isTrue();
+        assertThat(map.remove(2, stored)).isFalse();
+        assertThat(map.get(1)).isSameAs(stored);
+        assertThat(map.remove(1, stored)).isTrue();
         assertThat(map.size()).isZero();
-        assertThat(map.remove(1, there)).isFalse();
+        assertThat(map.remove(1, stored)).isFalse();
     }
 }

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
-/** The registry beside a list of patterns that is searched from end to end. */
+/** Compares the registry with a linear-search reference model. */
 class MatchingTest {
     private record Pattern(MatchPolicy match, String text) {
         boolean matches(String uri) {
@@ -45,20 +45,20 @@ class MatchingTest {
             return matches;
         }
 
-        /** How many components there are before each wildcard. */
-        List<Integer> portions() {
-            var portions = new ArrayList<Integer>();
-            int portion = 0;
+        /** Returns the number of literal components before each wildcard and after the last. */
+        List<Integer> literalRuns() {
+            var runs = new ArrayList<Integer>();
+            int run = 0;
             for (String component : text.split("\\.", -1)) {
                 if (component.isEmpty()) {
-                    portions.add(portion);
-                    portion = 0;
+                    runs.add(run);
+                    run = 0;
                 } else {
-                    portion++;
+                    run++;
                 }
             }
-            portions.add(portion);
-            return portions;
+            runs.add(run);
+            return runs;
         }
     }
 
@@ -88,7 +88,7 @@ class MatchingTest {
     }
 
     @Property(tries = 300)
-    void findsWhatASearchThroughAllPatternsFinds(
+    void matchesSameEntriesAsLinearSearch(
             @ForAll List<@From("steps") Step> steps, @ForAll List<@From("uris") String> uris) {
         var registry = new Registry<Pattern>(Uri.of("realm1"));
         Set<Pattern> model = new HashSet<>();
@@ -98,7 +98,7 @@ class MatchingTest {
             for (String uri : uris) {
                 assertThat(matching(registry, uri))
                         .containsExactlyInAnyOrderElementsOf(matching(model, uri));
-                assertThat(registry.best(Uri.of(uri))).isEqualTo(best(model, uri));
+                assertThat(registry.bestMatch(Uri.of(uri))).isEqualTo(best(model, uri));
             }
         }
         assertThat(registry.size()).isEqualTo(model.size());
@@ -108,7 +108,7 @@ class MatchingTest {
     }
 
     @Property
-    void policiesMatchAsTheirDefinitionSays(
+    void matchPoliciesAgreeWithReferenceModel(
             @ForAll @From("steps") Step step, @ForAll @From("uris") String uri) {
         Pattern pattern = step.pattern;
 
@@ -117,7 +117,7 @@ class MatchingTest {
     }
 
     @Example
-    void readersFindWhatIsThereAllTheTimeWhileOthersComeAndGo() throws InterruptedException {
+    void findsStableEntriesDuringConcurrentWrites() throws InterruptedException {
         var registry = new Registry<Pattern>(Uri.of("realm1"));
         List<Pattern> permanent =
                 List.of(
@@ -128,12 +128,12 @@ class MatchingTest {
                         new Pattern(MatchPolicy.WILDCARD, "..."));
         permanent.forEach(pattern -> apply(registry, pattern, true));
         var done = new AtomicBoolean();
-        var writer = new Thread(() -> comeAndGo(registry, permanent, done));
+        var writer = new Thread(() -> churn(registry, permanent, done));
         writer.start();
 
         while (!done.get()) {
             assertThat(matching(registry, "a.b.c.d")).containsAll(permanent);
-            assertThat(registry.best(Uri.of("a.b.c.d"))).isEqualTo(permanent.get(0));
+            assertThat(registry.bestMatch(Uri.of("a.b.c.d"))).isEqualTo(permanent.get(0));
         }
         writer.join();
 
@@ -141,10 +141,10 @@ class MatchingTest {
         assertThat(matching(registry, "a.b.c.d")).containsExactlyInAnyOrderElementsOf(permanent);
     }
 
-    private static void comeAndGo(
+    private static void churn(
             Registry<Pattern> registry, List<Pattern> permanent, AtomicBoolean done) {
         var random = new Random(7);
-        Set<Pattern> here = new HashSet<>();
+        Set<Pattern> added = new HashSet<>();
         List<String> texts =
                 List.of("a", "a.b.c.d", "a.b.c", ".b.c.d", "a...", "..c.d", "...d", "z");
         for (int i = 0; i < 200_000; i++) {
@@ -153,16 +153,17 @@ class MatchingTest {
                             MatchPolicy.values()[random.nextInt(3)],
                             texts.get(random.nextInt(texts.size())));
             if (!permanent.contains(pattern)) {
-                boolean adds = here.add(pattern) || !here.remove(pattern);
+                boolean adds = added.add(pattern) || !added.remove(pattern);
                 apply(registry, pattern, adds);
             }
         }
-        here.forEach(pattern -> apply(registry, pattern, false));
+        added.forEach(pattern -> apply(registry, pattern, false));
         done.set(true);
     }
 
     private static void apply(Registry<Pattern> registry, Pattern pattern, boolean adds) {
-        registry.change(pattern.match, Uri.of(pattern.text), (entry, ids) -> adds ? pattern : null);
+        registry.compute(
+                pattern.match, Uri.of(pattern.text), (entry, ids) -> adds ? pattern : null);
     }
 
     private static List<Pattern> matching(Registry<Pattern> registry, String uri) {
@@ -184,14 +185,14 @@ class MatchingTest {
         return best.orElse(null);
     }
 
-    private static int precedence(Pattern one, Pattern other) {
-        if (one.match != MatchPolicy.WILDCARD) {
-            return Integer.compare(one.text.length(), other.text.length());
+    private static int precedence(Pattern first, Pattern second) {
+        if (first.match != MatchPolicy.WILDCARD) {
+            return Integer.compare(first.text.length(), second.text.length());
         }
-        List<Integer> portions = one.portions();
-        List<Integer> others = other.portions();
-        for (int i = 0; i < Math.min(portions.size(), others.size()); i++) {
-            int difference = portions.get(i) - others.get(i);
+        List<Integer> runs = first.literalRuns();
+        List<Integer> otherRuns = second.literalRuns();
+        for (int i = 0; i < Math.min(runs.size(), otherRuns.size()); i++) {
+            int difference = runs.get(i) - otherRuns.get(i);
             if (difference != 0) {
                 return difference;
             }

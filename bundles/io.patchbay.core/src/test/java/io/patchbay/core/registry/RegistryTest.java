@@ -30,7 +30,7 @@ class RegistryTest {
     private final Registry<Entry> registry = new Registry<>(REALM);
 
     @Property
-    void idsFollowFromRealmPolicyAndUriAndAreInRange(
+    void derivesValidIdsFromRealmPolicyAndUri(
             @ForAll String realm, @ForAll MatchPolicy match, @ForAll String uri) {
         if (!registry.accepts(match, Uri.of(uri))) {
             return;
@@ -42,14 +42,14 @@ class RegistryTest {
     }
 
     @Example
-    void aRealmHasIdsOfItsOwn() {
+    void derivesDifferentIdsPerRealm() {
         assertThat(add(new Registry<>(Uri.of("realm1")), EXACT, "com.example.topic"))
                 .isEqualTo(add(new Registry<>(Uri.of("realm1")), EXACT, "com.example.topic"))
                 .isNotEqualTo(add(new Registry<>(Uri.of("realm2")), EXACT, "com.example.topic"));
     }
 
     @Example
-    void theSameUriIsAnotherEntryUnderAnotherPolicy() {
+    void createsSeparateEntryPerMatchPolicy() {
         Set<Long> ids = new HashSet<>();
         for (MatchPolicy match : MatchPolicy.values()) {
             ids.add(add(registry, match, "com.example.topic"));
@@ -65,7 +65,7 @@ class RegistryTest {
     }
 
     @Example
-    void manyUrisOfARealmHaveManyIds() {
+    void assignsUniqueIdsToManyUris() {
         Set<Long> ids = new HashSet<>();
 
         for (int i = 0; i < 50_000; i++) {
@@ -75,18 +75,18 @@ class RegistryTest {
     }
 
     @Example
-    void anIdThatIsTakenIsSteppedOver() {
-        long usual = add(registry, EXACT, "com.example.topic");
-        // Two entries under one URI collide as two URIs with the same hash would.
+    void usesNextIdOnCollision() {
+        long first = add(registry, EXACT, "com.example.topic");
+        // Adding the same URI twice simulates a hash collision.
         long second = add(registry, EXACT, "com.example.topic");
 
-        assertThat(second).isEqualTo(Ids.next(usual));
+        assertThat(second).isEqualTo(Ids.next(first));
         assertThat(Objects.requireNonNull(registry.find(EXACT, TOPIC)).id()).isEqualTo(second);
         assertThat(Objects.requireNonNull(registry.get(second)).id()).isEqualTo(second);
     }
 
     @Example
-    void anIdIsFreeAgainOnceItsEntryHasGone() {
+    void reusesIdAfterRemoval() {
         for (MatchPolicy match : MatchPolicy.values()) {
             long first = add(registry, match, "com.example.topic");
 
@@ -101,7 +101,7 @@ class RegistryTest {
     }
 
     @Example
-    void theExampleOfTheSpecificationIsFollowed() {
+    void followsSpecificationExample() {
         add(registry, EXACT, "a1.b2.c3.d4.e55");
         add(registry, PREFIX, "a1.b2.c3");
         add(registry, PREFIX, "a1.b2.c3.d4");
@@ -114,7 +114,7 @@ class RegistryTest {
         assertThat(best("a1.b2.c3.d98.e74")).isEqualTo("prefix a1.b2.c3");
         assertThat(best("a1.b2.c3.d4.e325")).isEqualTo("prefix a1.b2.c3.d4");
         assertThat(best("a1.b2.c55.d4.e5")).isEqualTo("wildcard a1.b2..d4.e5");
-        // The text of 2 begins this URI; the specification says both that it matches and not.
+        // Prefix 2 matches this URI textually; the specification is contradictory here.
         assertThat(best("a1.b2.c33.d4.e5")).isEqualTo("prefix a1.b2.c3");
         remove(PREFIX, "a1.b2.c3");
         assertThat(best("a1.b2.c33.d4.e5")).isEqualTo("wildcard a1.b2.c33..e5");
@@ -123,7 +123,7 @@ class RegistryTest {
     }
 
     @Example
-    void aPrefixNeedNotEndWithAComponent() {
+    void matchesPrefixRegardlessOfComponentBoundary() {
         add(registry, PREFIX, "com.myapp.topic.emergency");
 
         assertThat(best("com.myapp.topic.emergency.11")).isNotEqualTo("nothing");
@@ -133,7 +133,7 @@ class RegistryTest {
     }
 
     @Example
-    void theEmptyPrefixMatchesEverything() {
+    void emptyPrefixMatchesAllUris() {
         add(registry, PREFIX, "");
 
         assertThat(best("com")).isEqualTo("prefix ");
@@ -141,7 +141,7 @@ class RegistryTest {
     }
 
     @Example
-    void wildcardsStandForWholeComponents() {
+    void wildcardMatchesExactlyOneComponent() {
         add(registry, WILDCARD, ".example.");
 
         assertThat(best("com.example.topic")).isEqualTo("wildcard .example.");
@@ -151,7 +151,7 @@ class RegistryTest {
     }
 
     @Example
-    void entriesAreListedByIdFromAnyIdOn() {
+    void iteratesInIdOrderFromGivenId() {
         List<Long> ids = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             ids.add(add(registry, MatchPolicy.values()[i % 3], "com.example." + i));
@@ -166,7 +166,7 @@ class RegistryTest {
     }
 
     @Example
-    void neitherTooManyComponentsNorTooManyShapesAreAccepted() {
+    void enforcesComponentAndShapeLimits() {
         assertThat(registry.accepts(WILDCARD, Uri.of(".".repeat(56)))).isTrue();
         assertThat(registry.accepts(WILDCARD, Uri.of(".".repeat(57)))).isFalse();
 
@@ -182,7 +182,7 @@ class RegistryTest {
         assertThat(registry.accepts(WILDCARD, Uri.of(pattern(256, 10)))).isTrue();
     }
 
-    /** A pattern whose wildcards are the bits of a number. */
+    /** Returns a pattern with a wildcard for each set bit of the shape. */
     private static String pattern(int shape, int components) {
         List<String> parts =
                 IntStream.range(0, components)
@@ -192,22 +192,22 @@ class RegistryTest {
     }
 
     private String best(String uri) {
-        Entry found = registry.best(Uri.of(uri));
+        Entry found = registry.bestMatch(Uri.of(uri));
         return found == null ? "nothing" : found.match().wireName() + " " + found.uri();
     }
 
     private static long add(Registry<Entry> registry, MatchPolicy match, String text) {
         Uri uri = Uri.of(text);
         return Objects.requireNonNull(
-                        registry.change(
+                        registry.compute(
                                 match,
                                 uri,
-                                (entry, ids) -> ids.make(id -> new Entry(id, match, uri))))
+                                (entry, ids) -> ids.create(id -> new Entry(id, match, uri))))
                 .id();
     }
 
     private void remove(MatchPolicy match, String uri) {
-        registry.change(
+        registry.compute(
                 match,
                 Uri.of(uri),
                 (entry, ids) -> {

@@ -3,15 +3,15 @@ package io.patchbay.core.relay;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** Both routers are clusters, and no client is on the node that has the relay. */
+/** Both routers are clusters, and all clients are on nodes other than the relay's. */
 class RelayAcrossNodesTest extends RelayTest {
     @BeforeAll
-    static void spread() {
-        Relayed.spread(true);
+    static void enableClusters() {
+        RelayFixture.setClustered(true);
     }
 
     @AfterAll
-    static void join() {
-        Relayed.spread(false);
+    static void disableClusters() {
+        RelayFixture.setClustered(false);
     }
 }

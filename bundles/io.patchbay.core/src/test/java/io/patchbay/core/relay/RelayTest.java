@@ -1,6 +1,6 @@
 package io.patchbay.core.relay;
 
-import static io.patchbay.core.relay.Relayed.route;
+import static io.patchbay.core.relay.RelayFixture.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,21 +23,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Clients of two routers that know each other by a relay; router 0 is the edge. */
+/** Tests routing between routers connected by a relay. Router 0 is the edge. */
 class RelayTest {
     private static final String PROCEDURE = "com.example.procedure";
     private static final String TOPIC = "com.example.topic";
-    private static final List<Object> ALL_WAYS = List.of(route("com.", "prefix", "both"));
+    private static final List<Object> BIDIRECTIONAL = List.of(route("com.", "prefix", "both"));
 
-    private final Relayed routers = new Relayed(3);
+    private final RelayFixture routers = new RelayFixture(3);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         routers.close();
     }
 
     private RealmLink relay() {
-        return routers.relay(0, 1, ALL_WAYS, ALL_WAYS);
+        return routers.relay(0, 1, BIDIRECTIONAL, BIDIRECTIONAL);
     }
 
     private static List<Object> args(Message.Event event) {
@@ -46,43 +46,43 @@ class RelayTest {
 
     @ParameterizedTest
     @CsvSource({"0, 1", "1, 0"})
-    void aCallReachesACalleeOfTheOtherRouterAndItsAnswerComesBack(int caller, int callee) {
+    void forwardsCallAndResult(int caller, int callee) {
         relay();
-        TestClient there = routers.client(callee);
-        there.register(PROCEDURE);
-        TestClient here = routers.client(caller);
+        TestClient remote = routers.client(callee);
+        remote.register(PROCEDURE);
+        TestClient local = routers.client(caller);
 
-        long call = here.call(PROCEDURE, "question");
-        var invocation = there.next(Message.Invocation.class);
+        long call = local.call(PROCEDURE, "question");
+        var invocation = remote.next(Message.Invocation.class);
         assertThat(invocation.payload().args()).containsExactly("question");
-        there.yield(invocation.request(), "answer");
+        remote.yield(invocation.request(), "answer");
 
-        var result = here.next(Message.Result.class);
+        var result = local.next(Message.Result.class);
         assertThat(result.request()).isEqualTo(call);
         assertThat(result.payload().args()).containsExactly("answer");
     }
 
     @ParameterizedTest
     @CsvSource({"0, 1", "1, 0"})
-    void errorsAndPartsOfResultsComeBack(int caller, int callee) {
+    void forwardsProgressiveResultsAndErrors(int caller, int callee) {
         relay();
-        TestClient there = routers.client(callee);
-        there.register(PROCEDURE);
-        TestClient here = routers.client(caller);
+        TestClient remote = routers.client(callee);
+        remote.register(PROCEDURE);
+        TestClient local = routers.client(caller);
 
-        here.call(PROCEDURE, Dict.of("receive_progress", true), Payload.EMPTY);
-        var invocation = there.next(Message.Invocation.class);
+        local.call(PROCEDURE, Dict.of("receive_progress", true), Payload.EMPTY);
+        var invocation = remote.next(Message.Invocation.class);
         assertThat(invocation.details().bool("receive_progress", false)).isTrue();
-        there.yieldPart(invocation.request(), 1L);
-        there.yieldPart(invocation.request(), 2L);
-        there.fail(invocation.request(), "com.example.error", "why");
+        remote.yieldProgress(invocation.request(), 1L);
+        remote.yieldProgress(invocation.request(), 2L);
+        remote.fail(invocation.request(), "com.example.error", "why");
 
-        List<Message> received = here.received();
+        List<Message> received = local.received();
         assertThat(received).hasSize(3);
         assertThat(received.subList(0, 2))
                 .allSatisfy(
-                        part ->
-                                assertThat(((Message.Result) part).details().get("progress"))
+                        result ->
+                                assertThat(((Message.Result) result).details().get("progress"))
                                         .isEqualTo(true));
         assertThat(received.get(2))
                 .isInstanceOfSatisfying(
@@ -95,77 +95,77 @@ class RelayTest {
 
     @ParameterizedTest
     @CsvSource({"0, 1, kill", "1, 0, kill", "0, 1, killnowait", "1, 0, killnowait"})
-    void whoCancelsInterruptsTheCalleeOfTheOtherRouter(int caller, int callee, String mode) {
+    void forwardsCancellation(int caller, int callee, String mode) {
         relay();
-        TestClient there = routers.client(callee);
-        there.register(PROCEDURE);
-        TestClient here = routers.client(caller);
-        long call = here.call(PROCEDURE);
-        long invocation = there.next(Message.Invocation.class).request();
+        TestClient remote = routers.client(callee);
+        remote.register(PROCEDURE);
+        TestClient local = routers.client(caller);
+        long call = local.call(PROCEDURE);
+        long invocation = remote.next(Message.Invocation.class).request();
 
-        here.cancel(call, mode);
+        local.cancel(call, mode);
 
-        var interrupt = there.next(Message.Interrupt.class);
+        var interrupt = remote.next(Message.Interrupt.class);
         assertThat(interrupt.request()).isEqualTo(invocation);
         assertThat(interrupt.options().get("mode")).isEqualTo(mode);
-        there.fail(invocation, "wamp.error.canceled");
-        assertThat(here.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
+        remote.fail(invocation, "wamp.error.canceled");
+        assertThat(local.next(Message.Error.class).error()).isEqualTo(WampError.CANCELED);
     }
 
     @Test
-    void aCallThatTakesTooLongEndsOnBothSides() {
+    void timesOutCallOnBothRouters() {
         relay();
-        TestClient there = routers.client(1);
-        there.register(PROCEDURE);
-        TestClient here = routers.client(0);
-        here.call(PROCEDURE, Dict.of("timeout", 2000L), Payload.EMPTY);
-        there.next(Message.Invocation.class);
+        TestClient remote = routers.client(1);
+        remote.register(PROCEDURE);
+        TestClient local = routers.client(0);
+        local.call(PROCEDURE, Dict.of("timeout", 2000L), Payload.EMPTY);
+        remote.next(Message.Invocation.class);
 
         routers.advance(Duration.ofSeconds(3));
 
-        assertThat(here.next(Message.Error.class).error()).isEqualTo(WampError.TIMEOUT);
-        there.next(Message.Interrupt.class);
+        assertThat(local.next(Message.Error.class).error()).isEqualTo(WampError.TIMEOUT);
+        remote.next(Message.Interrupt.class);
     }
 
     @ParameterizedTest
     @CsvSource({"0, 1", "1, 0"})
-    void anEventReachesEachSubscriberOfBothRoutersOnce(int publisher, int subscriber) {
+    void deliversEventOnceOnBothRouters(int publisher, int subscriber) {
         relay();
-        TestClient there = routers.client(subscriber);
-        there.subscribe(TOPIC);
-        TestClient neighbour = routers.client(publisher);
-        neighbour.subscribe(TOPIC);
-        TestClient here = routers.client(publisher);
-        here.subscribe(TOPIC);
+        TestClient remote = routers.client(subscriber);
+        remote.subscribe(TOPIC);
+        TestClient localSubscriber = routers.client(publisher);
+        localSubscriber.subscribe(TOPIC);
+        TestClient local = routers.client(publisher);
+        local.subscribe(TOPIC);
 
         for (long i = 0; i < 5; i++) {
-            here.publish(TOPIC, i);
+            local.publish(TOPIC, i);
         }
 
-        assertThat(there.received(Message.Event.class))
+        assertThat(remote.received(Message.Event.class))
                 .extracting(RelayTest::args)
                 .containsExactly(List.of(0L), List.of(1L), List.of(2L), List.of(3L), List.of(4L));
-        assertThat(neighbour.received(Message.Event.class)).hasSize(5);
-        assertThat(here.received()).isEmpty();
+        assertThat(localSubscriber.received(Message.Event.class)).hasSize(5);
+        assertThat(local.received()).isEmpty();
     }
 
     @Test
-    void anEventThatSeveralRoutesCarryComesOnce() {
+    void deduplicatesEventMatchingSeveralRoutes() {
         routers.relay(
                 0,
                 1,
                 List.of(),
                 List.of(route("com.", "prefix", "out"), route(TOPIC, "exact", "out")));
-        TestClient there = routers.client(1);
-        there.subscribe(TOPIC);
+        TestClient remote = routers.client(1);
+        remote.subscribe(TOPIC);
 
         routers.client(0).publish(TOPIC, "one");
 
-        assertThat(there.received(Message.Event.class)).hasSize(1);
+        assertThat(remote.received(Message.Event.class)).hasSize(1);
     }
 
     @Test
-    void anEventIsRetainedOnTheOtherSideIfTheSpecificationSaysSo() {
+    void retainsEventRemotelyIfConfigured() {
         routers.relay(
                 0, 1, List.of(), List.of(Map.of("uri", TOPIC, "direction", "out", "retain", true)));
 
@@ -177,7 +177,7 @@ class RelayTest {
     }
 
     @Test
-    void whatNobodyHasSubscribedToStaysHereIfTheSpecificationSaysSo() {
+    void dynamicRouteForwardsOnlyWithRemoteSubscribers() {
         RealmLink link =
                 routers.relay(
                         0,
@@ -201,11 +201,11 @@ class RelayTest {
         edge.publish(TOPIC, "for nobody again");
         routers.settle();
 
-        assertThat(link.figures().eventsOut.sum()).isEqualTo(1);
+        assertThat(link.counters().eventsOut.sum()).isEqualTo(1);
     }
 
     @Test
-    void onlyWhatTheSpecificationSaysGoesOver() {
+    void forwardsOnlyConfiguredRoutes() {
         routers.relay(
                 0,
                 1,
@@ -230,7 +230,7 @@ class RelayTest {
     }
 
     @Test
-    void aProcedureIsThereAsLongAsItsCalleeIs() {
+    void removesMirroredRegistrationWhenCalleeLeaves() {
         relay();
         TestClient core = routers.client(1);
         TestClient edge = routers.client(0);
@@ -247,53 +247,53 @@ class RelayTest {
     }
 
     @Test
-    void theCalleeIsToldWhoCallsIfTheCallerWantsThat() {
+    void disclosesOriginalCallerOnRequest() {
         relay();
-        TestClient there = routers.client(1);
-        there.register(PROCEDURE);
-        TestClient here = routers.client(0);
+        TestClient remote = routers.client(1);
+        remote.register(PROCEDURE);
+        TestClient local = routers.client(0);
 
-        here.call(PROCEDURE, Dict.of("disclose_me", true), Payload.EMPTY);
-        here.call(PROCEDURE);
+        local.call(PROCEDURE, Dict.of("disclose_me", true), Payload.EMPTY);
+        local.call(PROCEDURE);
 
-        List<Message.Invocation> invocations = there.received(Message.Invocation.class);
+        List<Message.Invocation> invocations = remote.received(Message.Invocation.class);
         assertThat(invocations.get(0).details().get("x_forward_for"))
                 .asString()
-                .contains("session=" + here.session(), "authrole=anonymous");
+                .contains("session=" + local.session(), "authrole=anonymous");
         assertThat(invocations.get(1).details().has("x_forward_for")).isFalse();
     }
 
     @Test
-    void whatIsSentInAShortOutageArrivesInOrderAfterwards() {
+    void buffersMessagesInOrderDuringShortOutage() {
         RealmLink link = relay();
-        TestClient there = routers.client(1);
-        there.subscribe(TOPIC);
-        there.register(PROCEDURE);
-        TestClient here = routers.client(0);
-        routers.wires(link).cut();
+        TestClient remote = routers.client(1);
+        remote.subscribe(TOPIC);
+        remote.register(PROCEDURE);
+        TestClient local = routers.client(0);
+        routers.transport(link).cut();
         routers.settle();
 
-        here.publish(TOPIC, 1L);
-        here.publish(TOPIC, 2L);
-        here.call(PROCEDURE, "late");
+        local.publish(TOPIC, 1L);
+        local.publish(TOPIC, 2L);
+        local.call(PROCEDURE, "late");
         routers.advance(Duration.ofSeconds(3));
         assertThat(link.state()).isEqualTo(State.DISCONNECTED);
-        routers.wires(link).mend();
+        routers.transport(link).restore();
         routers.advance(Duration.ofSeconds(10));
 
-        assertThat(there.next(Message.Event.class).payload().args()).containsExactly(1L);
-        assertThat(there.next(Message.Event.class).payload().args()).containsExactly(2L);
-        there.yield(there.next(Message.Invocation.class).request(), "at last");
-        here.next(Message.Result.class);
+        assertThat(remote.next(Message.Event.class).payload().args()).containsExactly(1L);
+        assertThat(remote.next(Message.Event.class).payload().args()).containsExactly(2L);
+        remote.yield(remote.next(Message.Invocation.class).request(), "at last");
+        local.next(Message.Result.class);
     }
 
     @Test
-    void whatIsSentWhileTheConnectionComesBackStaysInOrder() {
+    void preservesOrderDuringReconnect() {
         RealmLink link = relay();
-        TestClient there = routers.client(1);
-        there.subscribe(TOPIC);
-        TestClient here = routers.client(0);
-        routers.wires(link).cut();
+        TestClient remote = routers.client(1);
+        remote.subscribe(TOPIC);
+        TestClient local = routers.client(0);
+        routers.transport(link).cut();
         routers.settle();
         var sent = new AtomicLong();
         var publisher =
@@ -301,55 +301,55 @@ class RelayTest {
                     @Override
                     public void run() {
                         if (sent.get() < 100) {
-                            here.publish(TOPIC, sent.incrementAndGet());
-                            there.connection() // so that one goes with each step of the handshake
+                            local.publish(TOPIC, sent.incrementAndGet());
+                            remote.connection() // publishes one event per handshake step
                                     .loop()
-                                    .execute(() -> here.connection().loop().execute(this));
+                                    .execute(() -> local.connection().loop().execute(this));
                         }
                     }
                 };
-        routers.wires(link).onConnect(publisher);
+        routers.transport(link).onConnect(publisher);
 
-        routers.wires(link).mend();
+        routers.transport(link).restore();
         routers.advance(Duration.ofSeconds(3));
 
-        List<Message.Event> events = there.received(Message.Event.class);
+        List<Message.Event> events = remote.received(Message.Event.class);
         assertThat(events).hasSize(100);
         assertThat(events).extracting(event -> (Long) event.payload().args().getFirst()).isSorted();
     }
 
     @Test
-    void whoCallsInALongOutageIsToldSo() {
+    void failsCallsDuringLongOutage() {
         RealmLink link = relay();
-        TestClient there = routers.client(1);
-        there.register(PROCEDURE);
-        TestClient here = routers.client(0);
-        long waiting = here.call(PROCEDURE);
-        there.next(Message.Invocation.class);
-        routers.wires(link).cut();
+        TestClient remote = routers.client(1);
+        remote.register(PROCEDURE);
+        TestClient local = routers.client(0);
+        long pending = local.call(PROCEDURE);
+        remote.next(Message.Invocation.class);
+        routers.transport(link).cut();
 
-        var broken = here.next(Message.Error.class);
-        assertThat(broken.request()).isEqualTo(waiting);
-        assertThat(broken.error()).isEqualTo(WampError.UNAVAILABLE);
-        there.next(Message.Interrupt.class);
+        var error = local.next(Message.Error.class);
+        assertThat(error.request()).isEqualTo(pending);
+        assertThat(error.error()).isEqualTo(WampError.UNAVAILABLE);
+        remote.next(Message.Interrupt.class);
 
-        here.call(PROCEDURE);
+        local.call(PROCEDURE);
         routers.advance(Duration.ofSeconds(31));
-        here.next(Message.Error.class);
-        here.call(PROCEDURE);
-        assertThat(here.next(Message.Error.class).error()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
+        local.next(Message.Error.class);
+        local.call(PROCEDURE);
+        assertThat(local.next(Message.Error.class).error()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
 
-        routers.wires(link).mend();
+        routers.transport(link).restore();
         routers.advance(Duration.ofSeconds(60));
-        here.call(PROCEDURE);
-        there.next(Message.Invocation.class);
+        local.call(PROCEDURE);
+        remote.next(Message.Invocation.class);
     }
 
     @Test
-    void ofRelaysInBothDirectionsOneCarriesUntilItGoes() {
-        RealmLink there = relay();
-        RealmLink back = routers.relay(1, 0, ALL_WAYS, ALL_WAYS);
-        assertThat(back.state()).isEqualTo(State.STANDBY);
+    void activatesStandbyRelayWhenActiveOneStops() {
+        RealmLink forward = relay();
+        RealmLink reverse = routers.relay(1, 0, BIDIRECTIONAL, BIDIRECTIONAL);
+        assertThat(reverse.state()).isEqualTo(State.STANDBY);
         TestClient core = routers.client(1);
         core.subscribe(TOPIC);
         TestClient edge = routers.client(0);
@@ -357,41 +357,42 @@ class RelayTest {
         edge.publish(TOPIC, "one");
         assertThat(core.received(Message.Event.class)).hasSize(1);
 
-        routers.stop(there);
+        routers.stop(forward);
         routers.advance(Duration.ofSeconds(1));
-        assertThat(back.state()).isEqualTo(State.CONNECTED);
+        assertThat(reverse.state()).isEqualTo(State.CONNECTED);
         edge.publish(TOPIC, "two");
         assertThat(core.received(Message.Event.class)).hasSize(1);
     }
 
     @Test
-    void twoEdgesMeetInTheMiddle() {
+    void routesBetweenTwoEdgesThroughHub() {
         relay();
-        routers.relay(2, 1, ALL_WAYS, ALL_WAYS);
-        TestClient one = routers.client(0);
-        TestClient two = routers.client(2);
-        one.subscribe(TOPIC);
-        two.subscribe(TOPIC);
-        two.register(PROCEDURE);
+        routers.relay(2, 1, BIDIRECTIONAL, BIDIRECTIONAL);
+        TestClient firstEdge = routers.client(0);
+        TestClient secondEdge = routers.client(2);
+        firstEdge.subscribe(TOPIC);
+        secondEdge.subscribe(TOPIC);
+        secondEdge.register(PROCEDURE);
 
-        one.publish(TOPIC, "from one");
-        one.call(PROCEDURE);
+        firstEdge.publish(TOPIC, "from one");
+        firstEdge.call(PROCEDURE);
 
-        assertThat(two.next(Message.Event.class).payload().args()).containsExactly("from one");
-        two.yield(two.next(Message.Invocation.class).request(), "done");
-        assertThat(one.received()).singleElement().isInstanceOf(Message.Result.class);
-        assertThat(two.received()).isEmpty();
+        assertThat(secondEdge.next(Message.Event.class).payload().args())
+                .containsExactly("from one");
+        secondEdge.yield(secondEdge.next(Message.Invocation.class).request(), "done");
+        assertThat(firstEdge.received()).singleElement().isInstanceOf(Message.Result.class);
+        assertThat(secondEdge.received()).isEmpty();
     }
 
     @Test
-    void nothingGoesRoundInACircleOfRelays() {
+    void preventsForwardingLoops() {
         relay();
-        routers.relay(1, 2, ALL_WAYS, ALL_WAYS);
-        RealmLink closing = routers.relay(2, 0, ALL_WAYS, ALL_WAYS);
+        routers.relay(1, 2, BIDIRECTIONAL, BIDIRECTIONAL);
+        RealmLink closing = routers.relay(2, 0, BIDIRECTIONAL, BIDIRECTIONAL);
 
         routers.client(0).publish(TOPIC, "round");
         routers.settle();
 
-        assertThat(closing.figures().eventsIn.sum()).isLessThan(3);
+        assertThat(closing.counters().eventsIn.sum()).isLessThan(3);
     }
 }

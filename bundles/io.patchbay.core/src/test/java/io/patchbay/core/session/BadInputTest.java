@@ -23,14 +23,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a peer must not send, in an established session. */
+/** Tests invalid input in an established session. */
 class BadInputTest {
     private static final Uri TOPIC = Uri.of("com.example.topic");
 
     private final RouterKit kit = new RouterKit();
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
@@ -83,7 +83,7 @@ class BadInputTest {
                 "[6]",
                 "[1,\"realm1\",{}]"
             })
-    void isAnsweredWithAbort(String json) {
+    void abortsOnMalformedMessage(String json) {
         TestClient client = kit.join(0, RouterKit.JSON);
 
         client.sendBytes(json.getBytes(StandardCharsets.UTF_8));
@@ -92,7 +92,7 @@ class BadInputTest {
     }
 
     @Test
-    void bytesThatAreNotUtf8AreAnsweredWithAbort() {
+    void abortsOnInvalidUtf8() {
         TestClient client = kit.join(0, RouterKit.JSON);
 
         client.sendBytes(
@@ -103,7 +103,7 @@ class BadInputTest {
     }
 
     @Test
-    void deepNestingIsAnsweredWithAbort() {
+    void abortsOnDeepNesting() {
         TestClient client = kit.join(0, RouterKit.JSON);
         String deep = "[".repeat(100_000) + "]".repeat(100_000);
 
@@ -114,21 +114,21 @@ class BadInputTest {
     }
 
     @Test
-    void everyTruncationOfAMessageIsAnsweredWithAbort() {
-        byte[] whole = {
+    void abortsOnTruncatedMessage() {
+        byte[] complete = {
             (byte) 0x95, 48, 1, (byte) 0x80, (byte) 0xa3, 'a', '.', 'b', (byte) 0x91, (byte) 0xc3
         };
-        for (int length = 0; length < whole.length; length++) {
+        for (int length = 0; length < complete.length; length++) {
             TestClient client = kit.join();
 
-            client.sendBytes(Arrays.copyOf(whole, length));
+            client.sendBytes(Arrays.copyOf(complete, length));
 
             assertAborted(client);
         }
     }
 
     @Test
-    void noOtherSessionIsDisturbed() {
+    void doesNotAffectOtherSessions() {
         TestClient other = kit.join(0, RouterKit.JSON);
         other.subscribe("com.example.topic");
         TestClient bad = kit.join(0, RouterKit.JSON);
@@ -155,7 +155,7 @@ class BadInputTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void aRequestIdThatIsNotSequentialIsAnsweredWithAbort(Message.Request request) {
+    void abortsOnNonSequentialRequestId(Message.Request request) {
         TestClient client = kit.join();
 
         client.send(request);
@@ -164,7 +164,7 @@ class BadInputTest {
     }
 
     @Test
-    void aRequestIdThatWasUsedIsAnsweredWithAbort() {
+    void abortsOnReusedRequestId() {
         TestClient client = kit.join();
         client.send(new Message.Subscribe(1, Dict.EMPTY, TOPIC));
         client.next(Message.Subscribed.class);
@@ -175,22 +175,22 @@ class BadInputTest {
     }
 
     @Test
-    void requestIdsMayBeAnyWhereThatIsConfigured() {
+    void acceptsAnyRequestIdInLooseMode() {
         kit.limits(loose());
 
-        assertAnyIdIsTaken(kit.join());
+        assertAcceptsAnyRequestId(kit.join());
     }
 
     @Test
-    void requestIdsMayBeAnyWhereTheConnectionKeepsNoOrder() {
+    void acceptsAnyRequestIdOnUnorderedTransport() {
         TestClient client = kit.connect();
-        client.connection().mix();
+        client.connection().markUnordered();
         client.join(RouterKit.REALM);
 
-        assertAnyIdIsTaken(client);
+        assertAcceptsAnyRequestId(client);
     }
 
-    private static void assertAnyIdIsTaken(TestClient client) {
+    private static void assertAcceptsAnyRequestId(TestClient client) {
         for (long id : new long[] {5, 3, 1L << 53, 3}) {
             client.send(new Message.Subscribe(id, Dict.EMPTY, TOPIC));
             assertThat(client.next(Message.Subscribed.class).request()).isEqualTo(id);
@@ -198,7 +198,7 @@ class BadInputTest {
     }
 
     @Test
-    void evenThenTheIdOfAPendingCallIsTaken() {
+    void abortsOnPendingCallIdEvenInLooseMode() {
         kit.limits(loose());
         TestClient callee = kit.join();
         callee.register("com.example.procedure");
@@ -215,21 +215,21 @@ class BadInputTest {
     private Limits loose() {
         Limits strict = kit.limits();
         return new Limits(
-                strict.hello(),
-                strict.goodbye(),
+                strict.helloTimeout(),
+                strict.goodbyeTimeout(),
                 strict.outboundBytes(),
-                strict.slow(),
-                strict.pendingCalls(),
+                strict.slowConsumerTimeout(),
+                strict.maxPendingCalls(),
                 strict.callTimeoutMillis(),
-                strict.longestCallMillis(),
-                strict.subscriptions(),
-                strict.registrations(),
-                strict.sessions(),
+                strict.maxCallTimeoutMillis(),
+                strict.maxSubscriptions(),
+                strict.maxRegistrations(),
+                strict.maxConnections(),
                 false);
     }
 
     @Test
-    void anOptionOfTheWrongTypeIsAnsweredWithErrorThatNamesIt() {
+    void namesInvalidOptionInError() {
         TestClient client = kit.join();
 
         assertInvalid(
@@ -268,7 +268,7 @@ class BadInputTest {
     }
 
     @Test
-    void anUnacknowledgedPublicationIsRefusedInSilenceWhateverIsWrongWithIt() {
+    void dropsInvalidUnacknowledgedPublishSilently() {
         TestClient subscriber = kit.join();
         subscriber.subscribe(TOPIC.toString());
         TestClient client = kit.join();
@@ -277,12 +277,12 @@ class BadInputTest {
 
         assertThat(client.received()).isEmpty();
         assertThat(subscriber.received()).isEmpty();
-        assertThat(client.connection().isGone()).isFalse();
+        assertThat(client.connection().isClosed()).isFalse();
     }
 
     @Test
-    void aRefusalFitsWhatTheClientTakes() {
-        TestClient client = kit.joinTaking(1024);
+    void keepsErrorWithinClientSizeLimit() {
+        TestClient client = kit.joinWithMaxMessageSize(1024);
 
         client.send(new Message.Subscribe(1, Dict.EMPTY, Uri.of("#" + "x".repeat(100_000))));
 
@@ -292,7 +292,7 @@ class BadInputTest {
     }
 
     @Test
-    void aLateYieldIsDroppedInSilence() {
+    void ignoresYieldAfterCancel() {
         for (String mode : new String[] {"skip", "killnowait"}) {
             TestClient callee = kit.join();
             callee.register("com.example.procedure");
@@ -312,7 +312,7 @@ class BadInputTest {
     }
 
     @Test
-    void aLateYieldForACallerThatIsGoneIsDroppedInSilence() {
+    void ignoresYieldAfterCallerDisconnects() {
         TestClient callee = kit.join();
         callee.register("com.example.procedure");
         TestClient caller = kit.join();
@@ -324,11 +324,11 @@ class BadInputTest {
         callee.yield(invocation, "late");
 
         assertThat(callee.received()).isEmpty();
-        assertThat(callee.connection().isGone()).isFalse();
+        assertThat(callee.connection().isClosed()).isFalse();
     }
 
     @Test
-    void aSecondYieldIsAnsweredWithAbort() {
+    void abortsOnDuplicateYield() {
         TestClient callee = kit.join();
         callee.register("com.example.procedure");
         TestClient caller = kit.join();
@@ -343,16 +343,18 @@ class BadInputTest {
     }
 
     @Test
-    void aConnectionThatBreaksItsOwnRulesIsAborted() {
+    void abortsOnTransportViolation() {
         TestClient client = kit.join();
 
-        client.connection().loop().execute(() -> client.connection().peer().violated("too long"));
+        client.connection()
+                .loop()
+                .execute(() -> client.connection().handler().onProtocolViolation("too long"));
 
         assertAborted(client);
     }
 
     @Test
-    void nothingIsHeardAfterTheConnectionHasEnded() {
+    void ignoresInputAfterDisconnect() {
         TestClient client = kit.join();
         client.disconnect();
 
@@ -377,10 +379,10 @@ class BadInputTest {
         assertThat(client.connection().closeReason()).isEqualTo(CloseReason.PROTOCOL_VIOLATION);
     }
 
-    /** Whoever answers the call. */
+    /** Applies to both application and meta procedures. */
     @ParameterizedTest
     @ValueSource(strings = {"com.example.procedure", "wamp.session.count"})
-    void aCallWithAnOptionOfAWrongTypeIsRefused(String procedure) {
+    void rejectsCallOptionOfWrongType(String procedure) {
         kit.join().register("com.example.procedure");
         TestClient client = kit.join();
 
@@ -393,9 +395,9 @@ class BadInputTest {
         }
     }
 
-    /** One client could fill the memory with what it subscribes to. */
+    /** Unbounded URIs would let one client exhaust memory. */
     @Test
-    void aUriThatIsTooLongIsRefused() {
+    void rejectsOverlongUri() {
         TestClient client = kit.join();
 
         client.subscribe("a".repeat(1024));
@@ -404,18 +406,18 @@ class BadInputTest {
         Message.Error error = client.next(Message.Error.class);
         assertThat(error.error()).isEqualTo(WampError.INVALID_URI);
         assertThat(error.payload().args())
-                .containsExactly("a URI has at most 1024 characters, this one 1025");
+                .containsExactly("URI length 1025 exceeds the limit of 1024 characters");
     }
 
-    /** Callees get them, however long that takes. */
+    /** Options stay in memory for as long as the call is pending. */
     @Test
-    void callsThatWaitHoldSoManyBytesOfOptionsAtMost() {
+    void limitsTotalOptionSizeOfPendingCalls() {
         kit.join().register("com.example.procedure");
         TestClient client = kit.join();
         Dict options = Dict.of("x_note", "x".repeat(60_000));
         long limit = kit.limits().outboundBytes();
 
-        for (long held = 0; held <= limit; held += 60_000) {
+        for (long pendingBytes = 0; pendingBytes <= limit; pendingBytes += 60_000) {
             client.call("com.example.procedure", options, Payload.EMPTY);
         }
         assertThat(client.received()).isEmpty();
@@ -429,11 +431,11 @@ class BadInputTest {
     }
 
     @Test
-    void whatIsSaidAboutALongTextIsNotCut() {
-        assertThat(Wording.of("'" + "x".repeat(500) + "' is not a valid URI"))
+    void truncatesQuotedTextBeforeExplanation() {
+        assertThat(ErrorText.truncate("'" + "x".repeat(500) + "' is not a valid URI"))
                 .hasSize(200)
                 .startsWith("'xxx")
                 .endsWith("…' is not a valid URI");
-        assertThat(Wording.of("x".repeat(500))).hasSize(201).endsWith("x…");
+        assertThat(ErrorText.truncate("x".repeat(500))).hasSize(201).endsWith("x…");
     }
 }

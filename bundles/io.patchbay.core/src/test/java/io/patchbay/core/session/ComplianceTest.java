@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Holds the table of what works of the specification against what the router says of itself. */
+/** Checks the WAMP compliance table against the features that the router announces. */
 class ComplianceTest {
     private static final Path ROOT = Path.of("../..");
     private static final Path PAGE = ROOT.resolve("distribution/docs/wamp-compliance.md");
@@ -27,11 +27,11 @@ class ComplianceTest {
     private final RouterKit kit = new RouterKit();
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
-    /** A line of one of the tables. */
+    /** A row of a compliance table. */
     private record Row(
             String feature, String section, String announced, String tests, String state) {
         static Row of(String line) {
@@ -63,7 +63,7 @@ class ComplianceTest {
     }
 
     @Test
-    void welcomeAnnouncesWhatTheTableSaysWorksAndNothingElse() throws IOException {
+    void welcomeAnnouncesExactlyDocumentedFeatures() throws IOException {
         Set<String> listed =
                 rows().stream()
                         .filter(Row::works)
@@ -87,7 +87,7 @@ class ComplianceTest {
     }
 
     @Test
-    void everyFeatureThatIsDescribedIsShownToWorkByTestsThatExist() throws IOException {
+    void everySupportedFeatureListsExistingTests() throws IOException {
         Set<String> tests = testClasses();
 
         assertThat(rows())
@@ -96,14 +96,16 @@ class ComplianceTest {
                         row -> {
                             assertThat(row.state).as(row.feature).isIn("works", "not described");
                             assertThat(row.section).as(row.feature).isNotEmpty();
-                            List<String> shown = quoted(row.tests).toList();
-                            assertThat(shown.isEmpty()).as(row.feature).isEqualTo(!row.works());
-                            assertThat(tests).as(row.feature).containsAll(shown);
+                            List<String> listedTests = quoted(row.tests).toList();
+                            assertThat(listedTests.isEmpty())
+                                    .as(row.feature)
+                                    .isEqualTo(!row.works());
+                            assertThat(tests).as(row.feature).containsAll(listedTests);
                         });
     }
 
     @Test
-    void whatIsAnnouncedIsShownToWorkAcrossNodesAsWell() throws IOException {
+    void everyAnnouncedFeatureHasClusterTest() throws IOException {
         Set<String> tests = testClasses();
 
         assertThat(rows())

@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
-import io.patchbay.api.auth.Credential;
+import io.patchbay.api.auth.CredentialType;
+import io.patchbay.api.auth.PlainSecretExchange;
 import io.patchbay.api.auth.Principal;
-import io.patchbay.api.auth.Question;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.core.RouterKit;
-import io.patchbay.security.dynamic.Procedures;
+import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -49,20 +49,20 @@ class DynamicAuthenticationTest {
                   "permissions": ["wamp.subscribe"]}]}]
             """;
     private static final AuthMethod TICKET =
-            request -> Question.forToken(request, TokenKind.TICKET, "ticket");
+            request -> PlainSecretExchange.forToken(request, TokenKind.TICKET, "ticket");
 
     private final RouterKit kit = new RouterKit();
     private final TestClient backend;
 
     DynamicAuthenticationTest() {
         kit.realms(REALM);
-        kit.doorman().add("ticket", TICKET);
+        kit.handshakeService().add("ticket", TICKET);
         backend = kit.join();
         backend.register(PROCEDURE);
     }
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
@@ -70,10 +70,10 @@ class DynamicAuthenticationTest {
         return challenged(Dict.of("authid", authid));
     }
 
-    private TestClient challenged(Dict more) {
+    private TestClient challenged(Dict extraDetails) {
         TestClient client = kit.connect();
         Dict details = TestClient.ALL_ROLES.with("authmethods", List.of("ticket"));
-        for (var entry : more.asMap().entrySet()) {
+        for (var entry : extraDetails.asMap().entrySet()) {
             details = details.with(entry.getKey(), entry.getValue());
         }
         client.send(new Message.Hello(Uri.of(RouterKit.REALM), details));
@@ -81,34 +81,34 @@ class DynamicAuthenticationTest {
         return client;
     }
 
-    private static void answer(TestClient client, String ticket) {
+    private static void authenticate(TestClient client, String ticket) {
         client.send(new Message.Authenticate(ticket, Dict.EMPTY));
     }
 
-    private Message.Invocation asked() {
+    private Message.Invocation nextInvocation() {
         return backend.next(Message.Invocation.class);
     }
 
-    private static void assertLikeAnyFailure(TestClient client) {
+    private static void assertGenericFailure(TestClient client) {
         Message.Abort abort = client.next(Message.Abort.class);
         assertThat(abort.reason()).isEqualTo(WampError.AUTHENTICATION_FAILED);
         assertThat(abort.details().string("message")).isEqualTo("authentication failed");
     }
 
     @Test
-    void theProcedureIsToldWhoComesAndWithWhat() {
+    void passesClientDetailsAndTicketToAuthenticator() {
         TestClient client =
                 challenged(
                         Dict.of("authid", "joe")
                                 .with("authextra", Map.of("device", "d1"))
                                 .with("authrole", "staff"));
-        answer(client, "let me in");
+        authenticate(client, "let me in");
 
-        Payload question = asked().payload();
+        Payload request = nextInvocation().payload();
 
-        assertThat(question.args().subList(0, 2)).containsExactly("realm1", "joe");
+        assertThat(request.args().subList(0, 2)).containsExactly("realm1", "joe");
         @SuppressWarnings("unchecked")
-        var details = (Map<String, Object>) question.args().get(2);
+        var details = (Map<String, Object>) request.args().get(2);
         assertThat(details)
                 .containsEntry("authmethod", "ticket")
                 .containsEntry("ticket", "let me in")
@@ -120,11 +120,11 @@ class DynamicAuthenticationTest {
     }
 
     @Test
-    void whoIsGivenARoleComesInAsAGuestWithItsRights() {
+    void grantsPermissionsOfReturnedRole() {
         TestClient client = challenged("joe");
-        answer(client, "let me in");
+        authenticate(client, "let me in");
 
-        backend.yield(asked().request(), "staff");
+        backend.yield(nextInvocation().request(), "staff");
 
         Message.Welcome welcome = client.next(Message.Welcome.class);
         assertThat(welcome.details().string("authid")).isEqualTo("joe");
@@ -138,12 +138,12 @@ class DynamicAuthenticationTest {
     }
 
     @Test
-    void theProcedureMaySayWhoTheClientIsAndMoreOfIt() {
+    void appliesReturnedAuthidRolesAndExtra() {
         TestClient client = challenged("joe@example.com");
-        answer(client, "let me in");
+        authenticate(client, "let me in");
 
         backend.yield(
-                asked().request(),
+                nextInvocation().request(),
                 Map.of(
                         "authid", "joe",
                         "roles", List.of("Staff", "shop"),
@@ -156,38 +156,38 @@ class DynamicAuthenticationTest {
     }
 
     @Test
-    void whomTheProcedureRefusesDoesNotComeIn() {
+    void rejectsClientOnAuthenticatorError() {
         TestClient client = challenged("joe");
-        answer(client, "let me in");
+        authenticate(client, "let me in");
 
-        backend.fail(asked().request(), "com.example.no_such_user", "secret reasons");
+        backend.fail(nextInvocation().request(), "com.example.no_such_user", "secret reasons");
 
-        assertLikeAnyFailure(client);
+        assertGenericFailure(client);
     }
 
     @Test
-    void nobodyComesInWithoutTheProcedure() {
+    void rejectsClientIfAuthenticatorIsNotRegistered() {
         backend.disconnect();
-        kit.forget(backend);
+        kit.untrack(backend);
         TestClient client = challenged("joe");
 
-        answer(client, "let me in");
+        authenticate(client, "let me in");
 
-        assertLikeAnyFailure(client);
+        assertGenericFailure(client);
     }
 
     @ParameterizedTest
-    @MethodSource("nonsense")
-    void anAnswerThatMakesNoSenseLetsNobodyIn(Object answer) {
+    @MethodSource("invalidResults")
+    void rejectsClientOnInvalidResult(Object result) {
         TestClient client = challenged("joe");
-        answer(client, "let me in");
+        authenticate(client, "let me in");
 
-        backend.yield(asked().request(), answer);
+        backend.yield(nextInvocation().request(), result);
 
-        assertLikeAnyFailure(client);
+        assertGenericFailure(client);
     }
 
-    static Stream<Object> nonsense() {
+    static Stream<Object> invalidResults() {
         return Stream.of(
                 true,
                 7L,
@@ -208,77 +208,78 @@ class DynamicAuthenticationTest {
     }
 
     @Test
-    void aUserWhoIsDisabledDoesNotComeInWhateverTheProcedureSays() {
+    void rejectsDisabledUserRegardlessOfResult() {
         TestClient client = challenged("tom");
-        answer(client, "let me in");
+        authenticate(client, "let me in");
 
-        backend.yield(asked().request(), "staff");
+        backend.yield(nextInvocation().request(), "staff");
 
-        assertLikeAnyFailure(client);
+        assertGenericFailure(client);
     }
 
     @Test
-    void onlySoManyAreAskedAboutAtATime() {
-        kit.procedures().bounds(new Procedures.Bounds(1, 5000));
+    void limitsConcurrentAuthenticatorCalls() {
+        kit.authProcedures().setLimits(new AuthProcedureClient.Limits(1, 5000));
         TestClient first = challenged("joe");
-        answer(first, "let me in");
+        authenticate(first, "let me in");
         TestClient second = challenged("kim");
-        answer(second, "let me in");
+        authenticate(second, "let me in");
 
         assertThat(second.next(Message.Abort.class).reason()).isEqualTo(WampError.UNAVAILABLE);
 
-        backend.yield(asked().request(), "staff");
+        backend.yield(nextInvocation().request(), "staff");
         first.next(Message.Welcome.class);
-        assertThat(kit.procedures().underWay()).isZero();
+        assertThat(kit.authProcedures().inFlight()).isZero();
     }
 
     @Test
-    void aProcedureThatDoesNotAnswerInTimeLetsNobodyIn() {
-        kit.procedures().bounds(new Procedures.Bounds(10, 1));
+    void rejectsClientOnAuthenticatorTimeout() {
+        kit.authProcedures().setLimits(new AuthProcedureClient.Limits(10, 1));
         TestClient client = challenged("joe");
-        answer(client, "let me in");
-        asked();
+        authenticate(client, "let me in");
+        nextInvocation();
 
-        await().untilAsserted(() -> assertLikeAnyFailure(client));
+        await().untilAsserted(() -> assertGenericFailure(client));
     }
 
     @Test
-    void theRouterAsksAgainAfterTheRealmWasClosed() {
+    void callsAuthenticatorAfterRealmIsRecreated() {
         TestClient before = challenged("joe");
-        answer(before, "let me in");
-        backend.yield(asked().request(), "staff");
+        authenticate(before, "let me in");
+        backend.yield(nextInvocation().request(), "staff");
         before.next(Message.Welcome.class);
         kit.realms("[]");
-        kit.procedures().leave(Uri.of(RouterKit.REALM));
+        kit.authProcedures().closeSession(Uri.of(RouterKit.REALM));
         kit.realms(REALM);
-        TestClient another = kit.join();
-        another.register(PROCEDURE);
+        TestClient newBackend = kit.join();
+        newBackend.register(PROCEDURE);
         TestClient client = challenged("joe");
 
-        answer(client, "let me in");
+        authenticate(client, "let me in");
 
-        another.yield(another.next(Message.Invocation.class).request(), "staff");
+        newBackend.yield(newBackend.next(Message.Invocation.class).request(), "staff");
         client.next(Message.Welcome.class);
     }
 
     @Test
-    void forACryptosignClientTheProcedureGivesTheKey() {
-        var asked = principal("cryptosign");
-        backend.yield(asked().request(), Map.of("role", "staff", "pubkey", "ab".repeat(32)));
+    void usesReturnedKeyForCryptosign() {
+        var pendingPrincipal = principal("cryptosign");
+        backend.yield(
+                nextInvocation().request(), Map.of("role", "staff", "pubkey", "ab".repeat(32)));
         kit.settle();
 
-        Principal joe = asked.join();
-        assertThat(joe.has(Credential.KEY)).isTrue();
+        Principal joe = pendingPrincipal.join();
+        assertThat(joe.has(CredentialType.KEY)).isTrue();
         assertThat(joe.authorizedKeys()).hasSize(1);
         assertThat(joe.authorizedKeys().get(0)).hasSize(32).containsOnly(0xab);
         assertThat(joe.identity("cryptosign").authrole()).isEqualTo("staff");
     }
 
     @Test
-    void forAWampCraClientTheProcedureGivesTheSecret() {
-        var asked = principal("wampcra");
+    void usesReturnedSecretForWampCra() {
+        var pendingPrincipal = principal("wampcra");
         backend.yield(
-                asked().request(),
+                nextInvocation().request(),
                 Map.of(
                         "role", "staff",
                         "secret", "c2VjcmV0",
@@ -287,8 +288,8 @@ class DynamicAuthenticationTest {
                         "keylen", 32L));
         kit.settle();
 
-        Principal joe = asked.join();
-        assertThat(joe.has(Credential.CRA)).isTrue();
+        Principal joe = pendingPrincipal.join();
+        assertThat(joe.has(CredentialType.CRA)).isTrue();
         assertThat(joe.cra().salt()).isEqualTo("salty");
         assertThat(joe.cra().iterations()).isEqualTo(1000);
         assertThat(joe.cra().keyLength()).isEqualTo(32);
@@ -296,27 +297,27 @@ class DynamicAuthenticationTest {
     }
 
     @Test
-    void whomTheProcedureDoesNotKnowIsChallengedLikeAUser() {
-        var asked = principal("wampcra");
-        backend.fail(asked().request(), "com.example.no_such_user");
+    void usesDummyCredentialsForUnknownUser() {
+        var pendingPrincipal = principal("wampcra");
+        backend.fail(nextInvocation().request(), "com.example.no_such_user");
         kit.settle();
 
-        Principal nobody = asked.join();
-        assertThat(nobody.has(Credential.CRA)).isFalse();
-        assertThat(nobody.cra().salt()).isNotEmpty();
-        assertThat(nobody.authorizedKeys()).isEmpty();
+        Principal dummy = pendingPrincipal.join();
+        assertThat(dummy.has(CredentialType.CRA)).isFalse();
+        assertThat(dummy.cra().salt()).isNotEmpty();
+        assertThat(dummy.authorizedKeys()).isEmpty();
         assertThat(
                         AuthOutcome.of(
-                                nobody.redeem(TokenKind.TICKET, "x", "ticket")
+                                dummy.verifyToken(TokenKind.TICKET, "x", "ticket")
                                         .toCompletableFuture()
                                         .getNow(Optional.empty())))
-                .isEqualTo(new AuthOutcome.Unproven());
+                .isEqualTo(new AuthOutcome.Rejected());
     }
 
     private CompletableFuture<Principal> principal(String method) {
         CompletionStage<Principal> stage =
                 kit.realm()
-                        .guard()
+                        .security()
                         .login("joe", TestClient.local())
                         .principal(method, 1, Dict.EMPTY);
         kit.settle();
@@ -326,17 +327,17 @@ class DynamicAuthenticationTest {
     @Test
     void clientAssignedToAnotherRealmIsRefused() {
         TestClient client = challenged("joe");
-        answer(client, "let me in");
-        backend.yield(asked().request(), Map.of("realm", "other", "role", "staff"));
+        authenticate(client, "let me in");
+        backend.yield(nextInvocation().request(), Map.of("realm", "other", "role", "staff"));
 
-        assertLikeAnyFailure(client);
+        assertGenericFailure(client);
     }
 
     @Test
     void clientAssignedToTheRequestedRealmIsAdmitted() {
         TestClient client = challenged("joe");
-        answer(client, "let me in");
-        backend.yield(asked().request(), Map.of("realm", "Realm1", "role", "staff"));
+        authenticate(client, "let me in");
+        backend.yield(nextInvocation().request(), Map.of("realm", "Realm1", "role", "staff"));
 
         assertThat(client.next(Message.Welcome.class).details().string("realm"))
                 .isEqualTo("realm1");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.core.RouterKit;
-import io.patchbay.security.dynamic.Procedures;
+import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -52,78 +52,78 @@ class DynamicAuthorizationTest {
     }
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
-    private Message.Invocation asked() {
+    private Message.Invocation nextInvocation() {
         return backend.next(Message.Invocation.class);
     }
 
-    private void subscribe(TestClient by, String topic) {
-        by.send(new Message.Subscribe(by.nextRequest(), Dict.EMPTY, Uri.of(topic)));
+    private void subscribe(TestClient subscriber, String topic) {
+        subscriber.send(new Message.Subscribe(subscriber.nextRequest(), Dict.EMPTY, Uri.of(topic)));
     }
 
-    private Uri refusal() {
+    private Uri nextError() {
         return client.next(Message.Error.class).error();
     }
 
     @Test
-    void theProcedureIsToldWhoWantsToDoWhat() {
+    void passesSessionUriAndActionToAuthorizer() {
         client.send(
                 new Message.Subscribe(
                         client.nextRequest(), Dict.of("match", "prefix"), Uri.of("com.news.")));
 
-        Message.Invocation question = asked();
+        Message.Invocation invocation = nextInvocation();
 
-        assertThat(question.payload().args().subList(1, 4))
+        assertThat(invocation.payload().args().subList(1, 4))
                 .containsExactly("com.news.", "subscribe", Map.of("match", "prefix"));
         @SuppressWarnings("unchecked")
-        var who = (Map<String, Object>) question.payload().args().get(0);
-        assertThat(who)
+        var sessionDetails = (Map<String, Object>) invocation.payload().args().get(0);
+        assertThat(sessionDetails)
                 .containsEntry("realm", "realm1")
                 .containsEntry("authid", "joe")
                 .containsEntry("authrole", "staff");
-        backend.yield(question.request(), true);
+        backend.yield(invocation.request(), true);
         client.next(Message.Subscribed.class);
     }
 
     @Test
-    void whatItRefusesIsNotAuthorized() {
+    void rejectsDeniedRequest() {
         subscribe(client, "com.news");
 
-        backend.yield(asked().request(), false);
+        backend.yield(nextInvocation().request(), false);
 
-        assertThat(refusal()).isEqualTo(WampError.NOT_AUTHORIZED);
+        assertThat(nextError()).isEqualTo(WampError.NOT_AUTHORIZED);
     }
 
     @Test
-    void nobodyIsAskedAboutWhatTheGrantsDoNotAllow() {
+    void skipsAuthorizerIfGrantsDeny() {
         subscribe(client, "org.news");
 
-        assertThat(refusal()).isEqualTo(WampError.NOT_AUTHORIZED);
+        assertThat(nextError()).isEqualTo(WampError.NOT_AUTHORIZED);
         assertThat(backend.received()).isEmpty();
     }
 
     @Test
-    void whatAClientSendsMeanwhileWaitsItsTurn() {
+    void queuesMessagesWhileAuthorizationIsPending() {
         subscribe(client, "com.news");
         client.call("com.nowhere");
         client.send(new Message.Goodbye(Dict.EMPTY, WampError.CLOSE_REALM));
         assertThat(client.received()).isEmpty();
 
-        backend.yield(asked().request(), true);
+        backend.yield(nextInvocation().request(), true);
         client.next(Message.Subscribed.class);
-        backend.yield(asked().request(), true);
+        backend.yield(nextInvocation().request(), true);
 
-        assertThat(refusal()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
+        assertThat(nextError()).isEqualTo(WampError.NO_SUCH_PROCEDURE);
         client.next(Message.Goodbye.class);
     }
 
     @Test
-    void theOrderOfEventsStays() {
+    void preservesEventOrder() {
         subscribe(client, "com.news");
-        backend.yield(asked().request(), true);
+        backend.yield(nextInvocation().request(), true);
         client.next(Message.Subscribed.class);
         TestClient publisher = kit.joinAs(0, "kim", "staff");
         for (int i = 0; i < 3; i++) {
@@ -131,7 +131,7 @@ class DynamicAuthorizationTest {
         }
         kit.settle();
 
-        backend.yield(asked().request(), true);
+        backend.yield(nextInvocation().request(), true);
 
         assertThat(client.received(Message.Event.class))
                 .extracting(event -> event.payload().args().get(0))
@@ -140,93 +140,93 @@ class DynamicAuthorizationTest {
     }
 
     @Test
-    void anAnswerHoldsForAWhileForAllSessionsOfTheClient() {
+    void cachesDecisionPerIdentityUntilExpiry() {
         subscribe(client, "com.news");
-        backend.yield(asked().request(), true);
+        backend.yield(nextInvocation().request(), true);
         client.next(Message.Subscribed.class);
 
-        TestClient another = kit.joinAs(0, "joe", "staff");
-        subscribe(another, "com.news");
-        another.next(Message.Subscribed.class);
+        TestClient secondSession = kit.joinAs(0, "joe", "staff");
+        subscribe(secondSession, "com.news");
+        secondSession.next(Message.Subscribed.class);
         TestClient kim = kit.joinAs(0, "kim", "staff");
         subscribe(kim, "com.news");
-        backend.yield(asked().request(), false);
+        backend.yield(nextInvocation().request(), false);
         kim.next(Message.Error.class);
 
-        kit.age(Duration.ofSeconds(61));
-        subscribe(another, "com.news");
-        backend.yield(asked().request(), false);
-        another.next(Message.Error.class);
+        kit.advanceAuthCacheClock(Duration.ofSeconds(61));
+        subscribe(secondSession, "com.news");
+        backend.yield(nextInvocation().request(), false);
+        secondSession.next(Message.Error.class);
     }
 
     @Test
-    void anAnswerMayHoldForOnceOnly() {
+    void skipsCacheOnRequest() {
         for (boolean allow : new boolean[] {true, false}) {
             client.call("com.nowhere");
-            backend.yield(asked().request(), Map.of("allow", allow, "cache", false));
-            assertThat(refusal())
+            backend.yield(nextInvocation().request(), Map.of("allow", allow, "cache", false));
+            assertThat(nextError())
                     .isEqualTo(allow ? WampError.NO_SUCH_PROCEDURE : WampError.NOT_AUTHORIZED);
         }
     }
 
     @ParameterizedTest
-    @MethodSource("nonsense")
-    void anAnswerThatMakesNoSenseAllowsNothing(Object answer) {
+    @MethodSource("invalidResults")
+    void deniesOnInvalidResult(Object result) {
         subscribe(client, "com.news");
 
-        backend.yield(asked().request(), answer);
+        backend.yield(nextInvocation().request(), result);
 
-        assertThat(refusal()).isEqualTo(WampError.NOT_AUTHORIZED);
+        assertThat(nextError()).isEqualTo(WampError.NOT_AUTHORIZED);
     }
 
-    static Stream<Object> nonsense() {
+    static Stream<Object> invalidResults() {
         return Stream.of(1L, "true", List.of(true), Map.of(), Map.of("allow", "yes"));
     }
 
     @Test
-    void nothingIsAllowedWithoutTheProcedureAndItIsNotAskedAgainAtOnce() {
+    void deniesAndBacksOffAfterAuthorizerError() {
         subscribe(client, "com.news");
-        backend.fail(asked().request(), "com.example.error");
-        assertThat(refusal()).isEqualTo(WampError.NOT_AUTHORIZED);
+        backend.fail(nextInvocation().request(), "com.example.error");
+        assertThat(nextError()).isEqualTo(WampError.NOT_AUTHORIZED);
 
         subscribe(client, "com.news");
-        assertThat(refusal()).isEqualTo(WampError.NOT_AUTHORIZED);
+        assertThat(nextError()).isEqualTo(WampError.NOT_AUTHORIZED);
         assertThat(backend.received()).isEmpty();
 
-        kit.age(Duration.ofSeconds(2));
+        kit.advanceAuthCacheClock(Duration.ofSeconds(2));
         subscribe(client, "com.news");
-        backend.yield(asked().request(), true);
+        backend.yield(nextInvocation().request(), true);
         client.next(Message.Subscribed.class);
     }
 
     @Test
-    void aProcedureThatDoesNotAnswerInTimeAllowsNothing() {
-        kit.procedures().bounds(new Procedures.Bounds(10, 1));
+    void deniesOnAuthorizerTimeout() {
+        kit.authProcedures().setLimits(new AuthProcedureClient.Limits(10, 1));
         subscribe(client, "com.news");
-        asked();
+        nextInvocation();
 
         kit.advance(Duration.ofSeconds(1));
 
-        assertThat(refusal()).isEqualTo(WampError.NOT_AUTHORIZED);
+        assertThat(nextError()).isEqualTo(WampError.NOT_AUTHORIZED);
     }
 
     @Test
-    void aSessionThatEndsMeanwhileDoesNothingMore() {
+    void discardsPendingRequestAfterDisconnect() {
         subscribe(client, "com.news");
-        Message.Invocation question = asked();
+        Message.Invocation invocation = nextInvocation();
         client.disconnect();
 
-        backend.yield(question.request(), true);
+        backend.yield(invocation.request(), true);
         kit.settle();
 
         assertThat(kit.realm().broker().subscriptionCount()).isZero();
     }
 
     @Test
-    void whoViolatesTheProtocolMeanwhileIsAborted() {
+    void abortsOnQueuedProtocolViolation() {
         subscribe(client, "com.news");
         client.send(new Message.Subscribe(4711, Dict.EMPTY, Uri.of("com.news")));
-        backend.yield(asked().request(), true);
+        backend.yield(nextInvocation().request(), true);
 
         client.next(Message.Subscribed.class);
         assertThat(client.next(Message.Abort.class).reason())
@@ -234,47 +234,47 @@ class DynamicAuthorizationTest {
     }
 
     @Test
-    void aSessionInsideTheRouterIsAskedAboutAsWell() {
+    void authorizesInProcessSessions() {
         LocalSession local = kit.local("staff");
-        var refused =
+        var rejected =
                 local.call(Uri.of("com.nowhere"), Dict.EMPTY, Payload.EMPTY).toCompletableFuture();
         kit.settle();
-        assertThat(refused).isNotDone();
+        assertThat(rejected).isNotDone();
 
-        backend.yield(asked().request(), false);
+        backend.yield(nextInvocation().request(), false);
         kit.settle();
 
-        assertThat(refused).isCompletedExceptionally();
+        assertThat(rejected).isCompletedExceptionally();
     }
 
     @Test
-    void aRealmThatAsksNobodyAnyMoreGoesByItsGrants() {
+    void usesOnlyGrantsAfterAuthorizerIsRemoved() {
         kit.realms(REALM.replace("\"dynamic_authorizer\": \"com.example.authorize\",", ""));
 
         assertThat(client.subscribe("com.news")).isPositive();
         assertThat(backend.received()).isEmpty();
     }
 
-    /** Its answer must not wait for what it has asked itself. */
+    /** The authorizer's responses must not queue behind its own requests. */
     @Test
-    void whoeverIsAskedMaySendRequestsOfItsOwn() {
+    void doesNotDeadlockOnAuthorizersOwnRequests() {
         subscribe(client, "com.news");
-        Message.Invocation aboutJoe = asked();
+        Message.Invocation clientCheck = nextInvocation();
         backend.send(
                 new Message.Register(backend.nextRequest(), Dict.EMPTY, Uri.of("com.example.b")));
-        Message.Invocation aboutItself = asked();
+        Message.Invocation backendCheck = nextInvocation();
 
-        backend.yield(aboutJoe.request(), true);
+        backend.yield(clientCheck.request(), true);
         client.next(Message.Subscribed.class);
-        backend.yield(aboutItself.request(), true);
+        backend.yield(backendCheck.request(), true);
 
         backend.next(Message.Registered.class);
     }
 
     @Test
-    void aClientIsReadNoMoreOnceMuchWaits() {
+    void pausesReadingWhenQueueIsLarge() {
         subscribe(client, "com.news");
-        Message.Invocation question = asked();
+        Message.Invocation invocation = nextInvocation();
         int sent = 0;
         while (client.connection().isReading()) {
             client.publish("com.news");
@@ -283,8 +283,8 @@ class DynamicAuthorizationTest {
         }
         assertThat(sent).isGreaterThan(100);
 
-        backend.yield(question.request(), true);
-        backend.yield(asked().request(), true);
+        backend.yield(invocation.request(), true);
+        backend.yield(nextInvocation().request(), true);
         kit.settle();
 
         assertThat(client.connection().isReading()).isTrue();

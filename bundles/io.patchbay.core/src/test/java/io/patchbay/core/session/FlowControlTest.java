@@ -29,7 +29,7 @@ class FlowControlTest {
 
     @BeforeEach
     void connect() {
-        kit.limits(kit.limits().withOutbound(LIMIT));
+        kit.limits(kit.limits().withOutboundBytes(LIMIT));
         reader = kit.join(0);
         sender = kit.join(0);
         reader.subscribe(URI);
@@ -98,7 +98,7 @@ class FlowControlTest {
         reader.call(URI, Dict.of("receive_progress", true), Payload.EMPTY);
         long invocation = sender.next(Message.Invocation.class).request();
         for (int i = 0; i < 20; i++) {
-            sender.yieldPart(invocation, LARGE);
+            sender.yieldProgress(invocation, LARGE);
             kit.settle();
         }
         sender.yield(invocation);

@@ -8,8 +8,8 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
-import io.patchbay.security.operation.Operations;
-import io.patchbay.security.operation.RealmRequests;
+import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.operation.RealmAutoCreator;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -30,17 +30,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 class HandshakeTest {
-    private static final Duration LATE = Duration.ofMillis(10_001);
+    private static final Duration PAST_HELLO_TIMEOUT = Duration.ofMillis(10_001);
 
     private final RouterKit kit = new RouterKit();
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
     @Test
-    void welcomeTellsWhatTheRouterCanDoAndWhoTheClientIs() {
+    void welcomeContainsFeaturesAndIdentity() {
         Message.Welcome welcome = kit.connect().join(RouterKit.REALM);
 
         assertThat(welcome.session()).isBetween(1L, 1L << 53);
@@ -59,17 +59,18 @@ class HandshakeTest {
     }
 
     @Test
-    void aRealmThatIsNotThereIsAskedFor() {
-        try (var operations = new Operations(kit.records())) {
-            var requests = new RealmRequests(operations);
-            kit.doorman().requestRealmsBy((uri, client) -> requests.make(uri, Optional.empty(), 9));
+    void autoCreatesUnknownRealm() {
+        try (var operations = new OperationExecutor(kit.repository())) {
+            var autoCreator = new RealmAutoCreator(operations);
+            kit.handshakeService()
+                    .setRealmCreator((uri, client) -> autoCreator.create(uri, Optional.empty(), 9));
             TestClient client = kit.connect();
 
             client.send(new Message.Hello(Uri.of("com.new"), TestClient.ALL_ROLES));
             await().until(
                             () -> {
                                 kit.settle();
-                                return client.connection().isGone();
+                                return client.connection().isClosed();
                             });
 
             assertThat(kit.realms().find(Uri.of("com.new"))).isPresent();
@@ -78,8 +79,9 @@ class HandshakeTest {
     }
 
     @Test
-    void aRealmThatIsNotMadeEitherIsNoRealm() {
-        kit.doorman().requestRealmsBy((uri, client) -> CompletableFuture.completedStage(false));
+    void abortsIfRealmIsNotAutoCreated() {
+        kit.handshakeService()
+                .setRealmCreator((uri, client) -> CompletableFuture.completedStage(false));
         TestClient client = kit.connect();
 
         client.send(new Message.Hello(Uri.of("com.new"), TestClient.ALL_ROLES));
@@ -89,50 +91,50 @@ class HandshakeTest {
     }
 
     @Test
-    void whoSaysNothingIsAborted() {
+    void timesOutWithoutHello() {
         TestClient client = kit.connect();
 
-        kit.advance(LATE);
+        kit.advance(PAST_HELLO_TIMEOUT);
 
         assertAborted(client, WampError.PROTOCOL_VIOLATION);
     }
 
     @Test
-    void whoDoesNotAnswerTheChallengeIsAborted() {
-        kit.doorman().add("ticket", ScriptedAuth.challenging("all"));
+    void timesOutWithoutAuthenticate() {
+        kit.handshakeService().add("ticket", ScriptedAuth.challenging("all"));
         TestClient client = kit.connect();
         hello(client, TestClient.ALL_ROLES.with("authmethods", List.of("ticket")));
         client.next(Message.Challenge.class);
 
-        kit.advance(LATE);
+        kit.advance(PAST_HELLO_TIMEOUT);
 
         assertAborted(client, WampError.PROTOCOL_VIOLATION);
     }
 
     @Test
-    void whoseMethodNeverDecidesIsAborted() {
-        kit.doorman().add("ticket", ScriptedAuth.silent());
+    void timesOutIfMethodNeverCompletes() {
+        kit.handshakeService().add("ticket", ScriptedAuth.neverCompleting());
         TestClient client = kit.connect();
         hello(client, TestClient.ALL_ROLES.with("authmethods", List.of("ticket")));
         assertThat(client.received()).isEmpty();
 
-        kit.advance(LATE);
+        kit.advance(PAST_HELLO_TIMEOUT);
 
         assertAborted(client, WampError.PROTOCOL_VIOLATION);
     }
 
     @Test
-    void whoHasJoinedHasAllTheTimeOfTheWorld() {
+    void doesNotTimeOutEstablishedSession() {
         TestClient client = kit.join();
 
         kit.advance(Duration.ofDays(1));
 
         assertThat(client.received()).isEmpty();
-        assertThat(client.connection().isGone()).isFalse();
+        assertThat(client.connection().isClosed()).isFalse();
     }
 
     @Test
-    void aSecondSessionMayFollowOnTheSameConnection() {
+    void allowsSecondSessionOnSameConnection() {
         TestClient client = kit.join();
         client.subscribe("com.example.topic");
         client.send(new Message.Goodbye(Dict.EMPTY, WampError.CLOSE_REALM));
@@ -146,37 +148,37 @@ class HandshakeTest {
     }
 
     @Test
-    void aConnectionWithoutASecondSessionIsClosedInTime() {
+    void closesIdleConnectionAfterGoodbye() {
         TestClient client = kit.join();
         client.send(new Message.Goodbye(Dict.EMPTY, WampError.CLOSE_REALM));
         client.next(Message.Goodbye.class);
 
-        kit.advance(LATE);
+        kit.advance(PAST_HELLO_TIMEOUT);
 
         assertThat(client.received()).isEmpty();
         assertThat(client.connection().closeReason()).isEqualTo(CloseReason.NORMAL);
     }
 
     @Test
-    void aSecondSessionThatIsNotEstablishedInTimeIsAborted() {
-        kit.doorman().add("ticket", ScriptedAuth.silent());
+    void timesOutSecondHandshake() {
+        kit.handshakeService().add("ticket", ScriptedAuth.neverCompleting());
         TestClient client = kit.join();
         client.send(new Message.Goodbye(Dict.EMPTY, WampError.CLOSE_REALM));
         client.next(Message.Goodbye.class);
         hello(client, TestClient.ALL_ROLES.with("authmethods", List.of("ticket")));
 
-        kit.advance(LATE);
+        kit.advance(PAST_HELLO_TIMEOUT);
 
         assertAborted(client, WampError.PROTOCOL_VIOLATION);
     }
 
     @Test
-    void whoDoesNotReturnTheGoodbyeIsClosed() {
+    void closesConnectionAfterGoodbyeTimeout() {
         TestClient client = kit.join();
-        onLoop(client, () -> client.connection().peer().shutDown(WampError.SYSTEM_SHUTDOWN));
+        onLoop(client, () -> client.connection().handler().shutDown(WampError.SYSTEM_SHUTDOWN));
         assertThat(client.next(Message.Goodbye.class).reason())
                 .isEqualTo(WampError.SYSTEM_SHUTDOWN);
-        assertThat(client.connection().isGone()).isFalse();
+        assertThat(client.connection().isClosed()).isFalse();
 
         kit.advance(Duration.ofMillis(2001));
 
@@ -184,20 +186,20 @@ class HandshakeTest {
     }
 
     @Test
-    void aHandshakeEndsWithAbortWhenTheRouterShutsDown() {
-        kit.doorman().add("ticket", ScriptedAuth.silent());
+    void abortsHandshakeOnShutdown() {
+        kit.handshakeService().add("ticket", ScriptedAuth.neverCompleting());
         TestClient client = kit.connect();
         hello(client, TestClient.ALL_ROLES.with("authmethods", List.of("ticket")));
         kit.settle();
 
-        onLoop(client, () -> client.connection().peer().shutDown(WampError.SYSTEM_SHUTDOWN));
+        onLoop(client, () -> client.connection().handler().shutDown(WampError.SYSTEM_SHUTDOWN));
 
         assertAborted(client, WampError.SYSTEM_SHUTDOWN);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "com..example", "has space", "sharp#", ".", "com.example."})
-    void anInvalidRealmIsRefused(String realm) {
+    void rejectsInvalidRealmUri(String realm) {
         TestClient client = kit.connect();
 
         client.send(new Message.Hello(Uri.of(realm), TestClient.ALL_ROLES));
@@ -206,7 +208,7 @@ class HandshakeTest {
     }
 
     @Test
-    void anUnknownRealmIsRefused() {
+    void rejectsUnknownRealm() {
         TestClient client = kit.connect();
 
         client.send(new Message.Hello(Uri.of("nowhere"), TestClient.ALL_ROLES));
@@ -215,7 +217,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aRealmOfAnyLengthIsRefusedWithAnAbortThatTheClientTakes() {
+    void truncatesAbortForOverlongRealm() {
         TestClient client = kit.connect(0, RouterKit.MSGPACK, 512, TestClient.local());
 
         client.send(new Message.Hello(Uri.of("x".repeat(100_000)), TestClient.ALL_ROLES));
@@ -224,8 +226,8 @@ class HandshakeTest {
     }
 
     @Test
-    void aWelcomeThatTheClientDoesNotTakeIsAnAbort() {
-        kit.doorman()
+    void abortsIfWelcomeExceedsClientSizeLimit() {
+        kit.handshakeService()
                 .add(
                         "anonymous",
                         new ScriptedAuth(
@@ -250,7 +252,7 @@ class HandshakeTest {
     }
 
     @Test
-    void whoHasNoRoleViolatesTheProtocol() {
+    void abortsOnMissingRolesOrMalformedDetails() {
         for (Dict details :
                 List.of(
                         Dict.EMPTY,
@@ -271,8 +273,8 @@ class HandshakeTest {
     }
 
     @Test
-    void theClientsOrderOfMethodsCounts() {
-        kit.doorman().add("ticket", ScriptedAuth.accepting("all"));
+    void selectsMethodInClientPreferenceOrder() {
+        kit.handshakeService().add("ticket", ScriptedAuth.accepting("all"));
 
         assertThat(roleOffering("ticket", "anonymous")).isEqualTo("all");
         assertThat(roleOffering("anonymous", "ticket")).isEqualTo("anonymous");
@@ -287,14 +289,14 @@ class HandshakeTest {
     }
 
     @Test
-    void whoOffersNoMethodIsAnonymous() {
+    void defaultsToAnonymous() {
         assertThat(kit.connect().join(RouterKit.REALM).details().string("authrole", ""))
                 .isEqualTo("anonymous");
     }
 
     @Test
-    void methodsThatTheRealmOrTheRouterDoesNotHaveAreNoMatch() {
-        kit.doorman().add("wampcra", ScriptedAuth.accepting("all"));
+    void rejectsMethodsMissingFromRealmOrRouter() {
+        kit.handshakeService().add("wampcra", ScriptedAuth.accepting("all"));
         for (String method : List.of("wampcra", "ticket", "")) {
             TestClient client = kit.connect();
 
@@ -305,10 +307,11 @@ class HandshakeTest {
     }
 
     @Test
-    void whoComesFromElsewhereFindsNoMatchingMethod() throws Exception {
-        kit.doorman().add("ticket", ScriptedAuth.accepting("all"));
-        InetAddress elsewhere = InetAddress.getByName("192.0.2.1");
-        TestClient client = kit.connect(0, RouterKit.MSGPACK, 1 << 20, TestClient.from(elsewhere));
+    void rejectsMethodFromDisallowedAddress() throws Exception {
+        kit.handshakeService().add("ticket", ScriptedAuth.accepting("all"));
+        InetAddress disallowedAddress = InetAddress.getByName("192.0.2.1");
+        TestClient client =
+                kit.connect(0, RouterKit.MSGPACK, 1 << 20, TestClient.from(disallowedAddress));
 
         hello(client, TestClient.ALL_ROLES.with("authmethods", List.of("ticket")));
 
@@ -316,7 +319,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aRightAnswerToTheChallengeLetsIn() {
+    void acceptsValidSignature() {
         TestClient client = challenged();
 
         client.send(new Message.Authenticate("secret", Dict.EMPTY));
@@ -326,7 +329,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aWrongAnswerIsDenied() {
+    void rejectsInvalidSignature() {
         TestClient client = challenged();
 
         client.send(new Message.Authenticate("guess", Dict.EMPTY));
@@ -335,8 +338,8 @@ class HandshakeTest {
     }
 
     @Test
-    void twoAnswersToOneChallengeViolateTheProtocol() {
-        kit.doorman()
+    void abortsOnDuplicateAuthenticate() {
+        kit.handshakeService()
                 .add(
                         "ticket",
                         new ScriptedAuth(
@@ -355,8 +358,8 @@ class HandshakeTest {
     }
 
     @Test
-    void aMethodWhoseStageFailsRefusesTheClient() {
-        kit.doorman()
+    void rejectsClientIfMethodStageFails() {
+        kit.handshakeService()
                 .add(
                         "broken",
                         new ScriptedAuth(
@@ -372,8 +375,8 @@ class HandshakeTest {
     }
 
     @Test
-    void aMethodThatThrowsRefusesTheClient() {
-        kit.doorman()
+    void rejectsClientIfMethodThrows() {
+        kit.handshakeService()
                 .add(
                         "broken",
                         new ScriptedAuth(
@@ -389,39 +392,41 @@ class HandshakeTest {
     }
 
     @Test
-    void anIdentityThatMakesTheRouterFailEndsTheConnection() {
+    void closesConnectionOnInternalError() {
         var broken = new RouterKit();
-        broken.doorman().add("anonymous", ScriptedAuth.accepting(null));
+        broken.handshakeService().add("anonymous", ScriptedAuth.accepting(null));
         TestClient client = broken.connect();
 
         hello(client, TestClient.ALL_ROLES);
 
         assertThat(client.received()).isEmpty();
         assertThat(client.connection().closeReason()).isEqualTo(CloseReason.INTERNAL_ERROR);
-        assertThat(broken.counters().bugs.sumThenReset()).isOne();
-        assertThat(broken.loop(0).timers()).isZero();
+        assertThat(broken.counters().internalErrors.sumThenReset()).isOne();
+        assertThat(broken.loop(0).pendingTimers()).isZero();
         broken.close();
     }
 
     @Test
-    void aMethodMayDecideLaterFromAnotherThread() throws Exception {
+    void acceptsOutcomeFromAnotherThread() throws Exception {
         var decision = new CompletableFuture<AuthOutcome>();
-        kit.doorman().add("broken", new ScriptedAuth(() -> decision, signature -> decision));
+        kit.handshakeService()
+                .add("broken", new ScriptedAuth(() -> decision, signature -> decision));
         TestClient client = kit.connect();
         hello(client, TestClient.ALL_ROLES.with("authmethods", List.of("broken")));
         assertThat(client.received()).isEmpty();
 
-        var other = new Thread(() -> ScriptedAuth.accepted("all").thenAccept(decision::complete));
-        other.start();
-        other.join();
+        var thread = new Thread(() -> ScriptedAuth.accepted("all").thenAccept(decision::complete));
+        thread.start();
+        thread.join();
 
         client.next(Message.Welcome.class);
     }
 
     @Test
-    void aDecisionForAClientThatHasLeftComesToNothing() {
+    void ignoresOutcomeAfterDisconnect() {
         var decision = new CompletableFuture<AuthOutcome>();
-        kit.doorman().add("broken", new ScriptedAuth(() -> decision, signature -> decision));
+        kit.handshakeService()
+                .add("broken", new ScriptedAuth(() -> decision, signature -> decision));
         TestClient client = kit.connect();
         hello(client, TestClient.ALL_ROLES.with("authmethods", List.of("broken")));
         client.disconnect();
@@ -434,7 +439,7 @@ class HandshakeTest {
     }
 
     private TestClient challenged() {
-        kit.doorman().add("ticket", ScriptedAuth.challenging("all"));
+        kit.handshakeService().add("ticket", ScriptedAuth.challenging("all"));
         TestClient client = kit.connect();
         hello(client, TestClient.ALL_ROLES.with("authmethods", List.of("ticket")));
         Message.Challenge challenge = client.next(Message.Challenge.class);
@@ -449,13 +454,13 @@ class HandshakeTest {
 
     private static void onLoop(TestClient client, Runnable task) {
         client.connection().loop().execute(task);
-        client.connection().loop().settle();
+        client.connection().loop().runUntilIdle();
     }
 
     private static void assertAborted(TestClient client, Uri reason) {
         Message.Abort abort = client.next(Message.Abort.class);
         assertThat(abort.reason()).isEqualTo(reason);
         assertThat(abort.payload()).isEqualTo(Payload.EMPTY);
-        assertThat(client.connection().isGone()).isTrue();
+        assertThat(client.connection().isClosed()).isTrue();
     }
 }

@@ -3,16 +3,16 @@ package io.patchbay.core.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.auth.AuthOutcome;
-import io.patchbay.api.auth.Credential;
-import io.patchbay.api.realm.Admission;
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.auth.CredentialType;
+import io.patchbay.api.realm.JoinDecision;
+import io.patchbay.api.session.WampException;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
-import io.patchbay.core.ScriptedGuard;
+import io.patchbay.core.ScriptedRealmSecurity;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.testkit.TestPrincipal;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOption;
+import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -31,145 +31,155 @@ class LoginTest {
     private final RouterKit kit = new RouterKit();
 
     @BeforeEach
-    void methods() {
-        kit.doorman()
-                .add("secret", ScriptedAuth.challenging("by secret").needing(Credential.PASSWORD));
-        kit.doorman().add("key", ScriptedAuth.accepting("by key", "user").needing(Credential.KEY));
-        kit.doorman().add("trust", ScriptedAuth.accepting("by trust", "user"));
+    void registerMethods() {
+        kit.handshakeService()
+                .add(
+                        "secret",
+                        ScriptedAuth.challenging("by secret").requiring(CredentialType.PASSWORD));
+        kit.handshakeService()
+                .add("key", ScriptedAuth.accepting("by key", "user").requiring(CredentialType.KEY));
+        kit.handshakeService().add("trust", ScriptedAuth.accepting("by trust", "user"));
     }
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
     @Test
-    void theFirstMethodIsTakenThatTheUserHasWhatItNeedsFor() {
-        guard(Credential.KEY);
+    void selectsFirstMethodWithCredentials() {
+        security(CredentialType.KEY);
 
-        assertThat(admitted("secret", "key", "trust")).isEqualTo("by key");
-        assertThat(admitted("trust", "key")).isEqualTo("by trust");
-        assertThat(admitted("unheard-of", "key", "key")).isEqualTo("by key");
+        assertThat(welcomedAuthid("secret", "key", "trust")).isEqualTo("by key");
+        assertThat(welcomedAuthid("trust", "key")).isEqualTo("by trust");
+        assertThat(welcomedAuthid("unheard-of", "key", "key")).isEqualTo("by key");
     }
 
     @Test
-    void theFirstMethodIsTakenIfTheUserHasNothingForAny() {
-        guard();
+    void fallsBackToFirstMethodWithoutCredentials() {
+        security();
         TestClient client = hello("secret", "key");
 
         assertThat(client.next(Message.Challenge.class).method()).isEqualTo("secret");
     }
 
     @Test
-    void aMethodThatTheRealmDoesNotAdmitIsNoneEvenIfTheUserHasWhatItNeeds() {
-        realm(new ScriptedGuard(TestPrincipal.named("joe").having(Credential.KEY), "trust"));
+    void skipsMethodNotAllowedByRealm() {
+        realm(
+                new ScriptedRealmSecurity(
+                        TestPrincipal.named("joe").withCredentials(CredentialType.KEY), "trust"));
 
-        assertThat(admitted("key", "trust")).isEqualTo("by trust");
+        assertThat(welcomedAuthid("key", "trust")).isEqualTo("by trust");
     }
 
     @Test
-    void whoProvesNothingCountsAndHearsWhatEverybodyHears() {
-        ScriptedGuard guard = guard(Credential.PASSWORD);
+    void countsFailureAndSendsGenericError() {
+        ScriptedRealmSecurity security = security(CredentialType.PASSWORD);
         TestClient client = hello("secret");
         client.next(Message.Challenge.class);
 
         client.send(new Message.Authenticate("guess", Dict.EMPTY));
 
-        assertRefused(client, WampError.AUTHENTICATION_FAILED, "authentication failed");
-        assertThat(guard.failures()).isOne();
-        assertThat(guard.authids()).containsExactly("joe");
+        assertRejected(client, WampError.AUTHENTICATION_FAILED, "authentication failed");
+        assertThat(security.failures()).isOne();
+        assertThat(security.authids()).containsExactly("joe");
     }
 
-    /** Else one could open many connections first, and guess on all of them. */
+    /** Otherwise an attacker could bypass throttling by opening many connections in advance. */
     @Test
-    void whoMustWaitInTheMeantimeDoesNotComeInEitherByTheRightAnswer() {
-        ScriptedGuard guard = guard(Credential.PASSWORD);
+    void rejectsValidSignatureIfThrottledDuringHandshake() {
+        ScriptedRealmSecurity security = security(CredentialType.PASSWORD);
         TestClient client = hello("secret");
         client.next(Message.Challenge.class);
-        guard.refuse(Admission.UNPROVEN);
+        security.reject(JoinDecision.AUTHENTICATION_FAILED);
 
         client.send(new Message.Authenticate("secret", Dict.EMPTY));
 
-        assertRefused(client, WampError.AUTHENTICATION_FAILED, "authentication failed");
+        assertRejected(client, WampError.AUTHENTICATION_FAILED, "authentication failed");
     }
 
     @Test
-    void whoMayNotComeInHearsWhatTheRealmSays() {
-        ScriptedGuard guard = guard(Credential.KEY);
-        guard.refuseInTheEnd(new Admission.Refused(WampError.NO_SUCH_ROLE, "no role 'x'"));
+    void forwardsJoinRejectionReason() {
+        ScriptedRealmSecurity security = security(CredentialType.KEY);
+        security.rejectAfterAuthentication(
+                new JoinDecision.Rejected(WampError.NO_SUCH_ROLE, "no role 'x'"));
 
-        assertRefused(hello("key"), WampError.NO_SUCH_ROLE, "no role 'x'");
-        assertThat(guard.failures()).isZero();
+        assertRejected(hello("key"), WampError.NO_SUCH_ROLE, "no role 'x'");
+        assertThat(security.failures()).isZero();
     }
 
     @Test
-    void whereNobodyMayComeInNoMethodIsTried() {
-        ScriptedGuard guard = guard(Credential.KEY);
-        guard.refuse(Admission.UNPROVEN);
+    void skipsAuthenticationIfLoginIsRejectedUpFront() {
+        ScriptedRealmSecurity security = security(CredentialType.KEY);
+        security.reject(JoinDecision.AUTHENTICATION_FAILED);
 
-        assertRefused(hello("key"), WampError.AUTHENTICATION_FAILED, "authentication failed");
-        assertThat(guard.failures()).isZero();
+        assertRejected(hello("key"), WampError.AUTHENTICATION_FAILED, "authentication failed");
+        assertThat(security.failures()).isZero();
     }
 
     @Test
-    void whoCannotBeServedNowHearsWhy() {
-        ScriptedGuard guard = guard(Credential.PASSWORD);
-        var busy = new WampFailure(WampError.UNAVAILABLE, Payload.EMPTY);
+    void reportsTemporaryUnavailability() {
+        ScriptedRealmSecurity security = security(CredentialType.PASSWORD);
+        var busy = new WampException(WampError.UNAVAILABLE, Payload.EMPTY);
         for (Throwable failure : List.of(busy, new CompletionException(busy))) {
             CompletionStage<AuthOutcome> failed = CompletableFuture.failedStage(failure);
-            kit.doorman().add("trust", new ScriptedAuth(() -> failed, signature -> failed));
+            kit.handshakeService()
+                    .add("trust", new ScriptedAuth(() -> failed, signature -> failed));
 
-            assertRefused(
+            assertRejected(
                     hello("trust"),
                     WampError.UNAVAILABLE,
-                    "no client can be authenticated at the moment");
+                    "authentication is temporarily unavailable");
         }
-        assertThat(guard.failures()).isZero();
+        assertThat(security.failures()).isZero();
     }
 
     @Test
-    void whatIsNotInOrderIsToldAndDoesNotCount() {
-        ScriptedGuard guard = guard();
-        kit.doorman()
+    void reportsInvalidOptionWithoutCountingFailure() {
+        ScriptedRealmSecurity security = security();
+        kit.handshakeService()
                 .add(
                         "trust",
                         request -> {
-                            throw new InvalidOption("authextra.key", 7L, "a key");
+                            throw new InvalidOptionException("authextra.key", 7L, "a key");
                         });
 
-        assertRefused(
+        assertRejected(
                 hello("trust"),
                 WampError.INVALID_ARGUMENT,
                 "option 'authextra.key' is 7, expected a key");
-        assertThat(guard.failures()).isZero();
+        assertThat(security.failures()).isZero();
     }
 
     @Test
-    void whoSaysNoNameIsToldToSayOneIfTheMethodNeedsIt() {
-        guard();
-        Dict nameless = TestClient.ALL_ROLES.with("authmethods", List.of("secret"));
+    void requiresAuthidIfMethodNeedsCredentials() {
+        security();
+        Dict withoutAuthid = TestClient.ALL_ROLES.with("authmethods", List.of("secret"));
         TestClient client = kit.connect();
 
-        client.send(new Message.Hello(Uri.of(RouterKit.REALM), nameless));
+        client.send(new Message.Hello(Uri.of(RouterKit.REALM), withoutAuthid));
 
-        assertRefused(
+        assertRejected(
                 client,
                 WampError.INVALID_ARGUMENT,
-                "option 'authid' is missing, expected the name of a user");
+                "option 'authid' is missing, expected a username");
     }
 
-    private ScriptedGuard guard(Credential... credentials) {
+    private ScriptedRealmSecurity security(CredentialType... credentials) {
         return realm(
-                new ScriptedGuard(
-                        TestPrincipal.named("joe").having(credentials), "secret", "key", "trust"));
+                new ScriptedRealmSecurity(
+                        TestPrincipal.named("joe").withCredentials(credentials),
+                        "secret",
+                        "key",
+                        "trust"));
     }
 
-    private ScriptedGuard realm(ScriptedGuard guard) {
-        kit.realms().followingDirectory().changed(guard);
-        return guard;
+    private ScriptedRealmSecurity realm(ScriptedRealmSecurity security) {
+        kit.realms().directoryListener().changed(security);
+        return security;
     }
 
-    private String admitted(String... methods) {
+    private String welcomedAuthid(String... methods) {
         return hello(methods).next(Message.Welcome.class).details().string("authid", "");
     }
 
@@ -184,10 +194,10 @@ class LoginTest {
         return client;
     }
 
-    private static void assertRefused(TestClient client, Uri reason, String message) {
+    private static void assertRejected(TestClient client, Uri reason, String message) {
         Message.Abort abort = client.next(Message.Abort.class);
         assertThat(abort.reason()).isEqualTo(reason);
         assertThat(abort.details().string("message", "")).isEqualTo(message);
-        assertThat(client.connection().isGone()).isTrue();
+        assertThat(client.connection().isClosed()).isTrue();
     }
 }

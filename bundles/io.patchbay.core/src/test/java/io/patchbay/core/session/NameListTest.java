@@ -17,7 +17,7 @@ class NameListTest {
     }
 
     @Test
-    void usersAndGroupsOfTheRealmAreTheSameInLowerAndUpperCase() {
+    void ignoresCaseForRealmUsersAndGroups() {
         Identity alice = new Identity("alice", "staff", "test", Identity.REALM_USER, Dict.EMPTY);
 
         assertThat(LIST.hasPrincipal(alice)).isTrue();
@@ -25,18 +25,18 @@ class NameListTest {
     }
 
     @Test
-    void namesThatOthersVouchForAreNot() {
-        Identity other = new Identity("alice", "staff", "test", "elsewhere", Dict.EMPTY);
+    void isCaseSensitiveForOtherProviders() {
+        Identity external = new Identity("alice", "staff", "test", "elsewhere", Dict.EMPTY);
 
-        assertThat(LIST.hasPrincipal(other)).isFalse();
-        assertThat(LIST.hasRole(other)).isFalse();
+        assertThat(LIST.hasPrincipal(external)).isFalse();
+        assertThat(LIST.hasRole(external)).isFalse();
     }
 
     @Test
-    void oneOfSeveralRolesIsEnough() {
-        Dict told = Dict.of("x_authroles", List.of("ops", "staff"));
+    void matchesAnyOfSeveralRoles() {
+        Dict authextra = Dict.of("x_authroles", List.of("ops", "staff"));
 
-        assertThat(LIST.hasRole(identity("bob", Identity.REALM_USER, told))).isTrue();
+        assertThat(LIST.hasRole(identity("bob", Identity.REALM_USER, authextra))).isTrue();
         assertThat(LIST.hasRole(identity("bob", "elsewhere", Dict.EMPTY, "ops", "Staff"))).isTrue();
         assertThat(LIST.hasRole(identity("bob", "elsewhere", Dict.EMPTY, "ops"))).isFalse();
     }

@@ -36,21 +36,21 @@ class PassthruTest {
     private final RouterKit kit = new RouterKit(2);
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
-    /** Joins with the mode announced in some roles, or in none. */
+    /** Joins a client that announces passthru mode in the given roles. */
     private TestClient join(Serializer serializer, ClientRole... roles) {
         TestClient client = kit.connect(1, serializer);
         var announced = new HashMap<String, Object>();
         for (ClientRole role : ClientRole.values()) {
             String name = role.wireName();
             Dict features = TestClient.ALL_ROLES.dict("roles").dict(name).dict("features");
-            boolean knows = List.of(roles).contains(role);
+            boolean supported = List.of(roles).contains(role);
             announced.put(
                     name,
-                    Map.of("features", features.with("payload_passthru_mode", knows).asMap()));
+                    Map.of("features", features.with("payload_passthru_mode", supported).asMap()));
         }
         client.join(RouterKit.REALM, Dict.of("roles", announced));
         return client;
@@ -74,53 +74,58 @@ class PassthruTest {
 
     @ParameterizedTest
     @MethodSource("serializers")
-    void twoClientsTalkInSecretWhateverTheirSerializers(Serializer serializer) {
+    void forwardsEncryptedPayloadsBetweenAllSerializers(Serializer serializer) {
         ClientRole[] all = ClientRole.values();
         for (Serializer other : serializers().toList()) {
             TestClient alice = join(serializer, all);
             TestClient bob = join(other, all);
-            talk(alice, new Secret(), bob, new Secret());
+            exchangeEncrypted(alice, new PayloadCipher(), bob, new PayloadCipher());
             alice.disconnect();
             bob.disconnect();
         }
     }
 
-    private static void talk(TestClient alice, Secret hers, TestClient bob, Secret his) {
+    private static void exchangeEncrypted(
+            TestClient alice, PayloadCipher aliceCipher, TestClient bob, PayloadCipher bobCipher) {
         bob.register(PROCEDURE);
         long subscription = bob.subscribe(TOPIC);
         Map<String, Object> plain = Map.of("args", List.of("due", 7L), "kwargs", Map.of("of", 9L));
-        Payload question = hers.seal(his.key(), List.of("due", 7L), Map.of("of", 9L));
+        Payload request =
+                aliceCipher.encrypt(bobCipher.key(), List.of("due", 7L), Map.of("of", 9L));
 
-        long call = alice.call(PROCEDURE, hers.options(), question);
+        long call = alice.call(PROCEDURE, aliceCipher.options(), request);
         var invocation = bob.next(Message.Invocation.class);
-        assertThat(invocation.details()).isEqualTo(hers.options());
-        assertThat(his.open(hers.key(), invocation.payload())).isEqualTo(plain);
+        assertThat(invocation.details()).isEqualTo(aliceCipher.options());
+        assertThat(bobCipher.decrypt(aliceCipher.key(), invocation.payload())).isEqualTo(plain);
 
-        Payload answer = his.seal(hers.key(), List.of("paid"), Map.of());
-        bob.send(new Message.Yield(invocation.request(), his.options(), answer));
+        Payload response = bobCipher.encrypt(aliceCipher.key(), List.of("paid"), Map.of());
+        bob.send(new Message.Yield(invocation.request(), bobCipher.options(), response));
         var result = alice.next(Message.Result.class);
         assertThat(result.request()).isEqualTo(call);
-        assertThat(result.details()).isEqualTo(his.options());
-        assertThat(hers.open(his.key(), result.payload()))
+        assertThat(result.details()).isEqualTo(bobCipher.options());
+        assertThat(aliceCipher.decrypt(bobCipher.key(), result.payload()))
                 .isEqualTo(Map.of("args", List.of("paid"), "kwargs", Map.of()));
 
-        alice.call(PROCEDURE, hers.options(), question);
+        alice.call(PROCEDURE, aliceCipher.options(), request);
         long second = bob.next(Message.Invocation.class).request();
         Uri reason = Uri.of("com.example.error.broke");
-        bob.send(new Message.Error(Message.INVOCATION, second, his.options(), reason, answer));
+        bob.send(
+                new Message.Error(
+                        Message.INVOCATION, second, bobCipher.options(), reason, response));
         var error = alice.next(Message.Error.class);
-        assertThat(error.details()).isEqualTo(his.options());
-        assertThat(hers.open(his.key(), error.payload())).containsEntry("args", List.of("paid"));
+        assertThat(error.details()).isEqualTo(bobCipher.options());
+        assertThat(aliceCipher.decrypt(bobCipher.key(), error.payload()))
+                .containsEntry("args", List.of("paid"));
 
-        alice.publish(TOPIC, hers.options(), question);
+        alice.publish(TOPIC, aliceCipher.options(), request);
         var event = bob.next(Message.Event.class);
         assertThat(event.subscription()).isEqualTo(subscription);
-        assertThat(event.details()).isEqualTo(hers.options());
-        assertThat(his.open(hers.key(), event.payload())).isEqualTo(plain);
+        assertThat(event.details()).isEqualTo(aliceCipher.options());
+        assertThat(bobCipher.decrypt(aliceCipher.key(), event.payload())).isEqualTo(plain);
     }
 
     @Test
-    void aCallToACalleeThatDoesNotKnowItFails() {
+    void failsCallIfCalleeLacksFeature() {
         TestClient callee = join(RouterKit.MSGPACK, ClientRole.CALLER);
         callee.register(PROCEDURE);
         TestClient caller = join();
@@ -134,19 +139,19 @@ class PassthruTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anAnswerToACallerThatDoesNotKnowItFailsForBoth(boolean isPart) {
+    void failsBothSidesIfCallerLacksFeature(boolean isProgress) {
         TestClient callee = join();
         callee.register(PROCEDURE);
         TestClient caller = join(RouterKit.MSGPACK, ClientRole.CALLEE);
         long call = caller.call(PROCEDURE, Dict.of("receive_progress", true), Payload.EMPTY);
         long invocation = callee.next(Message.Invocation.class).request();
 
-        callee.send(new Message.Yield(invocation, OPAQUE.with("progress", isPart), BYTES));
+        callee.send(new Message.Yield(invocation, OPAQUE.with("progress", isProgress), BYTES));
 
-        var told = callee.next(Message.Error.class);
-        assertThat(told.requestType()).isEqualTo(Message.YIELD);
-        assertThat(told.request()).isEqualTo(invocation);
-        assertThat(told.error()).isEqualTo(WampError.FEATURE_NOT_SUPPORTED);
+        var calleeError = callee.next(Message.Error.class);
+        assertThat(calleeError.requestType()).isEqualTo(Message.YIELD);
+        assertThat(calleeError.request()).isEqualTo(invocation);
+        assertThat(calleeError.error()).isEqualTo(WampError.FEATURE_NOT_SUPPORTED);
         var failure = caller.next(Message.Error.class);
         assertThat(failure.request()).isEqualTo(call);
         assertThat(failure.error()).isEqualTo(WampError.FEATURE_NOT_SUPPORTED);
@@ -156,7 +161,7 @@ class PassthruTest {
     }
 
     @Test
-    void partsOfCallsAndResultsMayBeSentInIt() {
+    void supportsProgressiveCallsAndResults() {
         TestClient callee = join();
         callee.register(PROCEDURE);
         TestClient caller = join();
@@ -173,7 +178,7 @@ class PassthruTest {
     }
 
     @Test
-    void whoHasNotAnnouncedItAndSendsInItIsOut() {
+    void abortsSenderThatDidNotAnnounceFeature() {
         TestClient callee = join(RouterKit.MSGPACK);
         callee.register(PROCEDURE);
         TestClient caller = join(RouterKit.MSGPACK);
@@ -200,7 +205,7 @@ class PassthruTest {
     }
 
     @Test
-    void whereTheRealmIsWithoutItNobodySendsInIt() {
+    void abortsSenderIfFeatureIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
@@ -214,7 +219,7 @@ class PassthruTest {
     }
 
     @Test
-    void whatDoesNotGoTogetherIsRefused() {
+    void rejectsInconsistentOptions() {
         TestClient client = join();
         client.register(PROCEDURE);
 

@@ -23,7 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Every message in every state. Specification: Basic Profile, "Sessions", "Protocol Errors". */
+/**
+ * Tests every message type in every session state.
+ *
+ * <p>Specification: Basic Profile, "Sessions" and "Protocol Errors".
+ */
 class StateMachineTest {
     private static final Uri ANY = Uri.of("com.example.any");
     private static final Dict TICKET = TestClient.ALL_ROLES.with("authmethods", List.of("ticket"));
@@ -42,22 +46,22 @@ class StateMachineTest {
         WELCOME,
         /** ABORT with protocol_violation, and the connection ends. */
         VIOLATION,
-        /** The connection ends without a word. */
-        END,
+        /** The connection closes without a message. */
+        CLOSE,
         GOODBYE,
-        /** An answer of the broker or dealer to that request. */
-        ANSWER,
+        /** The broker or dealer responds to the request. */
+        RESPONSE,
         NOTHING
     }
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
     @ParameterizedTest(name = "{0}: {1} -> {2}")
     @MethodSource("table")
-    void everyMessageInEveryStateIsAnsweredAsSpecified(
+    void handlesEveryMessageInEveryStateAsSpecified(
             State state, Message message, Outcome expected) {
         TestClient client = clientIn(state);
 
@@ -65,9 +69,9 @@ class StateMachineTest {
                 .loop()
                 .execute(
                         () -> {
-                            // Past the connection, which delivers nothing once it is closed.
+                            // Bypass the connection, which delivers nothing once it is closed.
                             byte[] bytes = encoded(message);
-                            client.connection().peer().receive(bytes, 0, bytes.length);
+                            client.connection().handler().receive(bytes, 0, bytes.length);
                         });
 
         assertOutcome(client, state, expected);
@@ -84,29 +88,29 @@ class StateMachineTest {
                         .isEqualTo(CloseReason.PROTOCOL_VIOLATION);
                 assertThat(kit.realm().sessionCount()).isZero();
             }
-            case END -> {
+            case CLOSE -> {
                 assertThat(client.received()).isEmpty();
-                assertThat(client.connection().isGone()).isTrue();
+                assertThat(client.connection().isClosed()).isTrue();
             }
             case GOODBYE -> {
                 Message.Goodbye goodbye = client.next(Message.Goodbye.class);
                 assertThat(goodbye.reason()).isEqualTo(WampError.GOODBYE_AND_OUT);
-                assertThat(client.connection().isGone()).isFalse();
+                assertThat(client.connection().isClosed()).isFalse();
             }
-            case ANSWER -> assertThat(client.received()).hasSize(1);
+            case RESPONSE -> assertThat(client.received()).hasSize(1);
             case NOTHING -> {
                 assertThat(client.received()).isEmpty();
-                assertThat(client.connection().isGone())
+                assertThat(client.connection().isClosed())
                         .isEqualTo(state == State.AFTER_ABORT_OF_ROUTER);
             }
         }
-        if (expected == Outcome.ANSWER) {
+        if (expected == Outcome.RESPONSE) {
             assertThat(kit.realm().sessionCount()).isOne();
         }
     }
 
     private TestClient clientIn(State state) {
-        kit.doorman().add("ticket", ScriptedAuth.challenging("all"));
+        kit.handshakeService().add("ticket", ScriptedAuth.challenging("all"));
         TestClient client = kit.connect();
         switch (state) {
             case BEFORE_HELLO -> {}
@@ -122,7 +126,7 @@ class StateMachineTest {
                         .execute(
                                 () ->
                                         client.connection()
-                                                .peer()
+                                                .handler()
                                                 .shutDown(WampError.SYSTEM_SHUTDOWN));
                 client.next(Message.Goodbye.class);
             }
@@ -155,14 +159,14 @@ class StateMachineTest {
     }
 
     private static Outcome expected(State state, Message message) {
-        var usual = new EnumMap<State, Outcome>(State.class);
-        usual.put(State.BEFORE_HELLO, Outcome.VIOLATION);
-        usual.put(State.AUTHENTICATING, Outcome.VIOLATION);
-        usual.put(State.ESTABLISHED, Outcome.VIOLATION);
-        usual.put(State.AFTER_GOODBYE_OF_ROUTER, Outcome.NOTHING);
-        usual.put(State.AFTER_ABORT_OF_ROUTER, Outcome.NOTHING);
-        usual.putAll(deviations(message));
-        return usual.get(state);
+        var outcomes = new EnumMap<State, Outcome>(State.class);
+        outcomes.put(State.BEFORE_HELLO, Outcome.VIOLATION);
+        outcomes.put(State.AUTHENTICATING, Outcome.VIOLATION);
+        outcomes.put(State.ESTABLISHED, Outcome.VIOLATION);
+        outcomes.put(State.AFTER_GOODBYE_OF_ROUTER, Outcome.NOTHING);
+        outcomes.put(State.AFTER_ABORT_OF_ROUTER, Outcome.NOTHING);
+        outcomes.putAll(deviations(message));
+        return outcomes.get(state);
     }
 
     private static Map<State, Outcome> deviations(Message message) {
@@ -171,23 +175,23 @@ class StateMachineTest {
             case Message.AUTHENTICATE -> Map.of(State.AUTHENTICATING, Outcome.WELCOME);
             case Message.ABORT ->
                     Map.of(
-                            State.BEFORE_HELLO, Outcome.END,
-                            State.AUTHENTICATING, Outcome.END,
-                            State.ESTABLISHED, Outcome.END,
-                            State.AFTER_GOODBYE_OF_ROUTER, Outcome.END);
+                            State.BEFORE_HELLO, Outcome.CLOSE,
+                            State.AUTHENTICATING, Outcome.CLOSE,
+                            State.ESTABLISHED, Outcome.CLOSE,
+                            State.AFTER_GOODBYE_OF_ROUTER, Outcome.CLOSE);
             case Message.GOODBYE ->
                     Map.of(
                             State.ESTABLISHED, Outcome.GOODBYE,
-                            State.AFTER_GOODBYE_OF_ROUTER, Outcome.END);
+                            State.AFTER_GOODBYE_OF_ROUTER, Outcome.CLOSE);
             case Message.SUBSCRIBE,
                     Message.UNSUBSCRIBE,
                     Message.REGISTER,
                     Message.UNREGISTER,
                     Message.CALL ->
-                    Map.of(State.ESTABLISHED, Outcome.ANSWER);
+                    Map.of(State.ESTABLISHED, Outcome.RESPONSE);
             case Message.PUBLISH, Message.CANCEL, Message.EVENT_RECEIVED ->
                     Map.of(State.ESTABLISHED, Outcome.NOTHING);
-            default -> Map.of(); // YIELD and ERROR are for no invocation
+            default -> Map.of(); // YIELD and ERROR refer to an unknown invocation
         };
     }
 

@@ -18,23 +18,23 @@ import java.util.List;
 class TimerWheelTest {
     private final ManualLoop loop = new ManualLoop();
     private final TimerWheel wheel = new TimerWheel(loop);
-    private final List<Entry> reached = new ArrayList<>();
+    private final List<Entry> expired = new ArrayList<>();
 
     private final class Entry extends TimerWheel.Deadline {
         final long due;
-        long at = -1;
-        Runnable then = () -> {};
+        long firedAt = -1;
+        Runnable onExpire = () -> {};
 
         Entry(long millis) {
             due = now() + millis;
-            wheel.set(this, millis);
+            wheel.schedule(this, millis);
         }
 
         @Override
-        protected void reached() {
-            at = now();
-            reached.add(this);
-            then.run();
+        protected void expire() {
+            firedAt = now();
+            expired.add(this);
+            onExpire.run();
         }
     }
 
@@ -42,107 +42,108 @@ class TimerWheelTest {
         return Duration.ofNanos(loop.nanoTime()).toMillis();
     }
 
-    private void pass(long millis) {
+    private void advance(long millis) {
         loop.advance(Duration.ofMillis(millis));
     }
 
     @Property(tries = 200)
-    void deadlinesComeWithinATickAndThoseTakenBackDoNot(
+    void firesWithinOneTickUnlessCanceled(
             @ForAll @Size(max = 60) List<@IntRange(max = 30_000) Integer> steps) {
-        var waiting = new ArrayList<Entry>();
+        var scheduled = new ArrayList<Entry>();
         var cancelled = new ArrayList<Entry>();
         for (int step : steps) {
             switch (step % 3) {
-                case 0 -> waiting.add(new Entry(step));
-                case 1 -> pass(step / 10);
+                case 0 -> scheduled.add(new Entry(step));
+                case 1 -> advance(step / 10);
                 default -> {
-                    if (!waiting.isEmpty()) {
-                        Entry entry = waiting.remove(step % waiting.size());
+                    if (!scheduled.isEmpty()) {
+                        Entry entry = scheduled.remove(step % scheduled.size());
                         wheel.cancel(entry);
-                        if (entry.at < 0) {
+                        if (entry.firedAt < 0) {
                             cancelled.add(entry);
                         } else {
-                            waiting.add(entry);
+                            scheduled.add(entry);
                         }
                     }
                 }
             }
         }
-        pass(40_000);
+        advance(40_000);
 
-        assertThat(waiting).allMatch(entry -> entry.at >= entry.due && entry.at < entry.due + 20);
-        assertThat(cancelled).allMatch(entry -> entry.at < 0);
+        assertThat(scheduled)
+                .allMatch(entry -> entry.firedAt >= entry.due && entry.firedAt < entry.due + 20);
+        assertThat(cancelled).allMatch(entry -> entry.firedAt < 0);
         assertThat(wheel.size()).isZero();
-        assertThat(loop.timers()).isZero();
-        reached.clear();
+        assertThat(loop.pendingTimers()).isZero();
+        expired.clear();
     }
 
     @Test
-    void aDeadlineMayTakeAnotherOfTheSameMomentBack() {
-        Entry one = new Entry(50);
-        Entry other = new Entry(50);
-        one.then = () -> wheel.cancel(other);
+    void allowsCancelingAnotherDeadlineOfSameTick() {
+        Entry first = new Entry(50);
+        Entry second = new Entry(50);
+        first.onExpire = () -> wheel.cancel(second);
 
-        pass(100);
+        advance(100);
 
-        assertThat(reached).containsExactly(one);
+        assertThat(expired).containsExactly(first);
         assertThat(wheel.size()).isZero();
     }
 
     @Test
-    void aDeadlineMaySetItselfAgain() {
+    void allowsReschedulingFromCallback() {
         Entry again = new Entry(50);
-        again.then =
+        again.onExpire =
                 () -> {
-                    if (reached.size() < 5) {
-                        wheel.set(again, 50);
+                    if (expired.size() < 5) {
+                        wheel.schedule(again, 50);
                     }
                 };
 
-        pass(1000);
+        advance(1000);
 
-        assertThat(reached).hasSize(5);
+        assertThat(expired).hasSize(5);
     }
 
     @Test
-    void aDeadlineBeforeAllOthersIsNotLate() {
+    void wakesEarlierForNewEarliestDeadline() {
         new Entry(1_000_000);
         Entry soon = new Entry(30);
 
-        pass(40);
+        advance(40);
 
-        assertThat(reached).containsExactly(soon);
+        assertThat(expired).containsExactly(soon);
         wheel.cancel(soon);
     }
 
     @Test
-    void aLoopThatWasBusyForLongCatchesUp() {
+    void catchesUpAfterLongDelay() {
         Entry soon = new Entry(10);
         Entry later = new Entry(100_000);
         Entry never = new Entry(300_000);
 
-        pass(200_000);
+        advance(200_000);
 
-        assertThat(reached).containsExactly(soon, later);
+        assertThat(expired).containsExactly(soon, later);
         assertThat(wheel.size()).isOne();
         wheel.cancel(never);
     }
 
     @Test
-    void theLoopSleepsWhileNoDeadlineIsSet() {
+    void stopsWakingLoopWhenEmpty() {
         wheel.cancel(new Entry(1000));
-        pass(10_000);
+        advance(10_000);
 
-        assertThat(wheel.isAwake()).isFalse();
-        assertThat(loop.timers()).isZero();
+        assertThat(wheel.isWakeUpScheduled()).isFalse();
+        assertThat(loop.pendingTimers()).isZero();
     }
 
     @Test
-    void settingAndTakingBackManyKeepsOneTimerOfTheLoop() {
+    void usesOneLoopTimerForManyDeadlines() {
         for (int i = 0; i < 1000; i++) {
             wheel.cancel(new Entry(1000));
         }
 
-        assertThat(loop.timers()).isOne();
+        assertThat(loop.pendingTimers()).isOne();
     }
 }

@@ -17,12 +17,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
-/** Which URIs a client may use, in a loose realm and in a strict one. */
+/** Tests URI validation in loose and strict realms. */
 class UriRuleTest {
     private final RouterKit kit = new RouterKit();
 
     @BeforeEach
-    void oneRealmIsStrict() {
+    void addStrictRealm() {
         String strict =
                 RouterKit.OPEN_REALM.replace(
                         "\"uri\": \"realm1\"", "\"uri\": \"strict\", \"uri_rule\": \"strict\"");
@@ -31,7 +31,7 @@ class UriRuleTest {
     }
 
     @AfterEach
-    void nothingIsLeft() {
+    void closeAndCheckForLeaks() {
         kit.close();
     }
 
@@ -41,7 +41,7 @@ class UriRuleTest {
         return client;
     }
 
-    /** Uses the URI in SUBSCRIBE, PUBLISH, REGISTER and CALL, and yields the errors, if any. */
+    /** Uses the URI in SUBSCRIBE, PUBLISH, REGISTER and CALL, and returns any error URIs. */
     private static List<Uri> errors(TestClient client, String text) {
         Uri uri = Uri.of(text);
         client.send(new Message.Subscribe(client.nextRequest(), Dict.EMPTY, uri));
@@ -56,7 +56,7 @@ class UriRuleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", ".", "com.", ".com", "com..example", "com example", "com#", "a\tb"})
-    void noRealmTakesMalformedUris(String uri) {
+    void rejectsMalformedUrisInAllRealms(String uri) {
         for (String realm : List.of(RouterKit.REALM, "strict")) {
             assertThat(errors(join(realm), uri)).hasSize(4).containsOnly(WampError.INVALID_URI);
         }
@@ -64,7 +64,7 @@ class UriRuleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"com.Example", "com.exam-ple", "com.exämple", "com.example.{id}", "日"})
-    void aLooseRealmTakesWhatAStrictOneRefuses(String uri) {
+    void acceptsLooseUrisOnlyInLooseRealm(String uri) {
         assertThat(errors(join("strict"), uri)).hasSize(4).containsOnly(WampError.INVALID_URI);
 
         TestClient loose = join(RouterKit.REALM);
@@ -74,7 +74,7 @@ class UriRuleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "com.example", "com.example_2.3d", "wampum.example"})
-    void bothTakeLettersDigitsAndUnderscores(String uri) {
+    void acceptsLettersDigitsAndUnderscoresInAllRealms(String uri) {
         for (String realm : List.of(RouterKit.REALM, "strict")) {
             assertThat(errors(join(realm), uri)).isEmpty();
         }
@@ -82,7 +82,7 @@ class UriRuleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"wamp", "wamp.", "wamp.example", "wamp.session.count"})
-    void whatTheProtocolReservesIsNotPublishedOrRegistered(String uri) {
+    void rejectsPublishAndRegisterOnReservedUris(String uri) {
         TestClient client = join(RouterKit.REALM);
 
         client.publish(uri, Dict.of("acknowledge", true), Payload.EMPTY);
@@ -93,7 +93,7 @@ class UriRuleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"wamp.example", "wamp.error.canceled"})
-    void whatTheProtocolReservesMayBeSubscribedToAndCalled(String uri) {
+    void allowsSubscribeAndCallOnReservedUris(String uri) {
         TestClient client = join(RouterKit.REALM);
 
         assertThat(client.subscribe(uri)).isPositive();

@@ -1,7 +1,7 @@
 /**
- * The actions that every gateway knows; others come as services.
+ * The built-in gateway actions. Other action types are registered as OSGi services.
  *
- * <p>Private to its bundle.
+ * <p>Not exported.
  */
 @NullMarked
 package io.patchbay.gateway.action;

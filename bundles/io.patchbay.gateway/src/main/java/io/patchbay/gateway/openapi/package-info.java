@@ -1,7 +1,7 @@
 /**
- * APIs as OpenAPI 3.1 documents, and back.
+ * Import and export of APIs as OpenAPI 3.1 documents.
  *
- * <p>Private to its bundle.
+ * <p>Not exported.
  */
 @NullMarked
 package io.patchbay.gateway.openapi;

@@ -1,7 +1,7 @@
 package io.patchbay.gateway.route;
 
-import io.patchbay.api.http.HttpIntake;
 import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.RequestHandling;
 
 import java.util.Map;
 
@@ -9,7 +9,9 @@ import java.util.Map;
 @FunctionalInterface
 public interface Endpoint {
     /**
-     * @param bindings what the names in the path stand for, as it came, still encoded
+     * Selects the handler and limits for a request before its body is read.
+     *
+     * @param bindings the percent-encoded path parameters
      */
-    HttpIntake take(HttpRequest head, Map<String, String> bindings);
+    RequestHandling accept(HttpRequest head, Map<String, String> bindings);
 }

@@ -5,70 +5,72 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A path with parts that vary.
+ * A URL path pattern.
  *
- * @param segments each as it is, {@code :name} for any one, or at the end {@link #REST}
+ * @param segments literals, {@code :name} parameters that match one segment, or a trailing {@link
+ *     #CATCH_ALL}
  */
 public record PathPattern(List<String> segments) {
-    /** Stands for all segments that are left. */
-    public static final String REST = "[...]";
+    /** Matches all remaining segments. */
+    public static final String CATCH_ALL = "[...]";
 
     /**
-     * All paths that the text stands for: what is in brackets may be left out, as in {@code
+     * Parses a pattern and expands its optional parts, which are in brackets, as in {@code
      * /api/[v1.0]/items}.
      *
-     * @throws IllegalArgumentException telling what is expected
+     * @throws IllegalArgumentException if the pattern is invalid; the message describes the
+     *     expected syntax
      */
     public static List<PathPattern> parse(String text) {
         if (!text.startsWith("/")) {
             throw new IllegalArgumentException("a path that begins with /");
         }
-        return alternatives(text).map(PathPattern::plain).distinct().toList();
+        return expandOptionalParts(text).map(PathPattern::parseExpanded).distinct().toList();
     }
 
-    private static Stream<String> alternatives(String text) {
+    private static Stream<String> expandOptionalParts(String text) {
         int open = text.indexOf('[');
-        if (open < 0 || text.startsWith(REST, open)) {
+        if (open < 0 || text.startsWith(CATCH_ALL, open)) {
             return Stream.of(text);
         }
         int close = text.indexOf(']', open);
         if (close < 0) {
-            throw new IllegalArgumentException("a ] for each [");
+            throw new IllegalArgumentException("a closing ] for each [");
         }
         String before = text.substring(0, open);
         String after = text.substring(close + 1);
         return Stream.concat(
-                alternatives(before + text.substring(open + 1, close) + after),
-                alternatives(before + after));
+                expandOptionalParts(before + text.substring(open + 1, close) + after),
+                expandOptionalParts(before + after));
     }
 
-    private static PathPattern plain(String path) {
+    private static PathPattern parseExpanded(String path) {
         List<String> segments = List.of(split(path));
-        int rest = segments.indexOf(REST);
-        if (rest >= 0 && rest < segments.size() - 1) {
-            throw new IllegalArgumentException(REST + " at the end only");
+        int catchAllIndex = segments.indexOf(CATCH_ALL);
+        if (catchAllIndex >= 0 && catchAllIndex < segments.size() - 1) {
+            throw new IllegalArgumentException(CATCH_ALL + " only as the last segment");
         }
         return new PathPattern(segments);
     }
 
-    /** This path and another one below it. */
-    public PathPattern then(PathPattern below) {
-        return new PathPattern(Stream.concat(segments.stream(), below.segments.stream()).toList());
+    /** Returns this pattern followed by another. */
+    public PathPattern append(PathPattern suffix) {
+        return new PathPattern(Stream.concat(segments.stream(), suffix.segments.stream()).toList());
     }
 
-    /** The names of what varies, in their order. */
-    public List<String> names() {
+    /** Returns the parameter names in path order. The catch-all is named {@code path}. */
+    public List<String> parameterNames() {
         return segments.stream()
-                .filter(PathPattern::varies)
-                .map(segment -> segment.equals(REST) ? "path" : segment.substring(1))
+                .filter(PathPattern::isParameter)
+                .map(segment -> segment.equals(CATCH_ALL) ? "path" : segment.substring(1))
                 .toList();
     }
 
-    static boolean varies(String segment) {
-        return segment.startsWith(":") || segment.equals(REST);
+    static boolean isParameter(String segment) {
+        return segment.startsWith(":") || segment.equals(CATCH_ALL);
     }
 
-    /** Of a path as it was requested; a slash at the end makes no difference. */
+    /** Splits a path into segments, ignoring empty ones such as that after a trailing slash. */
     static String[] split(String path) {
         var segments = new ArrayList<String>();
         for (String segment : path.split("/")) {

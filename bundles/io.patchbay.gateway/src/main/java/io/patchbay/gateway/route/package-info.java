@@ -1,7 +1,7 @@
 /**
- * Finds who serves a request.
+ * Routing of requests to endpoints by host and path.
  *
- * <p>Private to its bundle.
+ * <p>Not exported.
  */
 @NullMarked
 package io.patchbay.gateway.route;

@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A compiled specification. Immutable.
+ * A compiled API specification. Immutable.
  *
- * @param host which hosts it serves; {@code _} for all
- * @param versions those that are active
- * @param unknown where members are that have no meaning here
- * @param source as it is written, but for the versions
+ * @param host the host pattern, or {@code _} for any host
+ * @param versions the active versions
+ * @param unknownFields the JSON Pointers of ignored fields
+ * @param source the source document without {@code versions}
  */
 public record Api(
         String id,
         String name,
         String host,
         Uri realm,
-        List<Version> versions,
-        List<String> unknown,
+        List<ApiVersion> versions,
+        List<String> unknownFields,
         Map<String, Object> source) {}

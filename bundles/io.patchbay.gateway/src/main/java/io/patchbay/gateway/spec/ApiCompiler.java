@@ -2,7 +2,7 @@ package io.patchbay.gateway.spec;
 
 import io.patchbay.api.gateway.ActionType;
 import io.patchbay.expression.Template;
-import io.patchbay.gateway.action.Forward;
+import io.patchbay.gateway.action.ForwardAction;
 import io.patchbay.gateway.route.PathPattern;
 import io.patchbay.gateway.spec.Operation.Action;
 import io.patchbay.wamp.Uri;
@@ -25,244 +25,271 @@ import java.util.TreeSet;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 
-/** Makes an API of its specification, or says what is wrong with that. */
+/** Validates a specification and compiles it to an {@link Api}. */
 public final class ApiCompiler {
-    /** What the members of a path are named that are operations. */
+    /** The fields of a path object that define operations. */
     public static final List<String> METHODS =
             List.of("get", "post", "put", "patch", "delete", "head", "options");
 
-    private static final int ID_MAX = 254;
+    private static final int MAX_ID_LENGTH = 254;
     private static final String STATUS = "status_code";
     private static final String PATH = "path";
 
     private static final Pattern LANGUAGE = Pattern.compile("[A-Za-z0-9-]+");
 
-    /** Other names that members of actions have. */
+    /** Maps alternative action field names to their canonical names. */
     private static final Map<String, String> ALIASES =
             Map.of("arguments", "args", "arguments_kw", "kwargs");
 
-    private final Map<String, ActionType> types;
-    private final IntSupplier nodes;
+    private final Map<String, ActionType> actionTypes;
+    private final IntSupplier nodeCount;
 
     /**
-     * @param types of actions, by name
-     * @param nodes how many nodes the cluster has now
+     * @param actionTypes the action types by name
+     * @param nodeCount supplies the current number of cluster nodes
      */
-    public ApiCompiler(Map<String, ActionType> types, IntSupplier nodes) {
-        this.types = types;
-        this.nodes = nodes;
+    public ApiCompiler(Map<String, ActionType> actionTypes, IntSupplier nodeCount) {
+        this.actionTypes = actionTypes;
+        this.nodeCount = nodeCount;
     }
 
     /**
-     * @param document as {@code Json.read} yields it
+     * @param document the specification as returned by {@code Json.read}
      */
-    public Api compile(@Nullable Object document) throws InvalidSpec {
-        Section top = Section.of(normal(document), "");
-        List<String> unknown = Vocabulary.unknown(top);
-        String id = top.text("id");
-        if (id.length() > ID_MAX) {
-            throw top.wrong("id", "at most " + ID_MAX + " characters");
+    public Api compile(@Nullable Object document) throws InvalidSpecException {
+        SpecNode root = SpecNode.of(normalize(document), "");
+        List<String> unknownFields = FieldNameValidator.findUnknownFields(root);
+        String id = root.getString("id");
+        if (id.length() > MAX_ID_LENGTH) {
+            throw root.invalid("id", "at most " + MAX_ID_LENGTH + " characters");
         }
-        Uri realm = Uri.of(top.text("realm_uri"));
+        Uri realm = Uri.of(root.getString("realm_uri"));
         if (!realm.isValid(UriRule.LOOSE)) {
-            throw top.wrong("realm_uri", "the URI of a realm");
+            throw root.invalid("realm_uri", "a valid realm URI");
         }
-        Level level = Level.top(top);
-        Section versions = Section.of(top.get("versions"), top.at("versions"));
-        var active = new ArrayList<Version>();
-        for (Object name : versions.members().keySet()) {
-            Section section = Section.of(versions.get((String) name), versions.at((String) name));
-            Version version = version(id, realm, (String) name, level.below(section));
-            if (section.flag("is_active", true)) {
+        SpecScope scope = SpecScope.root(root);
+        SpecNode versions = SpecNode.of(root.get("versions"), root.pointerTo("versions"));
+        var active = new ArrayList<ApiVersion>();
+        for (Object name : versions.fields().keySet()) {
+            SpecNode node =
+                    SpecNode.of(versions.get((String) name), versions.pointerTo((String) name));
+            ApiVersion version = compileVersion(id, realm, (String) name, scope.child(node));
+            if (node.getBoolean("is_active", true)) {
                 active.add(version);
             }
         }
-        Map<String, Object> source = top.over(Map.of());
+        Map<String, Object> source = root.mergeOver(Map.of());
         source.remove("versions");
         return new Api(
-                id, top.text("name", id), top.text("host", "_"), realm, active, unknown, source);
+                id,
+                root.getString("name", id),
+                root.getString("host", "_"),
+                realm,
+                active,
+                unknownFields,
+                source);
     }
 
-    /** Expressions and WAMP have one type of whole numbers. */
-    private static @Nullable Object normal(@Nullable Object value) {
+    /**
+     * Returns a deep copy with integers widened to {@code Long}, the only integer type of
+     * expressions and WAMP.
+     */
+    private static @Nullable Object normalize(@Nullable Object value) {
         return switch (value) {
             case Integer number -> number.longValue();
             case Map<?, ?> map -> {
                 var copy = new LinkedHashMap<String, @Nullable Object>();
-                map.forEach((name, member) -> copy.put(String.valueOf(name), normal(member)));
+                map.forEach((name, field) -> copy.put(String.valueOf(name), normalize(field)));
                 yield copy;
             }
             case List<?> list -> {
                 var copy = new ArrayList<@Nullable Object>(list.size());
-                list.forEach(item -> copy.add(normal(item)));
+                list.forEach(item -> copy.add(normalize(item)));
                 yield copy;
             }
             case null, default -> value;
         };
     }
 
-    private Version version(String api, Uri realm, String name, Level level) throws InvalidSpec {
-        Section section = level.section();
+    private ApiVersion compileVersion(String api, Uri realm, String name, SpecScope scope)
+            throws InvalidSpecException {
+        SpecNode node = scope.node();
         var version =
-                new Version(
+                new ApiVersion(
                         api,
                         realm,
                         name,
-                        patterns(section.text("base_path"), section.at("base_path")),
-                        section.flag("is_deprecated", false),
-                        section.has("languages")
-                                ? level.texts("languages", LANGUAGE, "languages")
+                        patterns(node.getString("base_path"), node.pointerTo("base_path")),
+                        node.getBoolean("is_deprecated", false),
+                        node.has("languages")
+                                ? scope.getStringList("languages", LANGUAGE, "languages")
                                 : List.of("en"),
-                        Share.of(section.section("traffic")),
-                        section.section("info").over(Map.of()),
-                        section.over(Map.of()),
+                        VersionWeight.of(node.child("traffic")),
+                        node.child("info").mergeOver(Map.of()),
+                        node.mergeOver(Map.of()),
                         new ArrayList<>());
-        Section paths = Section.of(section.get("paths"), section.at("paths"));
-        for (Object path : paths.members().keySet()) {
-            Section there = Section.of(paths.get((String) path), paths.at((String) path));
-            version.resources().add(resource(version, (String) path, level.below(there)));
+        SpecNode paths = SpecNode.of(node.get("paths"), node.pointerTo("paths"));
+        for (Object path : paths.fields().keySet()) {
+            SpecNode child = SpecNode.of(paths.get((String) path), paths.pointerTo((String) path));
+            version.resources().add(compileResource(version, (String) path, scope.child(child)));
         }
         return version;
     }
 
-    private static List<PathPattern> patterns(String path, String pointer) throws InvalidSpec {
+    private static List<PathPattern> patterns(String path, String pointer)
+            throws InvalidSpecException {
         try {
             return PathPattern.parse(path);
         } catch (IllegalArgumentException e) {
-            throw new InvalidSpec(pointer, path, String.valueOf(e.getMessage()));
+            throw new InvalidSpecException(pointer, path, String.valueOf(e.getMessage()));
         }
     }
 
-    private Resource resource(Version version, String path, Level level) throws InvalidSpec {
-        Section section = level.section();
+    private Resource compileResource(ApiVersion version, String path, SpecScope scope)
+            throws InvalidSpecException {
+        SpecNode node = scope.node();
         if (path.equals("/") || path.equals("/ws")) {
-            throw new InvalidSpec(section.pointer(), path, "another path: this one is reserved");
+            throw new InvalidSpecException(node.pointer(), path, "a path that is not reserved");
         }
         var resource =
                 new Resource(
                         version,
                         path,
-                        patterns(path, section.pointer()),
-                        section.flag("is_collection", false),
-                        Terms.of(level),
-                        level.has("cors")
-                                ? Optional.of(Cors.of(level.object("cors")))
+                        patterns(path, node.pointer()),
+                        node.getBoolean("is_collection", false),
+                        RequestPolicy.of(scope),
+                        scope.has("cors")
+                                ? Optional.of(CorsPolicy.of(scope.getObject("cors")))
                                 : Optional.empty(),
-                        section.over(Map.of()),
+                        node.mergeOver(Map.of()),
                         new LinkedHashMap<>());
         for (String method : METHODS) {
-            if (section.has(method)) {
-                Section there = Section.of(section.get(method), section.at(method));
+            if (node.has(method)) {
+                SpecNode child = SpecNode.of(node.get(method), node.pointerTo(method));
                 resource.operations()
                         .put(
                                 method.toUpperCase(Locale.ROOT),
-                                operation(resource, method, below(level, there)));
+                                compileOperation(resource, method, methodScope(scope, child)));
             }
         }
         if (resource.operations().isEmpty()) {
-            throw new InvalidSpec(section.pointer(), section.members(), "one of " + METHODS);
+            throw new InvalidSpecException(node.pointer(), node.fields(), "one of " + METHODS);
         }
         return resource;
     }
 
-    /** Browsers ask once for all methods of a path. */
-    private static Level below(Level path, Section method) throws InvalidSpec {
-        Level level = path.below(method);
-        Object cors = level.inheritedValue("cors");
-        if (!Objects.equals(cors, path.inheritedValue("cors"))) {
-            String where = method.has("cors") ? method.at("cors") : method.at("defaults") + "/cors";
-            throw new InvalidSpec(where, cors, "none: it is said of the whole path");
+    /**
+     * Creates the scope of a method. Rejects CORS overrides because one preflight response covers
+     * all methods of a path.
+     */
+    private static SpecScope methodScope(SpecScope path, SpecNode method)
+            throws InvalidSpecException {
+        SpecScope scope = path.child(method);
+        Object cors = scope.rawValue("cors");
+        if (!Objects.equals(cors, path.rawValue("cors"))) {
+            String pointer =
+                    method.has("cors")
+                            ? method.pointerTo("cors")
+                            : method.pointerTo("defaults") + "/cors";
+            throw new InvalidSpecException(
+                    pointer, cors, "no override, because CORS is configured per path");
         }
-        return level;
+        return scope;
     }
 
-    private Operation operation(Resource resource, String method, Level level) throws InvalidSpec {
-        Section section = level.section();
-        Terms terms = Terms.of(level);
-        Level inside = level.inside();
-        Section response = section.section("response");
-        Section action = section.section("action");
-        boolean isSilent = method.equals("options") && !action.has("type");
-        Optional<Action> done = isSilent ? Optional.empty() : Optional.of(action(action, inside));
-        Template onResult = answer(response, "on_result", inside);
+    private Operation compileOperation(Resource resource, String method, SpecScope scope)
+            throws InvalidSpecException {
+        SpecNode node = scope.node();
+        RequestPolicy policy = RequestPolicy.of(scope);
+        SpecScope innerScope = scope.inner();
+        SpecNode response = node.child("response");
+        SpecNode action = node.child("action");
+        boolean hasNoAction = method.equals("options") && !action.has("type");
+        Optional<Action> compiledAction =
+                hasNoAction ? Optional.empty() : Optional.of(compileAction(action, innerScope));
+        Template onResult = responseTemplate(response, "on_result", innerScope);
         Optional<Template> onError =
                 response.has("on_error")
-                        ? Optional.of(answer(response, "on_error", inside))
+                        ? Optional.of(responseTemplate(response, "on_error", innerScope))
                         : Optional.empty();
         return new Operation(
                 resource,
-                section.pointer(),
+                node.pointer(),
                 method.toUpperCase(Locale.ROOT),
-                terms,
-                done,
+                policy,
+                compiledAction,
                 response.has("on_result"),
                 onResult,
                 onError,
-                level.number("body_max_bytes", 0),
-                Duration.ofMillis(level.number("body_read_seconds", 1)),
-                Duration.ofMillis(level.number("timeout", 1)),
-                Traffic.of(level, terms.security().type().equals("none"), nodes),
-                done.isPresent() && done.get().type().takesStreams() && !inside.readsBody(),
-                level.has("request_schema") ? level.object("request_schema").members() : Map.of(),
-                section.over(Map.of()));
+                scope.getInt("body_max_bytes", 0),
+                Duration.ofMillis(scope.getInt("body_read_seconds", 1)),
+                Duration.ofMillis(scope.getInt("timeout", 1)),
+                TrafficPolicy.of(scope, policy.security().type().equals("none"), nodeCount),
+                compiledAction.isPresent()
+                        && compiledAction.get().type().supportsStreaming()
+                        && !innerScope.readsBody(),
+                scope.has("request_schema") ? scope.getObject("request_schema").fields() : Map.of(),
+                node.mergeOver(Map.of()));
     }
 
-    private static Template answer(Section response, String name, Level level) throws InvalidSpec {
-        Section given = response.section(name);
-        if (given.has(STATUS)) {
-            Template status = level.template(given.get(STATUS), given.at(STATUS));
-            if (status.isConstant() && StatusCodes.status(status.value(Map.of())).isEmpty()) {
-                throw given.wrong(STATUS, StatusCodes.EXPECTED);
+    private static Template responseTemplate(SpecNode response, String name, SpecScope scope)
+            throws InvalidSpecException {
+        SpecNode definition = response.child(name);
+        if (definition.has(STATUS)) {
+            Template status = scope.template(definition.get(STATUS), definition.pointerTo(STATUS));
+            if (status.isConstant()
+                    && StatusCodes.parseStatus(status.evaluate(Map.of())).isEmpty()) {
+                throw definition.invalid(STATUS, StatusCodes.EXPECTED);
             }
         }
-        if (given.has("headers")) {
-            level.headers(given.get("headers"), given.at("headers"));
+        if (definition.has("headers")) {
+            scope.headers(definition.get("headers"), definition.pointerTo("headers"));
         }
-        var members = new HashMap<String, Object>();
-        members.put("headers", "{{defaults.headers}}");
-        members.put("body", "");
-        return level.template(given.over(members), response.at(name));
+        var fields = new HashMap<String, Object>();
+        fields.put("headers", "{{defaults.headers}}");
+        fields.put("body", "");
+        return scope.template(definition.mergeOver(fields), response.pointerTo(name));
     }
 
-    private Action action(Section section, Level level) throws InvalidSpec {
-        ActionType type = types.get(section.text("type"));
+    private Action compileAction(SpecNode node, SpecScope scope) throws InvalidSpecException {
+        ActionType type = actionTypes.get(node.getString("type"));
         if (type == null) {
-            throw section.wrong("type", "one of " + new TreeSet<>(types.keySet()));
+            throw node.invalid("type", "one of " + new TreeSet<>(actionTypes.keySet()));
         }
-        Vocabulary.checkSpelling(section, type.defaults().keySet());
-        var members = new LinkedHashMap<>(type.defaults());
-        section.members()
+        FieldNameValidator.checkSpelling(node, type.defaults().keySet());
+        var fields = new LinkedHashMap<>(type.defaults());
+        node.fields()
                 .forEach(
                         (name, value) ->
-                                members.put(ALIASES.getOrDefault(name, (String) name), value));
-        check(type, members, section, level);
-        Template path = level.template(members.get(PATH), section.at(PATH));
-        boolean isMade = type instanceof Forward && !path.isConstant();
-        if (isMade) {
-            members.remove(PATH);
+                                fields.put(ALIASES.getOrDefault(name, (String) name), value));
+        validateAction(type, fields, node, scope);
+        Template path = scope.template(fields.get(PATH), node.pointerTo(PATH));
+        boolean hasDynamicPath = type instanceof ForwardAction && !path.isConstant();
+        if (hasDynamicPath) {
+            fields.remove(PATH);
         }
         return new Action(
                 type,
-                level.template(members, section.pointer()),
-                isMade ? Optional.of(path) : Optional.empty());
+                scope.template(fields, node.pointer()),
+                hasDynamicPath ? Optional.of(path) : Optional.empty());
     }
 
-    private static void check(
-            ActionType type, Map<String, Object> members, Section section, Level level)
-            throws InvalidSpec {
-        var known = new LinkedHashMap<String, @Nullable Object>();
-        Set<String> later = new HashSet<>();
-        for (Map.Entry<String, Object> member : members.entrySet()) {
-            Template template = level.template(member.getValue(), section.at(member.getKey()));
+    private static void validateAction(
+            ActionType type, Map<String, Object> fields, SpecNode node, SpecScope scope)
+            throws InvalidSpecException {
+        var constants = new LinkedHashMap<String, @Nullable Object>();
+        Set<String> dynamicFields = new HashSet<>();
+        for (Map.Entry<String, Object> field : fields.entrySet()) {
+            Template template = scope.template(field.getValue(), node.pointerTo(field.getKey()));
             if (template.isConstant()) {
-                known.put(member.getKey(), template.value(Map.of()));
+                constants.put(field.getKey(), template.evaluate(Map.of()));
             } else {
-                later.add(member.getKey());
+                dynamicFields.add(field.getKey());
             }
         }
-        for (Map.Entry<String, String> fault : type.faults(known, later).entrySet()) {
-            throw new InvalidSpec(
-                    section.at(fault.getKey()), members.get(fault.getKey()), fault.getValue());
+        for (Map.Entry<String, String> error : type.validate(constants, dynamicFields).entrySet()) {
+            throw new InvalidSpecException(
+                    node.pointerTo(error.getKey()), fields.get(error.getKey()), error.getValue());
         }
     }
 }

@@ -2,7 +2,7 @@ package io.patchbay.gateway.spec;
 
 import java.util.regex.Pattern;
 
-/** The names that HTTP allows for headers (RFC 9110 section 5.1). */
+/** Validates HTTP header names (RFC 9110 section 5.1). */
 public final class HeaderName {
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~-]+");
 

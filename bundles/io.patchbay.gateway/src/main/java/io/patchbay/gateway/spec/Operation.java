@@ -9,48 +9,50 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A method on a path: what it does and how it answers. Immutable.
+ * The action and response templates for one HTTP method of a path. Immutable.
  *
- * @param pointer where it is in the document
- * @param method in upper case
- * @param action empty where requests are answered without one, as for OPTIONS
- * @param isShaped whether the document says how answers look
- * @param onResult makes status, headers and body of an answer
- * @param onError the same for errors; empty if the gateway tells them in its own way
- * @param isStreamed whether the action can do with bodies that are on their way
- * @param requestSchema of bodies, as the document has it; empty if it has none
- * @param source as it is written
+ * @param pointer the JSON Pointer of the operation in the specification
+ * @param method the HTTP method in upper case
+ * @param action the action, or empty for an OPTIONS operation without one
+ * @param hasResponseTemplate whether the specification defines {@code response.on_result}
+ * @param onResult the template for the status, headers and body of a successful response
+ * @param onError the template for error responses, or empty for the default problem details
+ * @param isStreamed whether the request body can be streamed to the action
+ * @param requestSchema the source of the body schema, or an empty map
+ * @param source the source definition
  */
 public record Operation(
         Resource resource,
         String pointer,
         String method,
-        Terms terms,
+        RequestPolicy requestPolicy,
         Optional<Action> action,
-        boolean isShaped,
+        boolean hasResponseTemplate,
         Template onResult,
         Optional<Template> onError,
         long bodyMaxBytes,
         Duration bodyTimeout,
         Duration timeout,
-        Traffic traffic,
+        TrafficPolicy trafficPolicy,
         boolean isStreamed,
         Object requestSchema,
         Map<String, Object> source) {
 
-    /** Whether requests usually have a body (RFC 9110 section 9.3). */
-    public boolean takesBody() {
+    /** Returns whether requests with this method normally have a body (RFC 9110 section 9.3). */
+    public boolean expectsBody() {
         return List.of("POST", "PUT", "PATCH").contains(method);
     }
 
-    /** What the document tells people. */
+    /** Returns the {@code info} documentation object, or an empty map. */
     public Map<?, ?> info() {
         return source.get("info") instanceof Map<?, ?> info ? info : Map.of();
     }
 
     /**
-     * @param members what the type of action gets, computed for each request
-     * @param path the member of that name, if it is the path of a URL that requests have a part in
+     * A compiled action.
+     *
+     * @param params the action parameters, evaluated for each request
+     * @param path the upstream URL path, if it depends on the request
      */
-    public record Action(ActionType type, Template members, Optional<Template> path) {}
+    public record Action(ActionType type, Template params, Optional<Template> path) {}
 }

@@ -7,20 +7,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A path of an API and what can be done there.
+ * An API path and its operations.
  *
- * @param path below the base path of the version, as it is written
- * @param patterns what that stands for
- * @param terms of answers that come from none of the operations, which have their own
- * @param source as it is written
- * @param operations by method, in upper case; filled once, while the document is compiled
+ * @param path the path as written, relative to the base path of the version
+ * @param patterns the patterns to which the path expands
+ * @param requestPolicy the policy for responses that no operation produces
+ * @param source the source definition
+ * @param operations the operations by upper-case method; populated only during compilation
  */
 public record Resource(
-        Version version,
+        ApiVersion version,
         String path,
         List<PathPattern> patterns,
         boolean isCollection,
-        Terms terms,
-        Optional<Cors> cors,
+        RequestPolicy requestPolicy,
+        Optional<CorsPolicy> cors,
         Map<String, Object> source,
         Map<String, Operation> operations) {}

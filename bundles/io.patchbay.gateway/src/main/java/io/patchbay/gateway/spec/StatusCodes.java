@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** The HTTP status for each error that WAMP names. Immutable. */
+/** Maps WAMP error URIs to HTTP status codes. Immutable. */
 public final class StatusCodes {
     static final Map<String, Object> BUILT_IN =
             Map.ofEntries(
@@ -42,7 +42,7 @@ public final class StatusCodes {
                     Map.entry("wamp.error.timeout", 504L),
                     Map.entry("wamp.error.unavailable", 503L));
 
-    /** What is no status is told that. */
+    /** Describes a valid status in error messages. */
     public static final String EXPECTED = "a status from 200 to 599";
 
     private final Map<String, Integer> codes;
@@ -51,20 +51,21 @@ public final class StatusCodes {
         this.codes = codes;
     }
 
-    static StatusCodes of(Map<String, Object> codes, String pointer) throws InvalidSpec {
+    static StatusCodes of(Map<String, Object> codes, String pointer) throws InvalidSpecException {
         var statuses = new HashMap<String, Integer>();
         for (Map.Entry<String, Object> code : codes.entrySet()) {
-            OptionalInt status = status(code.getValue());
+            OptionalInt status = parseStatus(code.getValue());
             if (status.isEmpty()) {
-                throw new InvalidSpec(pointer + "/" + code.getKey(), code.getValue(), EXPECTED);
+                throw new InvalidSpecException(
+                        pointer + "/" + code.getKey(), code.getValue(), EXPECTED);
             }
             statuses.put(code.getKey(), status.getAsInt());
         }
         return new StatusCodes(statuses);
     }
 
-    /** That of an answer: a number, or text that is one. */
-    public static OptionalInt status(@Nullable Object value) {
+    /** Parses a number or numeric string. Returns empty unless it is a status from 200 to 599. */
+    public static OptionalInt parseStatus(@Nullable Object value) {
         try {
             int status = Integer.parseInt(String.valueOf(value));
             return status >= 200 && status <= 599 ? OptionalInt.of(status) : OptionalInt.empty();
@@ -73,8 +74,8 @@ public final class StatusCodes {
         }
     }
 
-    /** 500 for what nobody has named. */
-    public int of(String error) {
+    /** Returns the status for an error URI, or 500 if it is not mapped. */
+    public int forError(String error) {
         return codes.getOrDefault(error, 500);
     }
 }

@@ -1,7 +1,7 @@
 /**
- * API specifications: the documents, checked and compiled to what serves requests.
+ * Validation and compilation of API specifications.
  *
- * <p>Private to its bundle.
+ * <p>Not exported.
  */
 @NullMarked
 package io.patchbay.gateway.spec;

@@ -17,55 +17,58 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/** What bodies of requests must look like, as JSON Schema 2020-12 says it. Any thread. */
+/** Validates request bodies against a JSON Schema (draft 2020-12). Thread-safe. */
 public final class BodySchema {
-    private static final int TOLD_MAX = 20;
+    private static final int MAX_REPORTED_VIOLATIONS = 20;
 
     /** The estimated heap size of the node, annotations and errors for one validated value. */
     private static final int NODE_BYTES = 512;
 
-    /** Members that are no schemas, whatever they look like. */
-    private static final Set<String> VALUES =
+    /** Keywords whose values are literal data rather than subschemas. */
+    private static final Set<String> LITERAL_KEYWORDS =
             Set.of("const", "enum", "default", "example", "examples");
 
     private final Validator validator;
     private final URI schema;
 
-    /** What is wrong at a place in a body. */
-    public record Fault(String pointer, String detail) {}
+    /** A validation error with its JSON Pointer in the body. */
+    public record Violation(String pointer, String detail) {}
 
     /**
-     * @throws IllegalArgumentException if it is no schema
+     * @throws IllegalArgumentException if the document is not a valid schema
      */
     public BodySchema(Object document) {
-        validator = new ValidatorFactory().withJsonNodeFactory(new Nodes()).createValidator();
+        validator = new ValidatorFactory().withJsonNodeFactory(new NodeFactory()).createValidator();
         try {
             schema = validator.registerSchema(document);
-            check(document, schema);
+            checkSchema(document, schema);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException("a JSON Schema: " + e.getMessage(), e);
         }
     }
 
-    /** Finds what the validator would take for a fault of each body. */
-    private void check(@Nullable Object part, URI base) {
-        if (part instanceof List<?> items) {
-            items.forEach(item -> check(item, base));
-        } else if (part instanceof Map<?, ?> members) {
-            URI here = members.get("$id") instanceof String id ? base.resolve(id) : base;
-            if (members.get("$ref") instanceof String reference) {
-                checkReference(reference, here);
+    /**
+     * Detects invalid references and patterns, which the validator would otherwise report as errors
+     * in every request body.
+     */
+    private void checkSchema(@Nullable Object node, URI base) {
+        if (node instanceof List<?> items) {
+            items.forEach(item -> checkSchema(item, base));
+        } else if (node instanceof Map<?, ?> fields) {
+            URI resolvedBase = fields.get("$id") instanceof String id ? base.resolve(id) : base;
+            if (fields.get("$ref") instanceof String reference) {
+                checkReference(reference, resolvedBase);
             }
-            if (members.get("pattern") instanceof String pattern) {
+            if (fields.get("pattern") instanceof String pattern) {
                 checkPattern(pattern);
             }
-            if (members.get("patternProperties") instanceof Map<?, ?> patterns) {
+            if (fields.get("patternProperties") instanceof Map<?, ?> patterns) {
                 patterns.keySet().forEach(pattern -> checkPattern(String.valueOf(pattern)));
             }
-            members.forEach(
-                    (name, member) -> {
-                        if (!VALUES.contains(name)) {
-                            check(member, here);
+            fields.forEach(
+                    (name, value) -> {
+                        if (!LITERAL_KEYWORDS.contains(name)) {
+                            checkSchema(value, resolvedBase);
                         }
                     });
         }
@@ -73,11 +76,11 @@ public final class BodySchema {
 
     private void checkReference(String reference, URI base) {
         try {
-            validator.validate(base.resolve(reference), Value.of("", ""));
+            validator.validate(base.resolve(reference), JsonNodeAdapter.of("", ""));
         } catch (SchemaNotFoundException e) {
-            throw new IllegalArgumentException("$ref '" + reference + "' leads nowhere", e);
+            throw new IllegalArgumentException("$ref '" + reference + "' cannot be resolved", e);
         } catch (StackOverflowError e) {
-            throw new IllegalArgumentException("$ref '" + reference + "' leads to itself", e);
+            throw new IllegalArgumentException("$ref '" + reference + "' is circular", e);
         }
     }
 
@@ -86,7 +89,7 @@ public final class BodySchema {
             Pattern.compile(pattern);
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(
-                    "pattern '" + pattern + "' has an error: " + e.getDescription(), e);
+                    "pattern '" + pattern + "' is invalid: " + e.getDescription(), e);
         }
     }
 
@@ -107,8 +110,8 @@ public final class BodySchema {
         if (value instanceof List<?> items) {
             long length = pointerLength + 1 + Integer.toString(items.size()).length();
             items.forEach(item -> chargeValidation(item, length, budget));
-        } else if (value instanceof Map<?, ?> members) {
-            members.forEach(
+        } else if (value instanceof Map<?, ?> fields) {
+            fields.forEach(
                     (name, member) ->
                             chargeValidation(
                                     member,
@@ -117,28 +120,28 @@ public final class BodySchema {
         }
     }
 
-    /** Nothing if the body is in order. */
-    public List<Fault> faults(@Nullable Object body) {
-        Validator.Result result = validator.validate(schema, Value.of(body, ""));
+    /** Returns the violations, or an empty list if the body is valid. */
+    public List<Violation> validate(@Nullable Object body) {
+        Validator.Result result = validator.validate(schema, JsonNodeAdapter.of(body, ""));
         return result.isValid()
                 ? List.of()
                 : result.getErrors().stream()
-                        .limit(TOLD_MAX)
-                        .map(error -> new Fault(error.getInstanceLocation(), error.getError()))
+                        .limit(MAX_REPORTED_VIOLATIONS)
+                        .map(error -> new Violation(error.getInstanceLocation(), error.getError()))
                         .toList();
     }
 
-    /** Reads documents that are values already. */
-    private static final class Nodes implements JsonNodeFactory {
+    /** Adapts already parsed values for the validator. */
+    private static final class NodeFactory implements JsonNodeFactory {
         @Override
         public JsonNode wrap(Object node) {
-            return node instanceof JsonNode wrapped ? wrapped : Value.of(node, "");
+            return node instanceof JsonNode wrapped ? wrapped : JsonNodeAdapter.of(node, "");
         }
 
-        /** For schemas of the library itself. */
+        /** Parses the validator library's own schemas. */
         @Override
         public JsonNode create(String json) {
-            return Value.parse(json);
+            return JsonNodeAdapter.parse(json);
         }
     }
 }

@@ -1,7 +1,7 @@
 /**
- * How much of a path may be used, and what need not be asked for again.
+ * Rate and concurrency limits, circuit breakers, response caching and request body validation.
  *
- * <p>Private to its bundle.
+ * <p>Not exported.
  */
 @NullMarked
 package io.patchbay.gateway.traffic;

@@ -3,13 +3,13 @@ package io.patchbay.gateway.openapi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.gateway.action.StaticAnswer;
-import io.patchbay.gateway.action.WampCall;
+import io.patchbay.gateway.action.StaticAction;
+import io.patchbay.gateway.action.WampCallAction;
 import io.patchbay.gateway.spec.Api;
 import io.patchbay.gateway.spec.ApiCompiler;
-import io.patchbay.gateway.spec.InvalidSpec;
+import io.patchbay.gateway.spec.InvalidSpecException;
 import io.patchbay.gateway.spec.Operation;
-import io.patchbay.gateway.spec.Security;
+import io.patchbay.gateway.spec.SecurityScheme;
 import io.patchbay.gateway.traffic.BodySchema;
 import io.patchbay.json.Json;
 
@@ -34,26 +34,27 @@ class OpenApiTest {
 
     private final ApiCompiler compiler =
             new ApiCompiler(
-                    Map.of("wamp_call", new WampCall(), "static", new StaticAnswer()), () -> 1);
+                    Map.of("wamp_call", new WampCallAction(), "static", new StaticAction()),
+                    () -> 1);
 
     @Test
-    void aDocumentWithProceduresBecomesASpecification() throws Exception {
+    void importsDocumentWithProcedureExtensions() throws Exception {
         var document = (Map<?, ?>) Json.read(DOCUMENT.getBytes(StandardCharsets.UTF_8));
 
-        Api api = compiler.compile(new OpenApiImport(document).specification());
+        Api api = compiler.compile(new OpenApiImporter(document).specification());
         Operation put = api.versions().getFirst().resources().getFirst().operations().get("PUT");
 
         assertThat(api.id()).isEqualTo("com.example.tools");
-        assertThat(put.traffic().schema()).isPresent();
+        assertThat(put.trafficPolicy().schema()).isPresent();
         Map<String, ?> request =
                 Map.of("bindings", Map.of("shelf", "A", "name", "saw"), "body", "sharp");
-        assertThat(put.action().orElseThrow().members().value(Map.of("request", request)))
+        assertThat(put.action().orElseThrow().params().evaluate(Map.of("request", request)))
                 .asString()
                 .contains("procedure=com.example.put", "args=[A, saw, sharp]");
     }
 
-    /** The document with the same demand made of all operations, or of the only one. */
-    private Api secured(String security, boolean isOfAll) throws Exception {
+    /** Compiles the document with a security requirement at the document or operation level. */
+    private Api compileWithSecurity(String security, boolean isGlobal) throws Exception {
         String schemes =
                 """
                 "components": {"securitySchemes": {
@@ -63,16 +64,16 @@ class OpenApiTest {
                   "cookies": {"type": "apiKey", "in": "cookie", "name": "key"},
                   "provider": {"type": "openIdConnect", "openIdConnectUrl": "https://example.com"}}},
                 """;
-        String demand = "\"security\": " + security + ", ";
-        String place = isOfAll ? "\"paths\"" : "\"summary\"";
-        return compiled(
+        String requirement = "\"security\": " + security + ", ";
+        String anchor = isGlobal ? "\"paths\"" : "\"summary\"";
+        return compile(
                 DOCUMENT.replace("\"servers\"", schemes + "\"servers\"")
-                        .replace(place, demand + place));
+                        .replace(anchor, requirement + anchor));
     }
 
-    private Api compiled(String text) throws Exception {
+    private Api compile(String text) throws Exception {
         var document = (Map<?, ?>) Json.read(text.getBytes(StandardCharsets.UTF_8));
-        return compiler.compile(new OpenApiImport(document).specification());
+        return compiler.compile(new OpenApiImporter(document).specification());
     }
 
     private static Operation put(Api api) {
@@ -89,10 +90,11 @@ class OpenApiTest {
                 "[]|none|authorization",
                 "[{}]|none|authorization"
             })
-    void whatADocumentDemandsOfClientsTheGatewayDemands(String demand, String type, String header)
+    void importsSupportedSecurityRequirements(String requirement, String type, String header)
             throws Exception {
-        for (boolean isOfAll : List.of(true, false)) {
-            Security security = put(secured(demand, isOfAll)).terms().security();
+        for (boolean isGlobal : List.of(true, false)) {
+            SecurityScheme security =
+                    put(compileWithSecurity(requirement, isGlobal)).requestPolicy().security();
 
             assertThat(security.type()).isEqualTo(type);
             assertThat(security.header()).isEqualTo(header);
@@ -111,14 +113,14 @@ class OpenApiTest {
                 "[{\"tokens\": []}, {}]|/put/security is [{",
                 "\"tokens\"|/put/security is 'tokens'"
             })
-    void aDocumentThatDemandsMoreThanTheGatewayCanIsRefused(String demand, String told) {
-        assertThatThrownBy(() -> secured(demand, false))
-                .isInstanceOf(InvalidSpec.class)
-                .hasMessageContaining(told);
+    void rejectsUnsupportedSecurityRequirements(String requirement, String expectedMessage) {
+        assertThatThrownBy(() -> compileWithSecurity(requirement, false))
+                .isInstanceOf(InvalidSpecException.class)
+                .hasMessageContaining(expectedMessage);
     }
 
     @Test
-    void aSchemaComesWithThoseThatItRefersTo() throws Exception {
+    void importsReferencedSchemas() throws Exception {
         String schemas =
                 """
                 "components": {"schemas": {"Unused": {},
@@ -128,36 +130,38 @@ class OpenApiTest {
                   "Size": {"type": "integer"}}},
                 """;
         Api api =
-                compiled(
+                compile(
                         DOCUMENT.replace("\"servers\"", schemas + "\"servers\"")
                                 .replace(
                                         "{\"type\": \"object\"}",
                                         "{\"$ref\": \"#/components/schemas/Tool\"}"));
 
-        BodySchema schema = put(api).traffic().schema().orElseThrow();
-        assertThat(schema.faults(Map.of("size", 1L, "parts", List.of(Map.of())))).isEmpty();
-        assertThat(schema.faults(Map.of("parts", List.of(Map.of("size", "large")))))
-                .extracting(BodySchema.Fault::pointer)
+        BodySchema schema = put(api).trafficPolicy().schema().orElseThrow();
+        assertThat(schema.validate(Map.of("size", 1L, "parts", List.of(Map.of())))).isEmpty();
+        assertThat(schema.validate(Map.of("parts", List.of(Map.of("size", "large")))))
+                .extracting(BodySchema.Violation::pointer)
                 .contains("/parts/0/size");
 
-        Map<String, Object> told =
-                new OpenApiExport(api, api.versions().getFirst(), false).document();
-        assertThat(Json.write(told))
+        Map<String, Object> exported =
+                new OpenApiExporter(api, api.versions().getFirst(), false).document();
+        assertThat(Json.write(exported))
                 .asString(StandardCharsets.UTF_8)
                 .contains("\"$ref\":\"#/components/schemas/put_shelf_name_/$defs/Size\"")
                 .doesNotContain("Unused", "\"#/$defs");
     }
 
     @Test
-    void whatIsExportedCanBeImportedAgain() throws Exception {
+    void roundTripsExportedDocument() throws Exception {
         var document = (Map<?, ?>) Json.read(DOCUMENT.getBytes(StandardCharsets.UTF_8));
-        Api api = compiler.compile(new OpenApiImport(document).specification());
+        Api api = compiler.compile(new OpenApiImporter(document).specification());
 
         Map<String, Object> exported =
-                new OpenApiExport(api, api.versions().getFirst(), true).document();
-        Api again = compiler.compile(new OpenApiImport(exported).specification());
+                new OpenApiExporter(api, api.versions().getFirst(), true).document();
+        Api reimported = compiler.compile(new OpenApiImporter(exported).specification());
 
-        assertThat(new OpenApiExport(again, again.versions().getFirst(), true).document())
+        assertThat(
+                        new OpenApiExporter(reimported, reimported.versions().getFirst(), true)
+                                .document())
                 .isEqualTo(exported);
         assertThat(Json.write(exported))
                 .asString(StandardCharsets.UTF_8)
@@ -165,13 +169,15 @@ class OpenApiTest {
     }
 
     @Test
-    void clientsAreNotToldWhatBecomesOfRequests() throws Exception {
+    void omitsExtensionsFromPublicDocument() throws Exception {
         var document = (Map<?, ?>) Json.read(DOCUMENT.getBytes(StandardCharsets.UTF_8));
-        Api api = compiler.compile(new OpenApiImport(document).specification());
+        Api api = compiler.compile(new OpenApiImporter(document).specification());
 
-        byte[] told =
-                Json.write(new OpenApiExport(api, api.versions().getFirst(), false).document());
+        byte[] exported =
+                Json.write(new OpenApiExporter(api, api.versions().getFirst(), false).document());
 
-        assertThat(told).asString(StandardCharsets.UTF_8).doesNotContain("com.example", "x-wamp");
+        assertThat(exported)
+                .asString(StandardCharsets.UTF_8)
+                .doesNotContain("com.example", "x-wamp");
     }
 }

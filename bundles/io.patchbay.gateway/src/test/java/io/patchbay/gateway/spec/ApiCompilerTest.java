@@ -3,9 +3,9 @@ package io.patchbay.gateway.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.gateway.action.Forward;
-import io.patchbay.gateway.action.StaticAnswer;
-import io.patchbay.gateway.action.WampCall;
+import io.patchbay.gateway.action.ForwardAction;
+import io.patchbay.gateway.action.StaticAction;
+import io.patchbay.gateway.action.WampCallAction;
 import io.patchbay.json.Json;
 
 import org.junit.jupiter.api.Test;
@@ -34,10 +34,11 @@ class ApiCompilerTest {
     private final ApiCompiler compiler =
             new ApiCompiler(
                     Map.of(
-                            "wamp_call", new WampCall(),
-                            "static", new StaticAnswer(),
+                            "wamp_call", new WampCallAction(),
+                            "static", new StaticAction(),
                             "forward",
-                                    new Forward(List.of(), request -> new CompletableFuture<>())),
+                                    new ForwardAction(
+                                            List.of(), request -> new CompletableFuture<>())),
                     () -> 1);
 
     private Api compile(String spec) throws Exception {
@@ -45,51 +46,53 @@ class ApiCompilerTest {
     }
 
     @Test
-    void aPathHasWhatItsLevelsSay() throws Exception {
+    void inheritsSettingsFromEnclosingScopes() throws Exception {
         Resource resource = compile(SPEC).versions().getFirst().resources().getFirst();
         Operation get = resource.operations().get("GET");
 
-        assertThat(get.terms().security().type()).isEqualTo("basic");
-        assertThat(get.terms().schemes()).containsExactly("https");
-        assertThat(get.terms().statusCodes().of("com.example.error")).isEqualTo(409);
-        assertThat(get.terms().statusCodes().of("wamp.error.timeout")).isEqualTo(504);
+        assertThat(get.requestPolicy().security().type()).isEqualTo("basic");
+        assertThat(get.requestPolicy().schemes()).containsExactly("https");
+        assertThat(get.requestPolicy().statusCodes().forError("com.example.error")).isEqualTo(409);
+        assertThat(get.requestPolicy().statusCodes().forError("wamp.error.timeout")).isEqualTo(504);
         assertThat(get.timeout()).hasSeconds(7);
         assertThat(get.bodyMaxBytes()).isEqualTo(25_000_000);
         assertThat(
                         get.action()
                                 .orElseThrow()
-                                .members()
-                                .value(Map.of("request", Map.of("bindings", Map.of("id", "7")))))
+                                .params()
+                                .evaluate(Map.of("request", Map.of("bindings", Map.of("id", "7")))))
                 .asString()
                 .contains("args=[7]", "timeout=7000");
     }
 
-    /** The method GET of the only path, which says more than it does above. */
-    private Operation get(String more) throws Exception {
-        String spec = SPEC.replace("\"get\": {", "\"get\": {" + more + ",");
+    /**
+     * Compiles the specification with extra fields in its GET operation and returns that operation.
+     */
+    private Operation compileGet(String extraFields) throws Exception {
+        String spec = SPEC.replace("\"get\": {", "\"get\": {" + extraFields + ",");
         Resource resource = compile(spec).versions().getFirst().resources().getFirst();
         return resource.operations().get("GET");
     }
 
     @Test
-    void aMethodHasWhatItSaysItselfBeforeWhatItsPathSays() throws Exception {
+    void methodSettingsOverridePathSettings() throws Exception {
         Operation get =
-                get(
+                compileGet(
                         """
                         "schemes": ["http"], "accepts": ["text/plain"], "provides": ["text/html"],
                         "security": {"type": "tls"}, "headers": {"x-own": 1},
                         "status_codes": {"com.example.error": 410}
                         """);
 
-        assertThat(get.terms().schemes()).containsExactly("http");
-        assertThat(get.terms().accepts()).containsExactly("text/plain");
-        assertThat(get.terms().provides()).containsExactly("text/html");
-        assertThat(get.terms().security().type()).isEqualTo("tls");
-        assertThat(get.terms().headers()).containsEntry("x-own", 1L);
-        assertThat(get.terms().statusCodes().of("com.example.error")).isEqualTo(410);
+        assertThat(get.requestPolicy().schemes()).containsExactly("http");
+        assertThat(get.requestPolicy().accepts()).containsExactly("text/plain");
+        assertThat(get.requestPolicy().provides()).containsExactly("text/html");
+        assertThat(get.requestPolicy().security().type()).isEqualTo("tls");
+        assertThat(get.requestPolicy().headers()).containsEntry("x-own", 1L);
+        assertThat(get.requestPolicy().statusCodes().forError("com.example.error")).isEqualTo(410);
         assertThat(
-                        get("\"defaults\": {\"security\": {\"type\": \"tls\"}}")
-                                .terms()
+                        compileGet("\"defaults\": {\"security\": {\"type\": \"tls\"}}")
+                                .requestPolicy()
                                 .security()
                                 .type())
                 .isEqualTo("tls");
@@ -101,12 +104,12 @@ class ApiCompilerTest {
         "\"{{defaults.timeout}}\", 7000",
         "\"{{defaults.connect_timeout}}\", 8000"
     })
-    void anActionHasTheTimeoutOfItsMethod(String timeout, long expected) throws Exception {
-        Operation get = get("\"timeout\": " + timeout);
+    void actionInheritsMethodTimeout(String timeout, long expected) throws Exception {
+        Operation get = compileGet("\"timeout\": " + timeout);
         Map<String, ?> request = Map.of("request", Map.of("bindings", Map.of("id", "7")));
 
         assertThat(get.timeout()).hasMillis(expected);
-        assertThat(get.action().orElseThrow().members().value(request))
+        assertThat(get.action().orElseThrow().params().evaluate(request))
                 .asString()
                 .contains("timeout=" + expected);
     }
@@ -118,10 +121,10 @@ class ApiCompilerTest {
                 "\"cors\": {\"origins\": [\"*\"]}|get/cors is {origins=[*]}",
                 "\"defaults\": {\"cors\": {\"origins\": [\"*\"]}}|get/defaults/cors is {origins=[*]}"
             })
-    void pagesOfOtherSitesAreAllowedForAWholePathOnly(String cors, String told) {
-        assertThatThrownBy(() -> get(cors))
-                .isInstanceOf(InvalidSpec.class)
-                .hasMessageContaining(told);
+    void rejectsMethodLevelCors(String cors, String expectedMessage) {
+        assertThatThrownBy(() -> compileGet(cors))
+                .isInstanceOf(InvalidSpecException.class)
+                .hasMessageContaining(expectedMessage);
     }
 
     @ParameterizedTest
@@ -129,59 +132,63 @@ class ApiCompilerTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "\"id\": \"api\"|\"id\": 7|/id is 7, expected text",
-                "\"realm_uri\"|\"realm\"|/realm_uri is missing, expected text",
+                "\"id\": \"api\"|\"id\": 7|/id is 7, expected a non-blank string",
+                "\"realm_uri\"|\"realm\"|/realm_uri is missing, expected a non-blank string",
                 "\"com.example\", \"v|\"com example\", \"v|/realm_uri is 'com example'",
                 "\"/api/[v1]\"|\"api\"|/versions/1/base_path is 'api', expected a path that begins"
                         + " with /",
-                "\"/items/:id\"|\"/\"|/versions/1/paths/~1 is '/', expected another path",
+                "\"/items/:id\"|\"/\"|/versions/1/paths/~1 is '/', expected a path"
+                        + " that is not reserved",
                 "\"get\": {|\"\": {|expected one of [get, post",
                 "\"get\": {|\"gett\": {|:id/gett is {action={type=wamp_call",
                 "\"action\"|\"acton\"|get/acton is {type=wamp_call",
                 "\"on_result\"|\"on_reslt\"|response/on_reslt is {",
-                "\"arguments\"|\"agrs\"|expected it to be named args",
-                "\"security\"|\"securty\"|/defaults/securty is '{{variables.who}}', expected it to be"
-                        + " named security",
+                "\"arguments\"|\"agrs\"|expected the field name args",
+                "\"security\"|\"securty\"|/defaults/securty is '{{variables.who}}',"
+                        + " expected the field name security",
                 "wamp_call|wamp_cal|action/type is 'wamp_cal', expected one of [forward, static,"
                         + " wamp_call]",
                 "com.example.get|com example|action/procedure is 'com example', expected a URI",
-                "[\"https\"]|7|/versions/1/paths/~1items~1:id/schemes is 7, expected a list of http"
-                        + " and https",
-                "[\"https\"]|[\"wss\"]|schemes is [wss], expected a list of http and https",
+                "[\"https\"]|7|/versions/1/paths/~1items~1:id/schemes is 7, expected a"
+                        + " list of URL schemes (http or https)",
+                "[\"https\"]|[\"wss\"]|schemes is [wss], expected a list of URL"
+                        + " schemes (http or https)",
                 "\"schemes\": [\"https\"]|\"accepts\": \"json\"|accepts is 'json', expected a list"
                         + " of media types",
                 "{\"body\"|{\"status_code\": 99, \"body\"|on_result/status_code is 99, expected a"
                         + " status from 200 to 599",
-                "{\"body\"|{\"headers\": {\"a b\": \"c\"}, \"body\"|on_result/headers is 'a b',"
-                        + " expected the name of a header",
+                "{\"body\"|{\"headers\": {\"a b\": \"c\"}, \"body\"|on_result/headers"
+                        + " is 'a b', expected a valid header name",
                 "409|9|/status_codes/com.example.error is 9, expected a status from 200 to 599",
                 "\"basic\"|\"bsic\"|security/type is 'bsic', expected one of [api_key, basic,",
-                "7000|\"soon\"|get/timeout is 'soon', expected a whole number from 1",
-                "variables.who|request.who|security is '{{request.who}}', expected a value that"
-                        + " depends on no",
+                "7000|\"soon\"|get/timeout is 'soon', expected an integer of at least 1",
+                "variables.who|request.who|security is '{{request.who}}', expected a"
+                        + " value that does not depend on the request",
                 "args ~> head|args ~> haed|on_result/body: '{{action.result.args ~> haed}}': at"
                         + " character 25"
             })
-    void whatIsWrongIsToldWithPlaceValueAndExpectation(String there, String instead, String told) {
-        String spec = SPEC.replace(there.replace('~', '|'), instead.replace('~', '|'));
+    void reportsPointerValueAndExpectationForInvalidSpec(
+            String original, String replacement, String expectedMessage) {
+        String spec = SPEC.replace(original.replace('~', '|'), replacement.replace('~', '|'));
         assertThat(spec).isNotEqualTo(SPEC);
 
         assertThatThrownBy(() -> compile(spec))
-                .isInstanceOf(InvalidSpec.class)
-                .hasMessageContaining(told.replace("~>", "|>"));
+                .isInstanceOf(InvalidSpecException.class)
+                .hasMessageContaining(expectedMessage.replace("~>", "|>"));
     }
 
     @Test
-    void whatNobodyKnowsIsPassedOverAndTold() throws Exception {
+    void toleratesAndReportsUnknownFields() throws Exception {
         String spec =
                 SPEC.replace("\"get\": {", "\"x/y\": 1, \"get\": {")
                         .replace("\"base_path\"", "\"pool_size\": 200, \"base_path\"");
 
-        assertThat(compile(spec).unknown()).containsExactly("/versions/1/paths/~1items~1:id/x~1y");
+        assertThat(compile(spec).unknownFields())
+                .containsExactly("/versions/1/paths/~1items~1:id/x~1y");
     }
 
     @Test
-    void aHostThatRequestsCouldChooseIsRefused() {
+    void rejectsRequestDependentHostWithoutAllowlist() {
         String spec =
                 SPEC.replace("wamp_call", "forward")
                         .replace(
@@ -189,7 +196,7 @@ class ApiCompilerTest {
                                 "\"host\": \"{{request.host}}\"");
 
         assertThatThrownBy(() -> compile(spec))
-                .isInstanceOf(InvalidSpec.class)
+                .isInstanceOf(InvalidSpecException.class)
                 .hasMessageContaining("action/host is '{{request.host}}'")
                 .hasMessageContaining("forward.hosts");
     }
@@ -203,12 +210,12 @@ class ApiCompilerTest {
         "{{request}}, false",
         "{{variables.size}}, false"
     })
-    void aBodyIsForwardedWhileItComesUnlessSomethingReadsIt(String read, boolean expected)
+    void streamsBodyUnlessTemplateReferencesIt(String expression, boolean expected)
             throws Exception {
         String spec =
                 SPEC.replace("wamp_call", "forward")
                         .replace("\"procedure\": \"com.example.get\"", "\"host\": \"http://up\"")
-                        .replace("{{request.bindings.id}}", read)
+                        .replace("{{request.bindings.id}}", expression)
                         .replace("{\"who\"", "{\"size\": \"{{request.body_length}}\", \"who\"");
 
         Resource resource = compile(spec).versions().getFirst().resources().getFirst();

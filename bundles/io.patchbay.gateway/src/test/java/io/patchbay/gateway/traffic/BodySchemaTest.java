@@ -25,21 +25,21 @@ class BodySchemaTest {
                                             "tags", Map.of("type", "array", "uniqueItems", true))));
 
     @Test
-    void aBodyThatIsAsTheSchemaSaysHasNoFaults() {
-        assertThat(schema.faults(Map.of("name", "saw", "size", 9.0, "kind", 1))).isEmpty();
-        assertThat(schema.faults(Map.of("name", "saw", "tags", List.of("a", "b")))).isEmpty();
+    void acceptsValidBody() {
+        assertThat(schema.validate(Map.of("name", "saw", "size", 9.0, "kind", 1))).isEmpty();
+        assertThat(schema.validate(Map.of("name", "saw", "tags", List.of("a", "b")))).isEmpty();
     }
 
     @Test
-    void eachFaultIsToldWithItsPlace() {
-        assertThat(schema.faults(Map.of("size", 10L, "tags", List.of(1L, 1.0))))
-                .extracting(BodySchema.Fault::pointer)
+    void reportsPointerOfEachViolation() {
+        assertThat(schema.validate(Map.of("size", 10L, "tags", List.of(1L, 1.0))))
+                .extracting(BodySchema.Violation::pointer)
                 .contains("", "/size", "/tags");
-        assertThat(schema.faults(List.of())).isNotEmpty();
+        assertThat(schema.validate(List.of())).isNotEmpty();
     }
 
     @Test
-    void aReferenceWithinTheSchemaIsFollowed() {
+    void resolvesInternalReferences() {
         var tree =
                 new BodySchema(
                         Map.of(
@@ -48,8 +48,8 @@ class BodySchemaTest {
                                 "$defs",
                                 Map.of("Tree", tree("#/$defs/Tree"))));
 
-        assertThat(tree.faults(Map.of("children", List.of(Map.of())))).isEmpty();
-        assertThat(tree.faults(Map.of("children", List.of(1L)))).isNotEmpty();
+        assertThat(tree.validate(Map.of("children", List.of(Map.of())))).isEmpty();
+        assertThat(tree.validate(Map.of("children", List.of(1L)))).isNotEmpty();
     }
 
     private static Map<String, Object> tree(String reference) {
@@ -59,19 +59,19 @@ class BodySchemaTest {
 
     @ParameterizedTest
     @CsvSource({
-        "$ref, #/$defs/Tree, leads nowhere",
-        "$ref, other.json, leads nowhere",
-        "$ref, #, leads to itself",
-        "pattern, [a, has an error: Unclosed character class"
+        "$ref, #/$defs/Tree, cannot be resolved",
+        "$ref, other.json, cannot be resolved",
+        "$ref, #, is circular",
+        "pattern, [a, is invalid: Unclosed character class"
     })
-    void whatNoBodyCouldFitIsRefused(String name, String value, String told) {
+    void rejectsInvalidReferenceOrPattern(String name, String value, String expectedMessage) {
         assertThatThrownBy(() -> new BodySchema(Map.of(name, value)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(told);
+                .hasMessageContaining(expectedMessage);
     }
 
     @Test
-    void whatIsNoSchemaIsRefused() {
+    void rejectsInvalidSchema() {
         assertThatThrownBy(() -> new BodySchema(Map.of("type", "objekt")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("a JSON Schema");

@@ -1,24 +1,24 @@
 package io.patchbay.http.wamp;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
-import io.patchbay.http.Origins;
+import io.patchbay.http.AllowedOrigins;
 
 import java.time.Duration;
 
 /**
- * A valid configuration of what all transports have in common.
+ * The validated settings common to the HTTP transports.
  *
- * @param listener the HTTP listener that serves it
- * @param path what the paths of all requests begin with
- * @param connectionsMax how many there may be at the same time; 0 for any number
- * @param messageLimitBytes the largest request with messages
- * @param reconnectTimeout how long a client may take to ask for messages again
+ * @param listener the name of the HTTP listener
+ * @param path the path prefix of all requests
+ * @param connectionsMax the maximum number of concurrent connections; 0 for no limit
+ * @param messageLimitBytes the maximum body size of a send request
+ * @param reconnectTimeout how long a connection stays open without a receive request
  */
 record EndpointSettings(
         String listener,
         String path,
-        Origins origins,
+        AllowedOrigins origins,
         int connectionsMax,
         int messageLimitBytes,
         Duration reconnectTimeout) {
@@ -27,24 +27,26 @@ record EndpointSettings(
     private static final int LIMIT_BYTES_MAX = 1 << 30;
 
     /**
-     * @throws InvalidSetting naming the key that cannot be used
+     * Parses and validates the settings.
+     *
+     * @throws InvalidSettingException if a value is invalid
      */
     static EndpointSettings of(Settings settings) {
-        String listener = settings.text("listener");
+        String listener = settings.getString("listener");
         if (listener.isEmpty()) {
             throw settings.invalid("listener", "the name of a listener");
         }
-        String path = settings.text("path");
+        String path = settings.getString("path");
         if (!path.matches("(/[^/?#*]+)+")) {
             throw settings.invalid("path", "a path like /wamp/longpoll");
         }
         return new EndpointSettings(
                 listener,
                 path,
-                Origins.of(settings, "origins"),
-                settings.integer("connections.max", 0, Integer.MAX_VALUE),
-                settings.integer("message.limit.bytes", LIMIT_BYTES_MIN, LIMIT_BYTES_MAX),
-                Duration.ofMillis(settings.integer("reconnect.timeout.ms", 1, DAY_MS)));
+                AllowedOrigins.of(settings, "origins"),
+                settings.getInt("connections.max", 0, Integer.MAX_VALUE),
+                settings.getInt("message.limit.bytes", LIMIT_BYTES_MIN, LIMIT_BYTES_MAX),
+                Duration.ofMillis(settings.getInt("reconnect.timeout.ms", 1, DAY_MS)));
     }
 
     boolean isFull(int connections) {

@@ -1,10 +1,10 @@
 package io.patchbay.http.wamp;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.api.transport.RouterDoor;
+import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.transport.netty.EventLoops;
 
 import org.jspecify.annotations.Nullable;
@@ -19,36 +19,39 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A transport that consists of HTTP requests below one path: {@code open}, and {@code send}, {@code
- * receive} and {@code close} below the id that it gave (specification, HTTP Longpoll Transport).
- * What a component of such a transport is made of. Any thread.
+ * The shared implementation of WAMP transports based on HTTP requests (WAMP specification, "HTTP
+ * Longpoll Transport"). Under one path it serves {@code open}, which returns a connection ID, and
+ * {@code send}, {@code receive} and {@code close} under that ID. Transport components delegate to
+ * this class. Thread-safe.
  *
- * <p>Its settings have the keys {@code listener}, {@code path}, {@code origins}, {@code
- * connections.max}, {@code message.limit.bytes} and {@code reconnect.timeout.ms}, besides those of
- * the {@link Downstream}.
+ * <p>It reads the settings {@code listener}, {@code path}, {@code origins}, {@code
+ * connections.max}, {@code message.limit.bytes} and {@code reconnect.timeout.ms}, in addition to
+ * those of the {@link DeliveryMode}.
  */
 public final class HttpTransport {
     private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
 
-    private final Mounting mounting;
+    private final RouteRegistrar registrar;
     private final EventLoops loops;
-    private final RouterDoor door;
-    private final Function<Settings, Downstream> downstreams;
+    private final ConnectionAcceptor acceptor;
+    private final Function<Settings, DeliveryMode> deliveryModeFactory;
     private @Nullable EndpointSettings settings;
-    private @Nullable Endpoint endpoint;
+    private @Nullable HttpWampEndpoint endpoint;
     private @Nullable Runnable unmount;
-    private volatile @Nullable String problem;
+    private volatile @Nullable String configError;
 
     /** Adds routes to listeners. */
     @FunctionalInterface
-    public interface Mounting {
+    public interface RouteRegistrar {
         /**
-         * @return what removes the route again
+         * Mounts a route on the named listener.
+         *
+         * @return an action that unmounts the route
          */
         Runnable mount(HttpRoute route, String listener);
 
-        /** As services of a bundle. */
-        static Mounting by(BundleContext bundle) {
+        /** Returns a registrar that registers routes as OSGi services of the bundle. */
+        static RouteRegistrar of(BundleContext bundle) {
             return (route, listener) -> {
                 ServiceRegistration<?> registration =
                         bundle.registerService(
@@ -61,49 +64,54 @@ public final class HttpTransport {
     }
 
     /**
-     * Not mounted until {@link #configure}.
+     * Creates a transport, which is not mounted until {@link #configure} is called.
      *
-     * @param downstreams reads the settings that the transport has for itself, and throws {@link
-     *     InvalidSetting} for those that cannot be used
+     * @param deliveryModeFactory creates the delivery mode from the settings; throws {@link
+     *     InvalidSettingException} if they are invalid
      */
     public HttpTransport(
-            Mounting mounting,
+            RouteRegistrar registrar,
             EventLoops loops,
-            RouterDoor door,
-            Function<Settings, Downstream> downstreams) {
-        this.mounting = mounting;
+            ConnectionAcceptor acceptor,
+            Function<Settings, DeliveryMode> deliveryModeFactory) {
+        this.registrar = registrar;
         this.loops = loops;
-        this.door = door;
-        this.downstreams = downstreams;
+        this.acceptor = acceptor;
+        this.deliveryModeFactory = deliveryModeFactory;
     }
 
-    /** What is wrong is told once; then the former configuration stays in force. */
+    /**
+     * Applies a configuration. If it is invalid, logs the error once and keeps the previous one.
+     */
     public synchronized void configure(Settings next) {
         try {
-            apply(EndpointSettings.of(next), downstreams.apply(next));
-        } catch (InvalidSetting e) {
+            apply(EndpointSettings.of(next), deliveryModeFactory.apply(next));
+        } catch (InvalidSettingException e) {
             if (settings == null) {
-                problem = e.getMessage();
-                LOG.error("{}", e.getMessage());
+                configError = e.getMessage();
+                LOG.error("Cannot start HTTP transport: {}", e.getMessage());
             } else {
-                LOG.error("{}; the former configuration stays in force", e.getMessage());
+                LOG.error("{}; keeping the previous configuration", e.getMessage());
             }
         }
     }
 
-    private void apply(EndpointSettings next, Downstream downstream) {
+    private void apply(EndpointSettings next, DeliveryMode deliveryMode) {
         if (endpoint != null && settings != null && next.isSameMount(settings)) {
-            endpoint.configure(next, downstream);
+            endpoint.configure(next, deliveryMode);
         } else {
             close();
-            endpoint = new Endpoint(loops, door, next, downstream);
-            unmount = mounting.mount(endpoint, next.listener());
+            endpoint = new HttpWampEndpoint(loops, acceptor, next, deliveryMode);
+            unmount = registrar.mount(endpoint, next.listener());
         }
         settings = next;
-        problem = null;
+        configError = null;
     }
 
-    /** Ends all sessions with GOODBYE. Not to be called on a loop. */
+    /**
+     * Closes all sessions with GOODBYE and unmounts the route. Blocks. Must not be called on an
+     * event loop.
+     */
     public synchronized void close() {
         if (endpoint != null) {
             endpoint.close();
@@ -115,11 +123,12 @@ public final class HttpTransport {
         }
     }
 
-    /** What keeps it from serving; empty if nothing does. */
+    /** Returns the configuration error that prevents the transport from starting, if any. */
     public Optional<String> waitingFor() {
-        return Optional.ofNullable(problem);
+        return Optional.ofNullable(configError);
     }
 
+    /** Reports the transport's metrics, if it is mounted. */
     public synchronized void collect(Sink sink) {
         if (endpoint != null) {
             endpoint.collect(sink);

@@ -5,75 +5,79 @@ import java.util.Deque;
 import java.util.NoSuchElementException;
 
 /**
- * The messages for a client that asks for them, numbered from 1. Those that were taken are kept
- * until they are forgotten, as the client may not have got them. On the connection's loop.
+ * The outbound messages of a connection, with sequence numbers starting at 1. Messages that were
+ * taken stay in a replay buffer until it is trimmed, because the client may not have received them.
+ * Confined to the event loop.
  */
 public final class Outbox {
-    /** What a message takes besides its bytes, so that many small ones are not for free. */
+    /** The overhead charged per message, so that many small messages count toward the limits. */
     private static final int OVERHEAD_BYTES = 32;
 
-    private final Deque<byte[]> waiting = new ArrayDeque<>(2);
-    private final Deque<byte[]> taken = new ArrayDeque<>(2);
-    private long lastTaken;
-    private long waitingBytes;
-    private long takenBytes;
+    private final Deque<byte[]> pending = new ArrayDeque<>(2);
+    private final Deque<byte[]> replayBuffer = new ArrayDeque<>(2);
+    private long lastSequence;
+    private long pendingBytes;
+    private long replayBytes;
 
     void add(byte[] message) {
-        waiting.addLast(message);
-        waitingBytes += size(message);
+        pending.addLast(message);
+        pendingBytes += size(message);
     }
 
-    /** Whether no message waits to be taken. */
+    /** Returns whether no messages are pending. */
     public boolean isEmpty() {
-        return waiting.isEmpty();
+        return pending.isEmpty();
     }
 
-    long waitingBytes() {
-        return waitingBytes;
+    long pendingBytes() {
+        return pendingBytes;
     }
 
     /**
-     * Takes the next message, which must not be changed.
+     * Moves the next message to the replay buffer and returns it. The caller must not modify it.
      *
-     * @throws NoSuchElementException if none waits
+     * @throws NoSuchElementException if no message is pending
      */
     public byte[] take() {
-        byte[] message = waiting.removeFirst();
-        waitingBytes -= size(message);
-        taken.addLast(message);
-        takenBytes += size(message);
-        lastTaken++;
+        byte[] message = pending.removeFirst();
+        pendingBytes -= size(message);
+        replayBuffer.addLast(message);
+        replayBytes += size(message);
+        lastSequence++;
         return message;
     }
 
-    /** The number of the message that was taken last; 0 before the first. */
-    public long lastTaken() {
-        return lastTaken;
+    /** Returns the sequence number of the last message taken, or 0 if none. */
+    public long lastSequence() {
+        return lastSequence;
     }
 
     /**
-     * Has the messages behind one of that number taken again.
+     * Makes all messages after the given sequence number pending again.
      *
-     * @return false, and nothing changes, if one of them is forgotten or that one was never taken
+     * @return false, without any change, if one of them was evicted or the number has not been
+     *     reached
      */
-    public boolean rewind(long number) {
-        long again = lastTaken - number;
-        if (again < 0 || again > taken.size()) {
+    public boolean rewind(long sequence) {
+        long replayCount = lastSequence - sequence;
+        if (replayCount < 0 || replayCount > replayBuffer.size()) {
             return false;
         }
-        for (; lastTaken > number; lastTaken--) {
-            byte[] message = taken.removeLast();
-            takenBytes -= size(message);
-            waiting.addFirst(message);
-            waitingBytes += size(message);
+        for (; lastSequence > sequence; lastSequence--) {
+            byte[] message = replayBuffer.removeLast();
+            replayBytes -= size(message);
+            pending.addFirst(message);
+            pendingBytes += size(message);
         }
         return true;
     }
 
-    /** Forgets the oldest of those that were taken, until the others have no more than that. */
-    public void forget(int keptBytes) {
-        while (takenBytes > keptBytes) {
-            takenBytes -= size(taken.removeFirst());
+    /**
+     * Evicts the oldest messages until the replay buffer holds at most the given number of bytes.
+     */
+    public void trimReplayBuffer(int maxBytes) {
+        while (replayBytes > maxBytes) {
+            replayBytes -= size(replayBuffer.removeFirst());
         }
     }
 

@@ -1,8 +1,7 @@
 /**
- * WAMP connections whose messages come and go in HTTP requests: what long-poll and server-sent
- * events have in common.
+ * WAMP connections over HTTP requests, shared by the long-poll and server-sent events transports.
  *
- * <p>For the transports that are made of it; see {@link io.patchbay.http.wamp.HttpTransport}.
+ * <p>The entry point is {@link io.patchbay.http.wamp.HttpTransport}.
  */
 @Export
 @Version("1.0.0")

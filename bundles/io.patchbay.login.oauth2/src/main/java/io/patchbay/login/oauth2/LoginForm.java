@@ -1,14 +1,14 @@
 package io.patchbay.login.oauth2;
 
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.login.oauth2.Answers.Fields;
+import io.patchbay.login.oauth2.EndpointSupport.Fields;
 
 import java.util.List;
 
-/** The page on which a user says its name and password. */
+/** The HTML form in which a user enters a username and password. */
 final class LoginForm {
-    /** What the client has asked, and what is asked again with the answer. */
-    private static final List<String> KEPT =
+    /** The authorization request parameters that are resubmitted with the form. */
+    private static final List<String> HIDDEN_FIELDS =
             List.of(
                     "client_id",
                     "redirect_uri",
@@ -35,27 +35,27 @@ final class LoginForm {
 
     private LoginForm() {}
 
-    static HttpResponse empty(Fields asked) {
-        return page(200, form(asked, ""));
+    static HttpResponse empty(Fields fields) {
+        return page(200, form(fields, ""));
     }
 
-    /** The name or the password was wrong. */
-    static HttpResponse again(Fields asked) {
-        return page(401, form(asked, "<p role=\"alert\">That did not work. Try again.</p>"));
+    /** Returns the form after a failed login. */
+    static HttpResponse retry(Fields fields) {
+        return page(401, form(fields, "<p role=\"alert\">Login failed. Try again.</p>"));
     }
 
-    /** The client has asked for what nobody may have. */
-    static HttpResponse refusal(String why) {
-        return page(400, "<h1>This link does not work</h1><p>" + escaped(why) + "</p>");
+    /** Returns the error page for an invalid authorization request. */
+    static HttpResponse errorPage(String reason) {
+        return page(400, "<h1>Invalid authorization request</h1><p>" + escapeHtml(reason) + "</p>");
     }
 
-    private static String form(Fields asked, String notice) {
+    private static String form(Fields fields, String notice) {
         var form = new StringBuilder("<h1>Log in</h1>").append(notice).append("<form method=post>");
-        for (String name : KEPT) {
+        for (String name : HIDDEN_FIELDS) {
             form.append("<input type=hidden name=")
                     .append(name)
                     .append(" value=\"")
-                    .append(escaped(asked.text(name)))
+                    .append(escapeHtml(fields.get(name)))
                     .append("\">");
         }
         return form.append("<label>User <input name=username autocomplete=username required>")
@@ -67,13 +67,14 @@ final class LoginForm {
 
     private static HttpResponse page(int status, String content) {
         return HttpResponse.of(status, "text/html; charset=utf-8", PAGE.formatted(content))
-                .with("cache-control", "no-store")
-                .with("content-security-policy", "default-src 'none'; style-src 'unsafe-inline'")
-                .with("x-frame-options", "DENY")
-                .with("referrer-policy", "no-referrer");
+                .withHeader("cache-control", "no-store")
+                .withHeader(
+                        "content-security-policy", "default-src 'none'; style-src 'unsafe-inline'")
+                .withHeader("x-frame-options", "DENY")
+                .withHeader("referrer-policy", "no-referrer");
     }
 
-    private static String escaped(String text) {
+    private static String escapeHtml(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")

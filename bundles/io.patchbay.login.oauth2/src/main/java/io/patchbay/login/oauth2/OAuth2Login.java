@@ -13,19 +13,19 @@ import org.osgi.service.component.annotations.Reference;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The endpoints of an API whose paths have the security {@code oauth2}. Any thread. */
+/** Provides the login endpoints for APIs with the {@code oauth2} security scheme. Thread-safe. */
 @Component
 public final class OAuth2Login implements LoginEndpoints {
     private static final String TOKEN_PATH = "token_path";
     private static final String REVOKE_PATH = "revoke_token_path";
 
     private final AccessTokens tokens;
-    private final Users users;
+    private final PasswordAuthenticator authenticator;
 
     @Activate
     public OAuth2Login(@Reference AccessTokens tokens, @Reference LocalSessions sessions) {
         this.tokens = tokens;
-        this.users = new Users(sessions, tokens);
+        this.authenticator = new PasswordAuthenticator(sessions, tokens);
     }
 
     @Override
@@ -35,22 +35,22 @@ public final class OAuth2Login implements LoginEndpoints {
 
     @Override
     public Map<String, HttpHandler> endpoints(Uri realm, Map<String, ?> security) {
-        var clients = new ClientEndpoints(realm, tokens, users);
+        var tokenEndpoints = new TokenEndpoints(realm, tokens, authenticator);
         var endpoints = new LinkedHashMap<String, HttpHandler>();
-        endpoints.put(path(security, TOKEN_PATH, "/oauth/token"), clients.token());
-        endpoints.put(path(security, REVOKE_PATH, "/oauth/revoke"), clients.revoke());
-        endpoints.put("/oauth/introspect", clients.introspect());
-        endpoints.put("/oauth/authorize", new AuthorizePage(realm, tokens, users));
-        endpoints.put("/oauth/jwks", new KeySet(realm, tokens));
+        endpoints.put(path(security, TOKEN_PATH, "/oauth/token"), tokenEndpoints.token());
+        endpoints.put(path(security, REVOKE_PATH, "/oauth/revoke"), tokenEndpoints.revoke());
+        endpoints.put("/oauth/introspect", tokenEndpoints.introspect());
+        endpoints.put("/oauth/authorize", new AuthorizationEndpoint(realm, tokens, authenticator));
+        endpoints.put("/oauth/jwks", new JwksEndpoint(realm, tokens));
         return endpoints;
     }
 
-    private static String path(Map<String, ?> security, String key, String usual) {
-        Object given = security.get(key);
-        if (given == null) {
-            return usual;
+    private static String path(Map<String, ?> security, String key, String defaultPath) {
+        Object value = security.get(key);
+        if (value == null) {
+            return defaultPath;
         }
-        if (given instanceof String path && path.startsWith("/")) {
+        if (value instanceof String path && path.startsWith("/")) {
             return path;
         }
         throw new IllegalArgumentException("'" + key + "' is not a path that begins with /");

@@ -5,14 +5,14 @@ import io.patchbay.api.http.HttpResponse;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** Sends a browser back to a client, with parameters. */
+/** A redirect to a client's redirect URI, with query parameters. */
 record Redirect(String uri) {
     static Redirect of(String uri) {
         return new Redirect(uri);
     }
 
-    /** The same with one more; an empty one is left out. */
-    Redirect with(String name, String value) {
+    /** Returns a redirect with an additional query parameter. Empty values are omitted. */
+    Redirect withParameter(String name, String value) {
         return value.isEmpty()
                 ? this
                 : new Redirect(
@@ -25,8 +25,8 @@ record Redirect(String uri) {
 
     HttpResponse response() {
         return HttpResponse.of(303)
-                .with("location", uri)
-                .with("cache-control", "no-store")
-                .with("referrer-policy", "no-referrer");
+                .withHeader("location", uri)
+                .withHeader("cache-control", "no-store")
+                .withHeader("referrer-policy", "no-referrer");
     }
 }

@@ -1,7 +1,7 @@
 /**
- * The authorization server of OAuth 2 that realms have, over HTTP (RFC 6749).
+ * The HTTP endpoints of a realm's OAuth 2 authorization server (RFC 6749).
  *
- * <p>Nobody uses this package: the gateway finds it by its service.
+ * <p>Private to its bundle; the gateway uses it through an OSGi service.
  */
 @NullMarked
 package io.patchbay.login.oauth2;

@@ -10,40 +10,51 @@ import java.security.MessageDigest;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The cookies of a realm. */
+/** Reads and writes the pending-login, ticket and CSRF cookies of a realm. */
 record LoginCookies(Uri realm) {
-    private static final int PENDING_S = 300;
+    private static final int PENDING_MAX_AGE_S = 300;
 
     private String name(String kind) {
-        return ConnectionInfo.COOKIES + kind + "_" + realm.toString().toLowerCase(Locale.ROOT);
-    }
-
-    /** Keeps a login that has begun for five minutes; strict cookies would not come back. */
-    HttpResponse begin(HttpResponse response, HttpRequest request, Pending pending) {
-        String value = "%s; Path=/; Max-Age=%d; HttpOnly; SameSite=Lax%s";
-        return response.with(
-                "set-cookie",
-                name("oidc") + "=" + value.formatted(pending.text(), PENDING_S, secure(request)));
-    }
-
-    Optional<Pending> pending(HttpRequest request) {
-        return Optional.ofNullable(request.cookies().get(name("oidc")))
-                .flatMap(text -> Pending.read(text, request));
+        return ConnectionInfo.COOKIE_PREFIX
+                + kind
+                + "_"
+                + realm.toString().toLowerCase(Locale.ROOT);
     }
 
     /**
-     * The browser is in. Its pages cannot read the ticket; they read the other one, and send it
-     * back as {@code x-csrf-token} with whatever changes something.
+     * Stores a pending login for five minutes. Uses {@code SameSite=Lax} because a strict cookie
+     * would not be sent on the redirect from the provider.
      */
-    HttpResponse end(HttpResponse response, HttpRequest request, Provider provider, String ticket) {
-        String age = provider.ticketS() == 0 ? "" : "; Max-Age=" + provider.ticketS();
-        String rest = age + attributes(request, provider);
-        return forget(response, "oidc", "")
-                .with("set-cookie", name("ticket") + "=" + ticket + rest + "; HttpOnly")
-                .with("set-cookie", name("csrf") + "=" + Pending.random() + rest);
+    HttpResponse setPendingLogin(HttpResponse response, HttpRequest request, PendingLogin pending) {
+        String value = "%s; Path=/; Max-Age=%d; HttpOnly; SameSite=Lax%s";
+        return response.withHeader(
+                "set-cookie",
+                name("oidc")
+                        + "="
+                        + value.formatted(pending.encode(), PENDING_MAX_AGE_S, secure(request)));
     }
 
-    private static String attributes(HttpRequest request, Provider provider) {
+    Optional<PendingLogin> pending(HttpRequest request) {
+        return Optional.ofNullable(request.cookies().get(name("oidc")))
+                .flatMap(text -> PendingLogin.decode(text, request));
+    }
+
+    /**
+     * Sets the cookies of a completed login. The ticket cookie is HttpOnly. Pages read the CSRF
+     * cookie and send its value as {@code x-csrf-token} with state-changing requests.
+     */
+    HttpResponse setTicket(
+            HttpResponse response, HttpRequest request, OidcProvider provider, String ticket) {
+        String maxAge =
+                provider.ticketLifetimeS() == 0 ? "" : "; Max-Age=" + provider.ticketLifetimeS();
+        String attributes = maxAge + attributes(request, provider);
+        return expire(response, "oidc", "")
+                .withHeader("set-cookie", name("ticket") + "=" + ticket + attributes + "; HttpOnly")
+                .withHeader(
+                        "set-cookie", name("csrf") + "=" + PendingLogin.randomToken() + attributes);
+    }
+
+    private static String attributes(HttpRequest request, OidcProvider provider) {
         String domain =
                 provider.cookieDomain().isEmpty() ? "" : "; Domain=" + provider.cookieDomain();
         return "; Path=/" + domain + "; SameSite=" + provider.sameSite() + secure(request);
@@ -57,8 +68,8 @@ record LoginCookies(Uri realm) {
         return Optional.ofNullable(request.cookies().get(name("ticket")));
     }
 
-    /** Whether a request was made by a page that can read our cookies. */
-    boolean isOurs(HttpRequest request) {
+    /** Returns whether {@code x-csrf-token} matches the CSRF cookie (double-submit check). */
+    boolean hasValidCsrfToken(HttpRequest request) {
         String expected = request.cookies().getOrDefault(name("csrf"), "");
         String sent = String.join(",", request.header("x-csrf-token"));
         return !expected.isEmpty()
@@ -67,14 +78,14 @@ record LoginCookies(Uri realm) {
                         sent.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The browser is out. */
-    HttpResponse clear(HttpResponse response, Provider provider) {
+    /** Expires the ticket and CSRF cookies. */
+    HttpResponse clear(HttpResponse response, OidcProvider provider) {
         String domain =
                 provider.cookieDomain().isEmpty() ? "" : "; Domain=" + provider.cookieDomain();
-        return forget(forget(response, "ticket", domain), "csrf", domain);
+        return expire(expire(response, "ticket", domain), "csrf", domain);
     }
 
-    private HttpResponse forget(HttpResponse response, String kind, String rest) {
-        return response.with("set-cookie", name(kind) + "=; Path=/; Max-Age=0" + rest);
+    private HttpResponse expire(HttpResponse response, String kind, String attributes) {
+        return response.withHeader("set-cookie", name(kind) + "=; Path=/; Max-Age=0" + attributes);
     }
 }

@@ -16,11 +16,11 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 
 import java.util.Map;
 
-/** The endpoints of an API whose paths have the security {@code oidc}. Any thread. */
+/** Provides the login endpoints for APIs with the {@code oidc} security scheme. Thread-safe. */
 @Component
 public final class OidcLogin implements LoginEndpoints {
     private final FederatedLogins logins;
-    private final Web web = new Web();
+    private final OidcClient client = new OidcClient();
     private final Secrets secrets = new Secrets();
 
     @Activate
@@ -42,21 +42,21 @@ public final class OidcLogin implements LoginEndpoints {
         return "oidc";
     }
 
-    /** What a realm says of its providers is read for each login. */
+    /** Creates the endpoints. They read the realm's provider configuration on each login. */
     @Override
     public Map<String, HttpHandler> endpoints(Uri realm, Map<String, ?> security) {
-        String usual = security.get("provider") instanceof String name ? name : "";
-        var providers = new Providers(realm, logins, usual, secrets);
+        String defaultProvider = security.get("provider") instanceof String name ? name : "";
+        var providers = new OidcProviders(realm, logins, defaultProvider, secrets);
         var cookies = new LoginCookies(realm);
-        var callback = new Callback(realm, logins, providers, cookies, web);
+        var callback = new CallbackEndpoint(realm, logins, providers, cookies, client);
         return Map.of(
-                "/oidc/login", new LoginStart(providers, cookies, web),
-                "/oidc/logout", new Logout(realm, logins, providers, cookies, web),
+                "/oidc/login", new LoginEndpoint(providers, cookies, client),
+                "/oidc/logout", new LogoutEndpoint(realm, logins, providers, cookies, client),
                 "/oidc/:provider/callback", callback);
     }
 
     @Deactivate
     void close() {
-        web.close();
+        client.close();
     }
 }

@@ -1,7 +1,8 @@
 /**
- * Lets browsers log in to realms by OpenID Connect, whose providers know the users.
+ * An OpenID Connect relying party that logs browsers in to realms through external identity
+ * providers.
  *
- * <p>Nobody uses this package: the gateway finds it by its service.
+ * <p>Private to its bundle; the gateway uses it through an OSGi service.
  */
 @NullMarked
 package io.patchbay.login.oidc;

@@ -1,6 +1,6 @@
 package io.patchbay.relay.link;
 
-import io.patchbay.relay.spec.Route;
+import io.patchbay.relay.spec.RelayRoute;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
@@ -11,116 +11,129 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Has on one side what others have on the other: what comes for it there goes back over the
- * crossing. On the link's loop.
+ * Creates proxy registrations or subscriptions on one router for the entries of a route on the
+ * other, and forwards the invocations and events that they receive. Confined to the link's event
+ * loop.
  */
-final class Mirror implements Watch.Listener {
-    private final Kind kind;
-    private final Route route;
-    private final Crossing crossing;
-    private final Complaints complaints;
-    private final Map<Entry.Key, Copy> copies = new LinkedHashMap<>();
+final class Mirror implements MetaApiWatcher.Listener {
+    private final EntryKind kind;
+    private final RelayRoute route;
+    private final MessageForwarder forwarder;
+    private final RejectionLog rejectionLog;
+    private final Map<MirroredEntry.Key, ProxyEntry> proxies = new LinkedHashMap<>();
 
-    /** The one that carries the same route the other way; null if none does. */
+    /** The mirror for the opposite direction of the same route, or {@code null}. */
     private @Nullable Mirror reverse;
 
     /**
-     * @param crossing from the side that has the copies
+     * Creates a mirror.
+     *
+     * @param forwarder the forwarder whose source client holds the proxies
      */
-    Mirror(Kind kind, Route route, Crossing crossing, Complaints complaints) {
+    Mirror(
+            EntryKind kind,
+            RelayRoute route,
+            MessageForwarder forwarder,
+            RejectionLog rejectionLog) {
         this.kind = kind;
         this.route = route;
-        this.crossing = crossing;
-        this.complaints = complaints;
+        this.forwarder = forwarder;
+        this.rejectionLog = rejectionLog;
         if (route.isStatic()) {
-            var whole = new Entry(route.uri(), route.match(), "");
-            copies.put(whole.key(), new Copy(whole));
+            var staticEntry = new MirroredEntry(route.uri(), route.match(), "");
+            proxies.put(staticEntry.key(), new ProxyEntry(staticEntry));
         }
     }
 
-    /** Both carry one route, each its own way. */
+    /** Pairs the two mirrors of a bidirectional route. */
     void pair(Mirror other) {
         reverse = other;
         other.reverse = this;
     }
 
-    Kind kind() {
+    EntryKind kind() {
         return kind;
     }
 
-    Route route() {
+    RelayRoute route() {
         return route;
     }
 
-    /** The side that has the copies. */
-    Side side() {
-        return crossing.from();
+    /** Returns the client that holds the proxies. */
+    RelayClient client() {
+        return forwarder.source();
     }
 
-    /** A session has begun on the side that has the copies. */
+    /** Creates all proxies in the client's new session. */
     void open() {
-        copies.values().forEach(Copy::make);
+        proxies.values().forEach(ProxyEntry::create);
     }
 
-    /** Asks again for what was refused: rights may have been granted, names may be free. */
+    /**
+     * Retries rejected proxies, because permissions may have changed or a URI may have become
+     * available.
+     */
     void retry() {
-        copies.values().stream().filter(copy -> copy.isRefused).toList().forEach(Copy::make);
+        proxies.values().stream()
+                .filter(proxy -> proxy.isRejected)
+                .toList()
+                .forEach(ProxyEntry::create);
     }
 
     @Override
-    public boolean found(Entry entry) {
-        if (!route.covers(entry.uri(), entry.match()) || isAnsweredThere(entry)) {
+    public boolean onEntryAdded(MirroredEntry entry) {
+        if (!route.covers(entry.uri(), entry.match()) || isMirroredInReverse(entry)) {
             return false;
         }
-        if (!copies.containsKey(entry.key())) {
-            var copy = new Copy(entry);
-            copies.put(entry.key(), copy);
-            if (side().isOpen()) {
-                copy.make();
+        if (!proxies.containsKey(entry.key())) {
+            var proxy = new ProxyEntry(entry);
+            proxies.put(entry.key(), proxy);
+            if (client().isOpen()) {
+                proxy.create();
             }
         }
         return true;
     }
 
     /**
-     * Whether calls of that come from the other side: to offer it there as well would send them
-     * round and round.
+     * Returns whether the registration is already mirrored in the opposite direction. Mirroring it
+     * both ways would create a call loop.
      */
-    private boolean isAnsweredThere(Entry entry) {
-        return kind == Kind.REGISTRATION
+    private boolean isMirroredInReverse(MirroredEntry entry) {
+        return kind == EntryKind.REGISTRATION
                 && reverse != null
-                && reverse.copies.containsKey(entry.key());
+                && reverse.proxies.containsKey(entry.key());
     }
 
     @Override
-    public void gone(Entry entry) {
-        Copy copy = copies.remove(entry.key());
-        if (copy != null) {
-            copy.drop();
+    public void onEntryRemoved(MirroredEntry entry) {
+        ProxyEntry proxy = proxies.remove(entry.key());
+        if (proxy != null) {
+            proxy.remove();
         }
     }
 
-    /** How many copies there are now. */
+    /** Returns the number of active proxies. */
     int size() {
-        return (int) copies.values().stream().filter(copy -> copy.id != 0).count();
+        return (int) proxies.values().stream().filter(proxy -> proxy.id != 0).count();
     }
 
-    private final class Copy implements Side.Taker {
-        private final Entry entry;
+    private final class ProxyEntry implements RelayClient.EntryHandler {
+        private final MirroredEntry entry;
         private long id;
-        private boolean isRefused;
-        private boolean isDropped;
+        private boolean isRejected;
+        private boolean isRemoved;
 
-        Copy(Entry entry) {
+        ProxyEntry(MirroredEntry entry) {
             this.entry = entry;
         }
 
-        void make() {
+        void create() {
             id = 0;
-            isRefused = false;
-            side().request(
-                            request -> kind.request(request, options(), entry.uri()),
-                            this::answered);
+            isRejected = false;
+            client().request(
+                            request -> kind.createRequest(request, options(), entry.uri()),
+                            this::onResponse);
         }
 
         private Dict options() {
@@ -134,54 +147,54 @@ final class Mirror implements Watch.Listener {
             return Dict.of(options);
         }
 
-        private void answered(Message answer) {
-            switch (answer) {
+        private void onResponse(Message response) {
+            switch (response) {
                 case Message.Subscribed m -> {
                     id = m.subscription();
-                    side().subscribed(id, this);
+                    client().addSubscription(id, this);
                 }
                 case Message.Registered m -> {
                     id = m.registration();
-                    side().registered(id, this);
+                    client().addRegistration(id, this);
                 }
                 case Message.Error m -> {
-                    isRefused = true;
-                    complaints.refused(entry.toString(), m);
+                    isRejected = true;
+                    rejectionLog.add(entry.toString(), m);
                     return;
                 }
                 default -> {}
             }
-            complaints.settled(entry.toString());
-            if (isDropped) {
-                drop();
+            rejectionLog.remove(entry.toString());
+            if (isRemoved) {
+                remove();
             }
         }
 
-        void drop() {
-            isDropped = true;
-            if (id != 0 && side().isOpen()) {
-                if (kind == Kind.REGISTRATION) {
-                    side().unregister(id);
+        void remove() {
+            isRemoved = true;
+            if (id != 0 && client().isOpen()) {
+                if (kind == EntryKind.REGISTRATION) {
+                    client().unregister(id);
                 } else {
-                    side().unsubscribe(id);
+                    client().unsubscribe(id);
                 }
             }
         }
 
         @Override
-        public void event(Message.Event event) {
-            crossing.event(entry.uri(), entry.match(), route.isRetained(), event);
+        public void onEvent(Message.Event event) {
+            forwarder.forwardEvent(entry.uri(), entry.match(), route.isRetained(), event);
         }
 
         @Override
-        public void call(Message.Invocation invocation) {
-            crossing.call(entry.uri(), entry.match(), invocation);
+        public void onInvocation(Message.Invocation invocation) {
+            forwarder.forwardInvocation(entry.uri(), entry.match(), invocation);
         }
 
         @Override
-        public void revoked() {
+        public void onRevoked() {
             id = 0;
-            isRefused = true;
+            isRejected = true;
         }
     }
 }

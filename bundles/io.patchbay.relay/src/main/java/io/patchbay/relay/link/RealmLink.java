@@ -3,13 +3,13 @@ package io.patchbay.relay.link;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.MessageClient;
-import io.patchbay.api.session.MessageSession;
+import io.patchbay.api.session.RawSession;
+import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.transport.ClientTransport;
 import io.patchbay.api.transport.Connection;
-import io.patchbay.api.transport.Loop;
-import io.patchbay.api.transport.Loop.Timer;
-import io.patchbay.api.transport.Peer;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.relay.spec.KeySpec;
 import io.patchbay.relay.spec.RealmSpec;
 import io.patchbay.relay.spec.RelaySpec;
@@ -31,264 +31,276 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A realm of this router and the one of that name on a distant router: keeps a session in each, and
- * carries between them. The session here outlives short outages; what is to go out waits meanwhile.
- * All of it lives on one loop.
+ * Links a local realm to the realm of the same name on a remote router. Maintains a session in each
+ * and forwards calls and events between them.
+ *
+ * <p>The local session survives short outages, during which outbound messages are buffered.
+ * Confined to one event loop unless noted otherwise.
  */
 public final class RealmLink {
     private static final Logger LOG = LoggerFactory.getLogger(RealmLink.class);
 
     private final RelaySpec relay;
     private final RealmSpec realm;
-    private final Surroundings around;
-    private final Loop loop;
+    private final Context context;
+    private final EventLoopExecutor loop;
     private final String name;
-    private final Figures figures = new Figures();
-    private final Complaints complaints;
-    private final Side near = new Side();
-    private final Side far = new Side();
-    private final Backlog backlog;
-    private final Rivals rivals;
-    private final Traffic traffic;
-    private final FarHost farHost = new FarHost();
-    private @Nullable MessageSession session;
-    private @Nullable Remote remote;
-    private @Nullable Timer retry;
-    private @Nullable Timer outage;
+    private final RelayCounters counters = new RelayCounters();
+    private final RejectionLog rejectionLog;
+    private final RelayClient localClient = new RelayClient();
+    private final RelayClient remoteClient = new RelayClient();
+    private final OfflineBuffer offlineBuffer;
+    private final RelayElection election;
+    private final MirrorSet mirrors;
+    private final RemoteListener remoteListener = new RemoteListener();
+    private @Nullable RawSession localSession;
+    private @Nullable RemoteSession remoteSession;
+    private @Nullable Timer retryTimer;
+    private @Nullable Timer outageTimer;
     private int attempts;
-    private boolean isCarrying;
-    private boolean isHeld;
-    private boolean isOver;
+    private boolean isForwarding;
+    private boolean isReadingPaused;
+    private boolean isStopped;
     private volatile State state = State.CONNECTING;
-    private volatile String trouble = "";
+    private volatile String currentError = "";
 
-    /** How a link is. */
+    /** The connection state of a link. */
     public enum State {
         CONNECTING,
         CONNECTED,
-        /** Another relay carries between the same realms. */
+        /** Another relay is active between the same realms. */
         STANDBY,
         DISCONNECTED,
         STOPPED
     }
 
     /**
-     * What all links have in common.
+     * The dependencies shared by all links.
      *
-     * @param agent how a relay introduces itself
-     * @param worker for what takes its time, such as files
+     * @param agent the agent string sent in HELLO
+     * @param worker the executor for blocking work such as reading files
      */
-    public record Surroundings(
+    public record Context(
             LocalSessions sessions,
             ClientTransport transport,
-            Formats formats,
+            SerializerSelector formats,
             String agent,
             Executor worker) {}
 
-    /** The serializers that are there. */
+    /** Selects one of the installed serializers. */
     @FunctionalInterface
-    public interface Formats {
-        /** The best for another router; null if there is none. */
-        @Nullable Serializer best();
+    public interface SerializerSelector {
+        /**
+         * Returns the preferred serializer for a remote router, or {@code null} if none is
+         * installed.
+         */
+        @Nullable Serializer preferred();
     }
 
-    public RealmLink(RelaySpec relay, RealmSpec realm, Surroundings around) {
+    public RealmLink(RelaySpec relay, RealmSpec realm, Context context) {
         this.relay = relay;
         this.realm = realm;
-        this.around = around;
-        this.loop = around.transport().loop();
+        this.context = context;
+        this.loop = context.transport().loop();
         this.name = relay.name() + " (" + realm.uri() + ")";
-        this.complaints = new Complaints(name);
-        this.backlog = new Backlog(relay.outageBytes());
+        this.rejectionLog = new RejectionLog(name);
+        this.offlineBuffer = new OfflineBuffer(relay.outageBufferBytes());
         long id = Ids.random();
-        this.rivals = new Rivals(id, near, far, loop, new Decision());
-        var trail = new Trail(id);
+        this.election =
+                new RelayElection(id, localClient, remoteClient, loop, new ElectionListener());
+        var forwardingOptions = new ForwardingOptions(id);
         var out =
-                new Crossing(
-                        near,
-                        far,
-                        trail,
-                        backlog,
+                new MessageForwarder(
+                        localClient,
+                        remoteClient,
+                        forwardingOptions,
+                        offlineBuffer,
                         loop,
-                        figures,
-                        figures.callsOut,
-                        figures.eventsOut,
-                        complaints);
+                        counters,
+                        counters.callsOut,
+                        counters.eventsOut,
+                        rejectionLog);
         var in =
-                new Crossing(
-                        far,
-                        near,
-                        trail,
-                        new Backlog(0),
+                new MessageForwarder(
+                        remoteClient,
+                        localClient,
+                        forwardingOptions,
+                        new OfflineBuffer(0),
                         loop,
-                        figures,
-                        figures.callsIn,
-                        figures.eventsIn,
-                        complaints);
-        this.traffic = new Traffic(realm, out, in, complaints);
+                        counters,
+                        counters.callsIn,
+                        counters.eventsIn,
+                        rejectionLog);
+        this.mirrors = new MirrorSet(realm, out, in, rejectionLog);
     }
 
-    /** Any thread. */
+    /** Starts connecting. Thread-safe. */
     public void start() {
         loop.execute(this::connect);
     }
 
     /**
-     * Ends it. Any thread.
+     * Stops the link. Thread-safe.
      *
-     * @param done told when both sessions have been left
+     * @param onStopped runs after both sessions are closed
      */
-    public void stop(Runnable done) {
+    public void stop(Runnable onStopped) {
         loop.execute(
                 () -> {
-                    isOver = true;
-                    rivals.leave();
-                    end();
+                    isStopped = true;
+                    election.leave();
+                    closeSessions();
                     state = State.STOPPED;
-                    done.run();
+                    onStopped.run();
                 });
     }
 
     private void connect() {
-        retry = null;
-        if (isOver) {
+        retryTimer = null;
+        if (isStopped) {
             return;
         }
         state = State.CONNECTING;
-        Serializer serializer = around.formats().best();
+        Serializer serializer = context.formats().preferred();
         if (serializer == null) {
-            unreachable(new IOException("no serializer is deployed"));
+            onConnectFailed(new IOException("no serializer is deployed"));
             return;
         }
-        around.worker().execute(() -> connect(serializer));
+        context.worker().execute(() -> connect(serializer));
     }
 
     private void connect(Serializer serializer) {
         try {
             KeySpec key = realm.key().orElse(null);
-            Signer signer = key == null ? null : Signer.of(key);
-            around.transport()
+            CryptosignSigner signer = key == null ? null : CryptosignSigner.of(key);
+            context.transport()
                     .connect(
-                            relay.destination(),
+                            relay.connectOptions(),
                             serializer,
                             loop,
-                            connection -> opened(connection, serializer, signer),
-                            this::unreachable);
+                            connection -> onConnected(connection, serializer, signer),
+                            this::onConnectFailed);
         } catch (IOException | RuntimeException e) {
-            loop.execute(() -> unreachable(e));
+            loop.execute(() -> onConnectFailed(e));
         }
     }
 
-    private Peer opened(Connection connection, Serializer serializer, @Nullable Signer signer) {
-        var made = new Remote(connection, serializer, realm, signer, farHost);
-        remote = made;
-        if (isOver) {
-            made.close();
+    private ConnectionHandler onConnected(
+            Connection connection, Serializer serializer, @Nullable CryptosignSigner signer) {
+        var newSession = new RemoteSession(connection, serializer, realm, signer, remoteListener);
+        remoteSession = newSession;
+        if (isStopped) {
+            newSession.close();
         } else {
-            made.greet(around.agent());
+            newSession.sendHello(context.agent());
         }
-        return made;
+        return newSession;
     }
 
-    private void unreachable(Throwable cause) {
-        disconnected(cause.getMessage() == null ? cause.toString() : cause.getMessage());
+    private void onConnectFailed(Throwable cause) {
+        onDisconnected(cause.getMessage() == null ? cause.toString() : cause.getMessage());
     }
 
-    /** What the distant router says. */
-    private final class FarHost implements Remote.Host {
+    /** Handles callbacks from the remote session. */
+    private final class RemoteListener implements RemoteSession.Listener {
         @Override
-        public void joined(Remote by, long id, Dict welcome) {
-            boolean takesCancel =
+        public void onJoined(RemoteSession source, long id, Dict welcome) {
+            boolean supportsCancel =
                     welcome.dict("roles")
                             .dict("dealer")
                             .dict("features")
                             .bool("call_canceling", false);
-            far.open(id, takesCancel, by);
-            figures.connects.increment();
-            established();
+            remoteClient.open(id, supportsCancel, source);
+            counters.connects.increment();
+            onRemoteJoined();
         }
 
         @Override
-        public void received(Message message) {
-            far.receive(message);
+        public void onMessage(Message message) {
+            remoteClient.receive(message);
         }
 
         @Override
-        public void drained() {
-            if (session != null) {
-                session.drained();
+        public void onDrained() {
+            if (localSession != null) {
+                localSession.drained();
             }
         }
 
         @Override
-        public void left(Remote by, String why) {
-            if (remote == by) {
-                remote = null;
-                lost();
-                disconnected(why);
+        public void onClosed(RemoteSession source, String reason) {
+            if (remoteSession == source) {
+                remoteSession = null;
+                onRemoteLost();
+                onDisconnected(reason);
             }
         }
     }
 
-    /** What this router says. */
-    private final class NearClient implements MessageClient {
+    /** Handles callbacks from the local session. */
+    private final class LocalHandler implements RawSessionHandler {
         @Override
         public void receive(Message.ToClient message) {
-            near.receive(message);
+            localClient.receive(message);
         }
 
         @Override
         public long pendingBytes() {
-            return remote == null ? 0 : remote.pendingBytes();
+            return remoteSession == null ? 0 : remoteSession.pendingBytes();
         }
 
         @Override
         public long writtenBytes() {
-            return remote == null ? 0 : remote.writtenBytes();
+            return remoteSession == null ? 0 : remoteSession.writtenBytes();
         }
 
         @Override
-        public void setReading(boolean on) {
-            isHeld = !on;
-            if (remote != null) {
-                remote.setReading(on);
+        public void setReading(boolean enabled) {
+            isReadingPaused = !enabled;
+            if (remoteSession != null) {
+                remoteSession.setReading(enabled);
             }
         }
 
         @Override
-        public void ended(String why) {
-            session = null;
-            near.close();
-            restart("the session in this router ended: " + why);
+        public void ended(String reason) {
+            localSession = null;
+            localClient.close();
+            restart("the local session was closed: " + reason);
         }
     }
 
-    private void established() {
-        cancel(outage);
-        outage = null;
-        boolean isNew = session == null;
-        if (isNew && !enter()) {
-            restart("there is no realm " + realm.uri() + " here");
+    private void onRemoteJoined() {
+        cancel(outageTimer);
+        outageTimer = null;
+        boolean isNew = localSession == null;
+        if (isNew && !joinLocalRealm()) {
+            restart("realm " + realm.uri() + " does not exist on the local router");
             return;
         }
         attempts = 0;
-        if (isHeld && remote != null) {
-            remote.setReading(false);
+        if (isReadingPaused && remoteSession != null) {
+            remoteSession.setReading(false);
         }
-        rivals.open(isNew);
+        election.start(isNew);
     }
 
-    private boolean enter() {
+    private boolean joinLocalRealm() {
         var identity =
                 new Identity(
                         "relay." + relay.name(), Identity.TRUSTED, "local", "patchbay", Dict.EMPTY);
-        MessageSession opened =
-                around.sessions()
-                        .open(realm.uri(), identity, Dict.of(Remote.ROLES), loop, new NearClient())
+        RawSession opened =
+                context.sessions()
+                        .open(
+                                realm.uri(),
+                                identity,
+                                Dict.of(RemoteSession.ROLES),
+                                loop,
+                                new LocalHandler())
                         .orElse(null);
-        session = opened;
+        localSession = opened;
         if (opened != null) {
-            near.open(
+            localClient.open(
                     opened.id(),
                     true,
                     message -> {
@@ -299,136 +311,147 @@ public final class RealmLink {
         return opened != null;
     }
 
-    /** Whether to carry. */
-    private final class Decision implements Rivals.Control {
+    /** Starts or stops forwarding according to the election result. */
+    private final class ElectionListener implements RelayElection.Listener {
         @Override
-        public void carry() {
-            RealmLink.this.carry();
+        public void onElected() {
+            RealmLink.this.startForwarding();
         }
 
         @Override
-        public void rest(String why) {
-            if (isCarrying) {
-                restart(why);
+        public void onStandby(String reason) {
+            if (isForwarding) {
+                restart(reason);
             } else if (state != State.STANDBY) {
                 state = State.STANDBY;
-                trouble = why;
-                LOG.info("Relay {} stands by: {}", name, why);
+                currentError = reason;
+                LOG.info("Relay {} is on standby: {}", name, reason);
             }
         }
     }
 
-    private void carry() {
-        if (remote == null || state == State.CONNECTED) {
+    private void startForwarding() {
+        if (remoteSession == null || state == State.CONNECTED) {
             return;
         }
-        boolean isResumed = isCarrying;
-        isCarrying = true;
+        boolean isResumed = isForwarding;
+        isForwarding = true;
         state = State.CONNECTED;
-        trouble = "";
-        LOG.info("Relay {} is connected to {}", name, relay.destination());
-        traffic.open(isResumed);
-        backlog.run();
-        lookAgain();
+        currentError = "";
+        LOG.info("Relay {} is connected to {}", name, relay.connectOptions());
+        mirrors.open(isResumed);
+        offlineBuffer.flush();
+        scheduleMirrorRetry();
     }
 
-    /** What was refused may be allowed later. */
-    private void lookAgain() {
-        cancel(retry);
-        retry =
+    /** Periodically retries rejected registrations and subscriptions. */
+    private void scheduleMirrorRetry() {
+        cancel(retryTimer);
+        retryTimer =
                 loop.schedule(
                         () -> {
-                            traffic.retry();
-                            lookAgain();
+                            mirrors.retry();
+                            scheduleMirrorRetry();
                         },
                         relay.backoffMin());
     }
 
-    /** The distant session is gone: nobody answers what is under way. */
-    private void lost() {
-        rivals.pause();
-        List<Passage> unanswered = far.calls();
-        List<Passage> unwanted = near.calls();
-        far.close();
-        unanswered.forEach(Passage::abandon);
-        unwanted.forEach(Passage::cancel);
-        if (session != null && outage == null) {
-            outage = loop.schedule(this::outlast, relay.outage());
+    /** Fails or cancels in-flight calls and starts buffering after the remote session is lost. */
+    private void onRemoteLost() {
+        election.pause();
+        List<ForwardedCall> outboundCalls = remoteClient.pendingCalls();
+        List<ForwardedCall> inboundCalls = localClient.pendingCalls();
+        remoteClient.close();
+        outboundCalls.forEach(ForwardedCall::failOnDisconnect);
+        inboundCalls.forEach(ForwardedCall::cancel);
+        if (localSession != null && outageTimer == null) {
+            outageTimer = loop.schedule(this::onOutageTimeout, relay.maxOutage());
         }
-        if (session != null) {
-            backlog.hold();
-            session.drained();
+        if (localSession != null) {
+            offlineBuffer.startBuffering();
+            localSession.drained();
         }
     }
 
-    /** The outage is no short one: whoever waits is told, and others may take the calls. */
-    private void outlast() {
-        outage = null;
-        LOG.warn("Relay {}: still no connection; what waited is given up", name);
-        leave();
+    /**
+     * Leaves the local realm after a long outage, so that buffered calls fail and other callees can
+     * take over.
+     */
+    private void onOutageTimeout() {
+        outageTimer = null;
+        LOG.warn(
+                "Relay {}: the outage exceeded outage.max_time; discarding buffered"
+                        + " messages and leaving the local realm",
+                name);
+        leaveLocalRealm();
     }
 
-    private void disconnected(String why) {
-        if (isOver) {
+    private void onDisconnected(String reason) {
+        if (isStopped) {
             return;
         }
-        if (!why.equals(trouble)) {
-            LOG.warn("Relay {}: no connection to {}: {}", name, relay.destination(), why);
+        if (!reason.equals(currentError)) {
+            LOG.warn("Relay {}: no connection to {}: {}", name, relay.connectOptions(), reason);
         }
-        trouble = why;
+        currentError = reason;
         state = State.DISCONNECTED;
-        if (relay.isReconnecting()) {
+        if (relay.isReconnectEnabled()) {
             attempts++;
-            if (attempts == relay.attempts()) {
-                LOG.error("Relay {}: {} attempts in vain: {}", name, attempts, why);
+            if (attempts == relay.attemptsBeforeError()) {
+                LOG.error(
+                        "Relay {}: {} consecutive connection attempts failed: {}; still retrying",
+                        name,
+                        attempts,
+                        reason);
             }
-            cancel(retry);
-            retry = loop.schedule(this::connect, pause());
+            cancel(retryTimer);
+            retryTimer = loop.schedule(this::connect, reconnectDelay());
         }
     }
 
-    /** Twice as long after each attempt. */
-    private Duration pause() {
-        long most = relay.backoffMax().toNanos();
-        long whole = relay.backoffMin().toNanos() << Math.min(Math.max(attempts - 1, 0), 20);
-        long nanos = whole <= 0 ? most : Math.min(whole, most);
+    /** Returns the exponential backoff delay, with jitter if configured. */
+    private Duration reconnectDelay() {
+        long maxNanos = relay.backoffMax().toNanos();
+        long exponentialNanos =
+                relay.backoffMin().toNanos() << Math.min(Math.max(attempts - 1, 0), 20);
+        long nanos = exponentialNanos <= 0 ? maxNanos : Math.min(exponentialNanos, maxNanos);
         return Duration.ofNanos(
                 relay.isJittered()
                         ? nanos / 2 + ThreadLocalRandom.current().nextLong(nanos / 2 + 1)
                         : nanos);
     }
 
-    /** Begins anew on both sides. */
-    private void restart(String why) {
-        end();
-        disconnected(why);
+    /** Closes both sessions and schedules a reconnect if enabled. */
+    private void restart(String reason) {
+        closeSessions();
+        onDisconnected(reason);
     }
 
-    private void end() {
-        cancel(retry);
-        retry = null;
-        Remote former = remote;
-        remote = null;
-        if (former != null) {
-            former.close();
-            lost();
+    private void closeSessions() {
+        cancel(retryTimer);
+        retryTimer = null;
+        RemoteSession previous = remoteSession;
+        remoteSession = null;
+        if (previous != null) {
+            previous.close();
+            onRemoteLost();
         }
-        cancel(outage);
-        outage = null;
-        leave();
+        cancel(outageTimer);
+        outageTimer = null;
+        leaveLocalRealm();
     }
 
-    /** Leaves the realm here. */
-    private void leave() {
-        figures.dropped.add(backlog.clear());
-        isCarrying = false;
-        isHeld = false;
-        rivals.reset();
-        MessageSession former = session;
-        session = null;
-        near.close();
-        if (former != null) {
-            former.close();
+    /** Discards buffered messages and closes the local session. */
+    private void leaveLocalRealm() {
+        counters.dropped.add(offlineBuffer.clear());
+        isForwarding = false;
+        isReadingPaused = false;
+        election.reset();
+        RawSession previous = localSession;
+        localSession = null;
+        localClient.close();
+        if (previous != null) {
+            previous.close();
         }
     }
 
@@ -438,35 +461,35 @@ public final class RealmLink {
         }
     }
 
-    /** Any thread. */
+    /** Returns the connection state. Thread-safe. */
     public State state() {
         return state;
     }
 
-    public Figures figures() {
-        return figures;
+    public RelayCounters counters() {
+        return counters;
     }
 
     public RealmSpec realm() {
         return realm;
     }
 
-    /** What is wrong; empty if nothing is. Any thread. */
-    public String trouble() {
-        return state == State.CONNECTED ? complaints.summary() : trouble;
+    /** Returns the current error, or an empty string if there is none. Thread-safe. */
+    public String currentError() {
+        return state == State.CONNECTED ? rejectionLog.summary() : currentError;
     }
 
-    /** For operators. Any thread. */
+    /** Returns the status for the management API. Thread-safe. */
     public Map<String, Object> status() {
         var status = new LinkedHashMap<String, Object>();
         status.put("uri", realm.uri().toString());
         status.put("state", state.name().toLowerCase(Locale.ROOT));
-        status.put("trouble", trouble());
-        status.put("calls_out", figures.callsOut.sum());
-        status.put("calls_in", figures.callsIn.sum());
-        status.put("events_out", figures.eventsOut.sum());
-        status.put("events_in", figures.eventsIn.sum());
-        status.put("dropped", figures.dropped.sum());
+        status.put("trouble", currentError());
+        status.put("calls_out", counters.callsOut.sum());
+        status.put("calls_in", counters.callsIn.sum());
+        status.put("events_out", counters.eventsOut.sum());
+        status.put("events_in", counters.eventsIn.sum());
+        status.put("dropped", counters.dropped.sum());
         return status;
     }
 }

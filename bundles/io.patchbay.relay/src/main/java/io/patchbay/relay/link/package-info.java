@@ -1,4 +1,7 @@
-/** One realm here, the same there, and what goes between. For this bundle alone. */
+/**
+ * Forwards calls and events between a local realm and its remote counterpart. Private to this
+ * bundle.
+ */
 @NullMarked
 package io.patchbay.relay.link;
 

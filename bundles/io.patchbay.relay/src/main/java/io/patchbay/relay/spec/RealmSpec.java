@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A realm that is on both routers.
+ * The relay settings for a realm that exists on both routers.
  *
- * @param authid who the relay is on the distant router; empty for nobody, an anonymous client
+ * @param authid the relay's identity on the remote router; empty for anonymous authentication
  */
 public record RealmSpec(
         Uri uri,
         Optional<String> authid,
         Optional<KeySpec> key,
-        List<Route> procedures,
-        List<Route> topics) {}
+        List<RelayRoute> procedures,
+        List<RelayRoute> topics) {}

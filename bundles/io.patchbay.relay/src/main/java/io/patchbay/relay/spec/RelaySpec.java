@@ -1,33 +1,34 @@
 package io.patchbay.relay.spec;
 
-import io.patchbay.api.transport.Destination;
+import io.patchbay.api.transport.ConnectOptions;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 /**
- * A relay as an operator wants it.
+ * The specification of a relay.
  *
- * @param isReconnecting whether a connection that broke is made anew
- * @param attempts after so many in vain an operator is told; zero for never
- * @param backoffMin between the first attempts to connect
- * @param backoffMax between later ones
- * @param isJittered whether a part of that time is random
- * @param outage for how long what is to go out waits for a connection that broke
- * @param outageBytes how much may wait, for each realm
- * @param json what it was made of
+ * @param isReconnectEnabled whether to reconnect after a connection failure
+ * @param attemptsBeforeError the number of failed attempts after which an error is logged; zero for
+ *     never
+ * @param backoffMin the initial reconnect delay
+ * @param backoffMax the maximum reconnect delay
+ * @param isJittered whether the delay is randomized
+ * @param maxOutage how long outbound messages are buffered while disconnected
+ * @param outageBufferBytes the buffer capacity per realm
+ * @param json the original specification
  */
 public record RelaySpec(
         String name,
         boolean isEnabled,
-        Destination destination,
-        boolean isReconnecting,
-        int attempts,
+        ConnectOptions connectOptions,
+        boolean isReconnectEnabled,
+        int attemptsBeforeError,
         Duration backoffMin,
         Duration backoffMax,
         boolean isJittered,
-        Duration outage,
-        int outageBytes,
+        Duration maxOutage,
+        int outageBufferBytes,
         List<RealmSpec> realms,
         Map<String, Object> json) {}

@@ -1,4 +1,4 @@
-/** What relays there are to be, as operators say it. For this bundle alone. */
+/** Parses and validates relay specifications. Private to this bundle. */
 @NullMarked
 package io.patchbay.relay.spec;
 

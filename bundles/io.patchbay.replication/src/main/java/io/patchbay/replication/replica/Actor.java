@@ -1,9 +1,10 @@
 package io.patchbay.replication.replica;
 
 /**
- * Who numbers changes: a node, as long as its store forgets nothing.
+ * The writer identity under which a node numbers its changes.
  *
- * @param epoch random, and another one when the store may have forgotten what it had numbered
+ * @param epoch a random value, replaced whenever the store may have lost changes, so that sequence
+ *     numbers are never reused
  */
 public record Actor(String node, long epoch) implements Comparable<Actor> {
     @Override

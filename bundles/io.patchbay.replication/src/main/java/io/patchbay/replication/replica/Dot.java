@@ -3,13 +3,13 @@ package io.patchbay.replication.replica;
 import java.util.Comparator;
 
 /**
- * Names one change of one record. Never used twice.
+ * Uniquely identifies one change of one record.
  *
- * @param number which of the changes of that actor, from 1
+ * @param sequence the actor's sequence number, starting at 1
  */
-record Dot(Actor actor, long number) implements Comparable<Dot> {
+record Dot(Actor actor, long sequence) implements Comparable<Dot> {
     private static final Comparator<Dot> ORDER =
-            Comparator.comparing(Dot::actor).thenComparingLong(Dot::number);
+            Comparator.comparing(Dot::actor).thenComparingLong(Dot::sequence);
 
     @Override
     public int compareTo(Dot other) {
@@ -18,6 +18,6 @@ record Dot(Actor actor, long number) implements Comparable<Dot> {
 
     @Override
     public String toString() {
-        return actor + "." + number;
+        return actor + "." + sequence;
     }
 }

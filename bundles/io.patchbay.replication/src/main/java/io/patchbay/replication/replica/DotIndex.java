@@ -7,104 +7,108 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Finds records by the changes that made them what they are. */
+/** Maps the dots of current versions to their record keys. */
 final class DotIndex {
-    private final Map<Actor, Line> lines = new HashMap<>();
+    private final Map<Actor, ActorIndex> byActor = new HashMap<>();
 
-    /** The changes of one actor by rising number, with room where some have gone. */
-    private static final class Line {
-        private long[] numbers = new long[4];
-        private @Nullable Name[] names = new Name[4];
+    /** The dots of one actor in ascending order. Removed entries leave holes until compaction. */
+    private static final class ActorIndex {
+        private long[] sequences = new long[4];
+        private @Nullable RecordKey[] recordKeys = new RecordKey[4];
         private int size;
-        private int gone;
+        private int removedCount;
 
-        void put(long number, Name name) {
-            int at = size == 0 || numbers[size - 1] < number ? size : indexOf(number);
-            if (at >= size || numbers[at] != number) {
-                insert(at, number);
-            } else if (names[at] == null) {
-                gone--;
+        void put(long sequence, RecordKey recordKey) {
+            int index = size == 0 || sequences[size - 1] < sequence ? size : indexOf(sequence);
+            if (index >= size || sequences[index] != sequence) {
+                insert(index, sequence);
+            } else if (recordKeys[index] == null) {
+                removedCount--;
             }
-            names[at] = name;
+            recordKeys[index] = recordKey;
         }
 
-        /** Where it is, or would be. */
-        int indexOf(long number) {
-            int found = Arrays.binarySearch(numbers, 0, size, number);
+        /** Returns the index or insertion point of a sequence number. */
+        int indexOf(long sequence) {
+            int found = Arrays.binarySearch(sequences, 0, size, sequence);
             return found >= 0 ? found : -found - 1;
         }
 
-        private void insert(int at, long number) {
-            if (size == numbers.length) {
-                numbers = Arrays.copyOf(numbers, size + size / 2);
-                names = Arrays.copyOf(names, size + size / 2);
+        private void insert(int index, long sequence) {
+            if (size == sequences.length) {
+                sequences = Arrays.copyOf(sequences, size + size / 2);
+                recordKeys = Arrays.copyOf(recordKeys, size + size / 2);
             }
-            System.arraycopy(numbers, at, numbers, at + 1, size - at);
-            System.arraycopy(names, at, names, at + 1, size - at);
-            numbers[at] = number;
+            System.arraycopy(sequences, index, sequences, index + 1, size - index);
+            System.arraycopy(recordKeys, index, recordKeys, index + 1, size - index);
+            sequences[index] = sequence;
             size++;
         }
 
-        void remove(long number) {
-            int at = indexOf(number);
-            if (at < size && numbers[at] == number && names[at] != null) {
-                names[at] = null;
-                gone++;
-                if (gone > size / 2) {
+        void remove(long sequence) {
+            int index = indexOf(sequence);
+            if (index < size && sequences[index] == sequence && recordKeys[index] != null) {
+                recordKeys[index] = null;
+                removedCount++;
+                if (removedCount > size / 2) {
                     compact();
                 }
             }
         }
 
         private void compact() {
-            int kept = 0;
+            int liveCount = 0;
             for (int i = 0; i < size; i++) {
-                if (names[i] != null) {
-                    numbers[kept] = numbers[i];
-                    names[kept++] = names[i];
+                if (recordKeys[i] != null) {
+                    sequences[liveCount] = sequences[i];
+                    recordKeys[liveCount++] = recordKeys[i];
                 }
             }
-            int room = Math.max(4, kept + kept / 4);
-            numbers = Arrays.copyOf(numbers, room);
-            names = Arrays.copyOf(names, room);
-            Arrays.fill(names, kept, room, null);
-            size = kept;
-            gone = 0;
+            int capacity = Math.max(4, liveCount + liveCount / 4);
+            sequences = Arrays.copyOf(sequences, capacity);
+            recordKeys = Arrays.copyOf(recordKeys, capacity);
+            Arrays.fill(recordKeys, liveCount, capacity, null);
+            size = liveCount;
+            removedCount = 0;
         }
 
-        void forEach(long first, long last, Consumer<Name> visitor) {
-            for (int i = indexOf(first); i < size && numbers[i] <= last; i++) {
-                Name name = names[i];
-                if (name != null) {
-                    visitor.accept(name);
+        void forEach(long first, long last, Consumer<RecordKey> visitor) {
+            for (int i = indexOf(first); i < size && sequences[i] <= last; i++) {
+                RecordKey recordKey = recordKeys[i];
+                if (recordKey != null) {
+                    visitor.accept(recordKey);
                 }
             }
         }
     }
 
-    void put(Dot dot, Name name) {
-        lines.computeIfAbsent(dot.actor(), actor -> new Line()).put(dot.number(), name);
+    void put(Dot dot, RecordKey recordKey) {
+        byActor.computeIfAbsent(dot.actor(), actor -> new ActorIndex())
+                .put(dot.sequence(), recordKey);
     }
 
     void remove(Dot dot) {
-        Line line = lines.get(dot.actor());
-        if (line != null) {
-            line.remove(dot.number());
+        ActorIndex actorIndex = byActor.get(dot.actor());
+        if (actorIndex != null) {
+            actorIndex.remove(dot.sequence());
         }
     }
 
-    /** Visits the records of those changes, by rising number; one perhaps several times. */
-    void forEach(Clock clock, Consumer<Name> visitor) {
-        clock.forEach(
+    /**
+     * Visits the records whose dots the context covers, in sequence order per actor. A record may
+     * be visited more than once.
+     */
+    void forEach(CausalContext context, Consumer<RecordKey> visitor) {
+        context.forEach(
                 (actor, ranges) -> {
-                    Line line = lines.get(actor);
-                    for (int i = 0; line != null && i < ranges.size(); i++) {
-                        line.forEach(ranges.first(i), ranges.last(i), visitor);
+                    ActorIndex actorIndex = byActor.get(actor);
+                    for (int i = 0; actorIndex != null && i < ranges.size(); i++) {
+                        actorIndex.forEach(ranges.first(i), ranges.last(i), visitor);
                     }
                 });
     }
 
-    void forEach(Consumer<Name> visitor) {
-        lines.values().forEach(line -> line.forEach(0, Long.MAX_VALUE, visitor));
+    void forEach(Consumer<RecordKey> visitor) {
+        byActor.values().forEach(actorIndex -> actorIndex.forEach(0, Long.MAX_VALUE, visitor));
     }
 }

@@ -4,95 +4,99 @@ import java.io.ByteArrayOutputStream;
 import java.util.List;
 
 /**
- * Writes what is sent or kept: numbers in groups of 7 bits, the lowest first; texts and bytes after
- * their length.
+ * Binary encoder for messages and persisted metadata. Integers are unsigned LEB128; strings and
+ * byte arrays are length-prefixed.
  */
 final class Packer {
-    static final int REMOVED = 0;
-    static final int ELSEWHERE = 1;
-    static final int HERE = 2;
+    static final int TOMBSTONE = 0;
+    static final int VALUE_EXTERNAL = 1;
+    static final int VALUE_INLINE = 2;
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    Packer number(long number) {
-        long rest = number;
-        while ((rest & ~0x7fL) != 0) {
-            out.write((int) ((rest & 0x7f) | 0x80));
-            rest >>>= 7;
+    Packer writeVarLong(long number) {
+        long remaining = number;
+        while ((remaining & ~0x7fL) != 0) {
+            out.write((int) ((remaining & 0x7f) | 0x80));
+            remaining >>>= 7;
         }
-        out.write((int) rest);
+        out.write((int) remaining);
         return this;
     }
 
-    Packer flag(boolean on) {
-        return number(on ? 1 : 0);
+    Packer writeBoolean(boolean value) {
+        return writeVarLong(value ? 1 : 0);
     }
 
-    Packer bytes(byte[] bytes) {
-        number(bytes.length);
+    Packer writeBytes(byte[] bytes) {
+        writeVarLong(bytes.length);
         out.writeBytes(bytes);
         return this;
     }
 
-    /** How many bytes the characters of a text take. */
-    static int size(String text) {
+    /** Returns the encoded size of a string in bytes, without its length prefix. */
+    static int encodedSize(String text) {
         return text.chars().map(c -> c < 1 << 7 ? 1 : c < 1 << 14 ? 2 : 3).sum();
     }
 
-    /** Any text, halves of surrogate pairs included. */
-    Packer text(String text) {
-        number(text.length());
+    /** Writes each UTF-16 code unit as a varint, which preserves unpaired surrogates. */
+    Packer writeString(String text) {
+        writeVarLong(text.length());
         for (int i = 0; i < text.length(); i++) {
-            number(text.charAt(i));
+            writeVarLong(text.charAt(i));
         }
         return this;
     }
 
-    Packer actor(Actor actor) {
-        return text(actor.node()).number(actor.epoch());
+    Packer writeActor(Actor actor) {
+        return writeString(actor.node()).writeVarLong(actor.epoch());
     }
 
-    Packer ranges(Ranges ranges) {
-        number(ranges.size());
+    Packer writeRanges(Ranges ranges) {
+        writeVarLong(ranges.size());
         for (int i = 0; i < ranges.size(); i++) {
-            number(ranges.first(i)).number(ranges.last(i) - ranges.first(i));
+            writeVarLong(ranges.first(i)).writeVarLong(ranges.last(i) - ranges.first(i));
         }
         return this;
     }
 
-    Packer clock(Clock clock) {
-        number(clock.size());
-        clock.forEach((actor, ranges) -> actor(actor).ranges(ranges));
+    Packer writeContext(CausalContext context) {
+        writeVarLong(context.size());
+        context.forEach((actor, ranges) -> writeActor(actor).writeRanges(ranges));
         return this;
     }
 
-    Packer entry(Entry entry) {
-        number(entry.versions().size());
-        entry.versions().forEach(this::version);
-        return clock(entry.beyond());
+    Packer writeVersions(RecordVersions entry) {
+        writeVarLong(entry.versions().size());
+        entry.versions().forEach(this::writeVersion);
+        return writeContext(entry.extraContext());
     }
 
-    private void version(Version version) {
-        actor(version.dot().actor()).number(version.dot().number()).number(version.stamp());
+    private void writeVersion(Version version) {
+        writeActor(version.dot().actor())
+                .writeVarLong(version.dot().sequence())
+                .writeVarLong(version.timestamp());
         byte[] value = version.value();
-        if (version.isRemoval()) {
-            number(REMOVED);
+        if (version.isTombstone()) {
+            writeVarLong(TOMBSTONE);
         } else if (value == null) {
-            number(ELSEWHERE);
+            writeVarLong(VALUE_EXTERNAL);
         } else {
-            number(HERE).bytes(value);
+            writeVarLong(VALUE_INLINE).writeBytes(value);
         }
     }
 
-    Packer items(List<Item> items) {
-        number(items.size());
-        for (Item item : items) {
-            text(item.name().map()).text(item.name().key()).entry(item.entry());
+    Packer writeRecords(List<ReplicatedRecord> items) {
+        writeVarLong(items.size());
+        for (ReplicatedRecord item : items) {
+            writeString(item.recordKey().map())
+                    .writeString(item.recordKey().key())
+                    .writeVersions(item.entry());
         }
         return this;
     }
 
-    byte[] done() {
+    byte[] toByteArray() {
         return out.toByteArray();
     }
 }

@@ -2,11 +2,11 @@ package io.patchbay.replication.replica;
 
 import java.util.Arrays;
 
-/** A set of numbers from 1 on that is mostly without gaps. Immutable. */
+/** A set of positive integers, stored as ranges because it has few gaps. Immutable. */
 final class Ranges {
-    static final Ranges NONE = new Ranges();
+    static final Ranges EMPTY = new Ranges();
 
-    /** The first and the last number of each range in turn, by rising number. */
+    /** The inclusive start and end of each range, in ascending order. */
     private final long[] bounds;
 
     private Ranges(long... bounds) {
@@ -36,7 +36,7 @@ final class Ranges {
         return bounds[2 * range + 1];
     }
 
-    /** The greatest number; 0 if there is none. */
+    /** Returns the largest element, or 0 if the set is empty. */
     long last() {
         return isEmpty() ? 0 : bounds[bounds.length - 1];
     }
@@ -70,48 +70,48 @@ final class Ranges {
         if (containsAll(others)) {
             return this;
         }
-        var joined = new long[bounds.length + others.bounds.length];
+        var union = new long[bounds.length + others.bounds.length];
         int length = 0;
-        int mine = 0;
-        int theirs = 0;
-        while (mine < size() || theirs < others.size()) {
-            boolean isMine =
-                    theirs == others.size()
-                            || (mine < size() && first(mine) <= others.first(theirs));
-            long first = isMine ? first(mine) : others.first(theirs);
-            long last = isMine ? last(mine++) : others.last(theirs++);
-            if (length > 0 && first <= joined[length - 1] + 1) {
-                joined[length - 1] = Math.max(joined[length - 1], last);
+        int ownIndex = 0;
+        int otherIndex = 0;
+        while (ownIndex < size() || otherIndex < others.size()) {
+            boolean takeOwn =
+                    otherIndex == others.size()
+                            || (ownIndex < size() && first(ownIndex) <= others.first(otherIndex));
+            long first = takeOwn ? first(ownIndex) : others.first(otherIndex);
+            long last = takeOwn ? last(ownIndex++) : others.last(otherIndex++);
+            if (length > 0 && first <= union[length - 1] + 1) {
+                union[length - 1] = Math.max(union[length - 1], last);
             } else {
-                joined[length++] = first;
-                joined[length++] = last;
+                union[length++] = first;
+                union[length++] = last;
             }
         }
-        return new Ranges(Arrays.copyOf(joined, length));
+        return new Ranges(Arrays.copyOf(union, length));
     }
 
     Ranges without(Ranges others) {
-        Ranges rest = this;
-        for (int i = 0; i < others.size() && !rest.isEmpty(); i++) {
-            rest = rest.without(others.first(i), others.last(i));
+        Ranges remaining = this;
+        for (int i = 0; i < others.size() && !remaining.isEmpty(); i++) {
+            remaining = remaining.without(others.first(i), others.last(i));
         }
-        return rest;
+        return remaining;
     }
 
     private Ranges without(long from, long to) {
-        var rest = new long[bounds.length + 2];
+        var remaining = new long[bounds.length + 2];
         int length = 0;
         for (int i = 0; i < size(); i++) {
             if (first(i) < from) {
-                rest[length++] = first(i);
-                rest[length++] = Math.min(last(i), from - 1);
+                remaining[length++] = first(i);
+                remaining[length++] = Math.min(last(i), from - 1);
             }
             if (last(i) > to) {
-                rest[length++] = Math.max(first(i), to + 1);
-                rest[length++] = last(i);
+                remaining[length++] = Math.max(first(i), to + 1);
+                remaining[length++] = last(i);
             }
         }
-        return length == 0 ? NONE : new Ranges(Arrays.copyOf(rest, length));
+        return length == 0 ? EMPTY : new Ranges(Arrays.copyOf(remaining, length));
     }
 
     @Override

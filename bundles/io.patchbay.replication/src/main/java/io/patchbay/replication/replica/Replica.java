@@ -17,193 +17,213 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * One of several nodes that have the same records. It is told what happens, one thing after the
- * other; then {@link #take} says what is to be done, and nothing else may happen before the changes
- * in that are on the disk. For one thread at a time.
+ * The deterministic state machine of one replica. The caller applies events sequentially and then
+ * calls {@link #drainEffects}; the returned changes must be durable before the next event. Not
+ * thread-safe.
  */
 public final class Replica {
-    private static final int ADOPTED_AT_ONCE = 1000;
+    private static final int IMPORT_BATCH_SIZE = 1000;
 
-    private final Surroundings surroundings;
-    private final Records records;
-    private final Ledger ledger;
-    private final Members members;
-    private final Holders holders;
-    private final Exchange exchange;
-    private final Set<Name> touched = new LinkedHashSet<>();
-    private Iterator<Name> unknown = Collections.emptyIterator();
-    private Self self;
+    private final Context environment;
+    private final WriteBatch batch;
+    private final VersionedRecordStore store;
+    private final ReplicaMembership members;
+    private final BootstrapSources bootstrapSources;
+    private final AntiEntropyProtocol protocol;
+    private final Set<RecordKey> changedKeys = new LinkedHashSet<>();
+    private Iterator<RecordKey> unversionedKeys = Collections.emptyIterator();
+    private ReplicaIdentity identity;
 
     /**
-     * What a replica lives in.
+     * The dependencies and settings of a replica.
      *
-     * @param node its name
-     * @param incarnation of the store
-     * @param millis this node's clock
-     * @param pageBytes about how much is sent at once
+     * @param node the local node name
+     * @param incarnation the incarnation of the local store
+     * @param millis the wall clock, in epoch milliseconds
+     * @param pageBytes the approximate size of a page or push
      */
-    public record Surroundings(
+    public record Context(
             String node,
             String incarnation,
-            Disk disk,
+            ReplicaStorage storage,
             LongSupplier millis,
             RandomGenerator random,
-            Weights weights,
+            ConflictPriority priority,
             int pageBytes,
-            Figures figures) {
-        private int weight(String map, String key, byte @Nullable [] value) {
-            return map.equals(Members.MAP) ? Members.weight(value) : weights.of(map, key, value);
+            ReplicaCounters counters) {
+        private int priorityOf(String map, String key, byte @Nullable [] value) {
+            return map.equals(ReplicaMembership.MAP)
+                    ? ReplicaMembership.priority(value)
+                    : priority.priorityOf(map, key, value);
         }
     }
 
     /**
-     * Reads what is on the disk.
+     * Loads the replica from storage.
      *
-     * @param isInUse whether the records are in use here already, so that others may have them
+     * @param isInUse whether the local records are already in use, in which case the replica
+     *     bootstraps from them
      */
-    public Replica(Surroundings surroundings, boolean isInUse) {
-        this.surroundings = surroundings;
-        Disk disk = surroundings.disk();
-        this.records = new Records(disk);
-        this.ledger =
-                new Ledger(
-                        records,
-                        new Stamps(surroundings.millis()),
-                        surroundings::weight,
-                        surroundings.figures());
-        this.members = new Members(disk, records);
-        this.holders = new Holders(records);
-        this.exchange = new Exchange(this, surroundings, ledger, members, holders);
-        boolean isWhole = ledger.load(disk);
-        Self before = Self.read(disk);
-        if (before == null) {
-            this.self = new Self(newActor(), surroundings.incarnation(), false, false);
-        } else if (isWhole && before.incarnation().equals(surroundings.incarnation())) {
-            boolean isRenamed = !before.actor().node().equals(surroundings.node());
-            this.self = ledger.hasForgotten() || isRenamed ? before.with(newActor()) : before;
+    public Replica(Context environment, boolean isInUse) {
+        this.environment = environment;
+        ReplicaStorage storage = environment.storage();
+        this.batch = new WriteBatch(storage);
+        this.store =
+                new VersionedRecordStore(
+                        batch,
+                        new HybridLogicalClock(environment.millis()),
+                        environment::priorityOf,
+                        environment.counters());
+        this.members = new ReplicaMembership(storage, batch);
+        this.bootstrapSources = new BootstrapSources(batch);
+        this.protocol =
+                new AntiEntropyProtocol(this, environment, store, members, bootstrapSources);
+        boolean isIntact = store.load(storage);
+        ReplicaIdentity previous = ReplicaIdentity.read(storage);
+        if (previous == null) {
+            this.identity =
+                    new ReplicaIdentity(newActor(), environment.incarnation(), false, false);
+        } else if (isIntact && previous.incarnation().equals(environment.incarnation())) {
+            boolean isRenamed = !previous.actor().node().equals(environment.node());
+            this.identity =
+                    store.hasLostValues() || isRenamed ? previous.withActor(newActor()) : previous;
         } else {
-            this.self = new Self(newActor(), surroundings.incarnation(), false, false);
-            write(List.of(self.change())); // others may already know of that member
+            this.identity =
+                    new ReplicaIdentity(newActor(), environment.incarnation(), false, false);
+            write(List.of(identity.toChange())); // peers may already know this member
         }
-        if (self.isBegun() || isInUse) {
-            begin();
+        if (identity.isBootstrapped() || isInUse) {
+            bootstrap();
         }
     }
 
-    /** Whether a map holds what replicas keep for themselves. */
-    public static boolean isOwn(String map) {
-        return map.startsWith(Records.VERSIONS)
+    /** Returns whether a map is reserved for replication metadata. */
+    public static boolean isInternalMap(String map) {
+        return map.startsWith(WriteBatch.VERSIONS_PREFIX)
                 || map.startsWith("replication.")
-                || map.startsWith(Ledger.LOCAL + "replication.");
+                || map.startsWith(VersionedRecordStore.LOCAL_PREFIX + "replication.");
     }
 
     /** Returns whether the records of a map are replicated. */
     public static boolean isShared(String map) {
-        return Ledger.isShared(map);
+        return VersionedRecordStore.isReplicated(map);
     }
 
-    /** Where is kept how a record came about that is changed so; to ask whether it can be. */
-    public static Change beside(Change change) {
-        return Records.versions(Name.of(change)).change(null);
+    /**
+     * Returns a removal of the change's metadata key, for validating that key against the store's
+     * limits.
+     */
+    public static Change metadataChange(Change change) {
+        return WriteBatch.metadataKey(RecordKey.of(change)).toChange(null);
     }
 
-    /** The records that a message brings, as if they were removed. */
-    public static List<Change> brought(Message message) {
-        List<Item> items =
+    /** Returns a removal for each record in a message, for validating the keys. */
+    public static List<Change> keysAsRemovals(ReplicationMessage message) {
+        List<ReplicatedRecord> items =
                 switch (message) {
-                    case Message.News news -> news.items();
-                    case Message.Page page -> page.items();
+                    case ReplicationMessage.Push push -> push.items();
+                    case ReplicationMessage.Page page -> page.items();
                     default -> List.of();
                 };
-        return items.stream().map(item -> item.name().change(null)).toList();
+        return items.stream().map(item -> item.recordKey().toChange(null)).toList();
     }
 
     /** Whether the records on the disk were ever shared, or are an incomplete copy. */
-    public static boolean wasShared(Disk disk) {
-        return Self.read(disk) != null || !new Holders(new Records(disk)).isEmpty();
+    public static boolean wasReplicated(ReplicaStorage storage) {
+        return ReplicaIdentity.read(storage) != null
+                || !new BootstrapSources(new WriteBatch(storage)).isEmpty();
     }
 
-    /** Whether there are any records on the disk that would be shared. */
-    public static boolean isUsed(Disk disk) {
-        return disk.maps().stream().filter(Ledger::isShared).anyMatch(map -> !disk.isEmpty(map));
+    /** Returns whether the storage contains any records that would be replicated. */
+    public static boolean hasRecords(ReplicaStorage storage) {
+        return storage.maps().stream()
+                .filter(VersionedRecordStore::isReplicated)
+                .anyMatch(map -> !storage.isEmpty(map));
     }
 
     private Actor newActor() {
-        return new Actor(surroundings.node(), surroundings.random().nextLong() >>> 16);
+        return new Actor(environment.node(), environment.random().nextLong() >>> 16);
     }
 
-    Self self() {
-        return self;
+    ReplicaIdentity identity() {
+        return identity;
     }
 
-    /** From now on the records of this node are among those that all share. */
-    void begin() {
-        become(self.isBegun() ? self : self.begun());
-        if (!self.isAdopted()) {
-            unknown = ledger.unknown(surroundings.disk()).iterator();
+    /** Joins the replica set with the local records. */
+    void bootstrap() {
+        setIdentity(identity.isBootstrapped() ? identity : identity.bootstrapped());
+        if (!identity.isImported()) {
+            unversionedKeys = store.unversionedKeys(environment.storage()).iterator();
         }
-        write(members.joining(self.actor()));
+        write(members.joinChanges(identity.actor()));
     }
 
-    /** The records of this node are those of another one, which was asked for all. */
-    void copied() {
-        for (Name name : ledger.unknown(surroundings.disk())) {
-            records.put(name, (byte[]) null);
+    /**
+     * Joins the replica set after a full copy from a peer, discarding unversioned local records.
+     */
+    void onInitialCopyComplete() {
+        for (RecordKey recordKey : store.unversionedKeys(environment.storage())) {
+            batch.put(recordKey, (byte[]) null);
         }
-        become(self.begun().adopted());
-        write(members.joining(self.actor()));
+        setIdentity(identity.bootstrapped().imported());
+        write(members.joinChanges(identity.actor()));
     }
 
-    private void become(Self other) {
-        self = other;
-        if (self.isBegun()) {
-            holders.clear();
+    private void setIdentity(ReplicaIdentity newIdentity) {
+        identity = newIdentity;
+        if (identity.isBootstrapped()) {
+            bootstrapSources.clear();
         }
-        write(List.of(self.change()));
+        write(List.of(identity.toChange()));
     }
 
-    /** Others know changes that this node has forgotten: it must not number anew what they know. */
-    void rename() {
-        surroundings.figures().rollbacks.increment();
-        become(self.with(newActor()));
-        write(members.joining(self.actor()));
+    /**
+     * Switches to a new actor after a rollback, so that dots that peers have seen are not reused.
+     */
+    void rotateActor() {
+        environment.counters().rollbacks.increment();
+        setIdentity(identity.withActor(newActor()));
+        write(members.joinChanges(identity.actor()));
     }
 
-    /** Whether records wait to be taken over that were there before any was shared. */
-    public boolean isAdopting() {
-        return unknown.hasNext();
+    /** Returns whether records that predate replication remain to be imported. */
+    public boolean isImporting() {
+        return unversionedKeys.hasNext();
     }
 
-    /** Takes some of them over. Before that is done no channel may be opened. */
-    public void adopt() {
-        var names = new ArrayList<Name>();
-        while (unknown.hasNext() && names.size() < ADOPTED_AT_ONCE) {
-            names.add(unknown.next());
+    /**
+     * Imports the next batch of such records. No channel may be opened until the import is
+     * complete.
+     */
+    public void importBatch() {
+        var recordKeys = new ArrayList<RecordKey>();
+        while (unversionedKeys.hasNext() && recordKeys.size() < IMPORT_BATCH_SIZE) {
+            recordKeys.add(unversionedKeys.next());
         }
-        ledger.adopt(self.actor(), names);
-        if (!unknown.hasNext()) {
-            become(self.adopted());
+        store.importRecords(identity.actor(), recordKeys);
+        if (!unversionedKeys.hasNext()) {
+            setIdentity(identity.imported());
         }
     }
 
-    /** Whether this node has the shared records, or has made the first ones. */
-    public boolean isBegun() {
-        return self.isBegun();
+    /** Returns whether this node has copied the replicated records or started as the first node. */
+    public boolean isBootstrapped() {
+        return identity.isBootstrapped();
     }
 
-    /** Whether the others have expelled this node. */
+    /** Returns whether a peer has reported that this node was expelled. */
     public boolean isExpelled() {
-        return exchange.isExpelled();
+        return protocol.isExpelled();
     }
 
-    /** Changes that are made here. */
+    /** Applies local changes. */
     public void write(List<Change> changes) {
-        ledger.write(self.actor(), changes, touched);
+        store.write(identity.actor(), changes, changedKeys);
     }
 
     /** Applies local changes with an explicit origin. */
     public void write(List<Change> changes, WriteOrigin origin) {
-        ledger.write(self.actor(), changes, origin, touched);
+        store.write(identity.actor(), changes, origin, changedKeys);
     }
 
     /**
@@ -212,135 +232,144 @@ public final class Replica {
      * @param guard receives the names of the peers, all of which are uninitialised
      */
     public void guardBootstrap(Predicate<Set<String>> guard) {
-        exchange.guardBootstrap(guard);
+        protocol.guardBootstrap(guard);
     }
 
     /** Returns whether this replica started the history and is its only writer so far. */
     public boolean isSoleWriter() {
-        return isBegun() && ledger.clock().actors().equals(List.of(self.actor()));
-    }
-
-    /** The node is gone for good: nothing waits for it any more, and it must not come back. */
-    public void expel(String node) {
-        write(members.expulsion(actor -> actor.node().equals(node)));
-    }
-
-    /** What must be known of the replica before other records take the place of all. */
-    public record Memory(Clock clock, List<Change> members) {}
-
-    public Memory memory() {
-        return new Memory(ledger.clock(), members.copy());
+        return isBootstrapped() && store.context().actors().equals(List.of(identity.actor()));
     }
 
     /**
-     * The records on the disk were replaced by others before this replica was made: what is other
-     * than before is changed here and now, on all nodes.
-     *
-     * @param before the memory of the replica that this one follows
-     * @param changes what is other on the disk
+     * Removes a node permanently. Tombstones no longer wait for it, and it cannot rejoin with its
+     * data.
      */
-    public void restored(Memory before, List<Change> changes) {
-        ledger.learn(before.clock());
-        var names = new LinkedHashSet<Name>();
+    public void expel(String node) {
+        write(members.expulsionChanges(actor -> actor.node().equals(node)));
+    }
+
+    /** The replica state that must be carried across a restore. */
+    public record Snapshot(CausalContext context, List<Change> members) {}
+
+    public Snapshot snapshot() {
+        return new Snapshot(store.context(), members.snapshot());
+    }
+
+    /**
+     * Turns the differences caused by a restore into new local changes, which replicate to all
+     * nodes. Called on a replica created after the restore.
+     *
+     * @param previous the snapshot of the previous replica
+     * @param changes the changes that the restore made to the storage
+     */
+    public void onRestored(Snapshot previous, List<Change> changes) {
+        store.mergeContext(previous.context());
+        var recordKeys = new LinkedHashSet<RecordKey>();
         for (Change change : changes) {
-            Name name = Records.shared(Name.of(change));
-            if (Ledger.isShared(name.map()) && !name.map().equals(Members.MAP)) {
-                names.add(name);
+            RecordKey recordKey = WriteBatch.dataKey(RecordKey.of(change));
+            if (VersionedRecordStore.isReplicated(recordKey.map())
+                    && !recordKey.map().equals(ReplicaMembership.MAP)) {
+                recordKeys.add(recordKey);
             }
         }
-        ledger.renew(self.actor(), names, touched);
-        write(before.members());
-        write(members.joining(self.actor()));
+        store.assignNewVersions(identity.actor(), recordKeys, changedKeys);
+        write(previous.members());
+        write(members.joinChanges(identity.actor()));
     }
 
     /**
-     * Who is there.
+     * Updates the reachable nodes.
      *
-     * @param others all that can be reached, whether there is a channel already or not
-     * @param isSearching whether there may be others of which nothing is known yet
+     * @param reachableNodes all other reachable nodes, including those without a channel yet
+     * @param isDiscovering whether node discovery is still in progress
      */
-    public void present(Set<String> others, boolean isSearching) {
-        exchange.present(others, isSearching);
+    public void updateMembership(Set<String> reachableNodes, boolean isDiscovering) {
+        protocol.updateMembership(reachableNodes, isDiscovering);
     }
 
     /**
-     * There is a channel to that node.
+     * Registers a channel to a node.
      *
-     * @param limit the largest message that goes through it, in bytes
+     * @param maxMessageBytes the maximum message size of the channel
      */
-    public void opened(String node, int limit) {
-        exchange.opened(node, limit);
+    public void onChannelOpened(String node, int maxMessageBytes) {
+        protocol.onChannelOpened(node, maxMessageBytes);
     }
 
-    public void closed(String node) {
-        exchange.closed(node);
+    public void onChannelClosed(String node) {
+        protocol.onChannelClosed(node);
     }
 
-    public void received(String node, Message message) {
-        exchange.received(node, message);
+    public void onMessage(String node, ReplicationMessage message) {
+        protocol.onMessage(node, message);
     }
 
-    /** Time has passed; to be told about every second. */
+    /** Runs timeouts and periodic work. Must be called about once a second. */
     public void tick() {
-        exchange.tick();
+        protocol.tick();
     }
 
-    /** The weights have changed. */
-    public void reconsider() {
-        ledger.reconsider();
+    /** Resolves existing conflicts again after the priorities have changed. */
+    public void reevaluateConflicts() {
+        store.reevaluateConflicts();
     }
 
-    /** What is to be done now. */
-    public Step take() {
-        if (!touched.isEmpty()) {
-            exchange.tell(news());
-            touched.clear();
+    /** Returns and clears the pending writes and outbound messages. */
+    public ReplicaEffects drainEffects() {
+        if (!changedKeys.isEmpty()) {
+            protocol.pushChanges(recordsToPush());
+            changedKeys.clear();
         }
-        holders.keep();
-        List<Change> changes = ledger.take();
-        members.kept(changes);
-        return new Step(changes, exchange.take());
+        bootstrapSources.flush();
+        List<Change> changes = store.drainChanges();
+        members.invalidateIfChanged(changes);
+        return new ReplicaEffects(changes, protocol.drainOutbound());
     }
 
-    /** The records that were changed here; empty if there are so many that others better ask. */
-    private Optional<List<Item>> news() {
-        var items = new ArrayList<Item>();
+    /**
+     * Returns the locally changed records, or empty if they exceed a page and peers should pull
+     * them instead.
+     */
+    private Optional<List<ReplicatedRecord>> recordsToPush() {
+        var items = new ArrayList<ReplicatedRecord>();
         int bytes = 0;
-        for (Name name : touched) {
-            Item item = ledger.item(name);
+        for (RecordKey recordKey : changedKeys) {
+            ReplicatedRecord item = store.exportRecord(recordKey);
             if (item != null) {
                 items.add(item);
-                bytes += Stream.size(item);
+                bytes += PullCursor.estimateBytes(item);
             }
-            if (bytes > surroundings.pageBytes()) {
+            if (bytes > environment.pageBytes()) {
                 return Optional.empty();
             }
         }
         return Optional.of(items);
     }
 
-    /** How many records are shared. */
+    /** Returns the number of live replicated records. */
     public long size() {
-        return ledger.size();
+        return store.size();
     }
 
-    /** How many records were removed and are not forgotten yet. */
-    public int traces() {
-        return ledger.traces();
+    /** Returns the number of tombstones not yet purged. */
+    public int tombstoneCount() {
+        return store.tombstoneCount();
     }
 
-    /** How many records have several versions that did not know of each other. */
-    public int disputes() {
-        return ledger.disputes();
+    /** Returns the number of records with concurrent versions. */
+    public int conflictCount() {
+        return store.conflictCount();
     }
 
-    /** The nodes that may have had changes, since they can be reached, which never came here. */
-    public Set<String> unheard() {
-        return exchange.unheard();
+    /**
+     * Returns the reachable nodes that this replica has not caught up with since they connected.
+     */
+    public Set<String> unsyncedNodes() {
+        return protocol.unsyncedNodes();
     }
 
-    /** How many nodes are known to have changes that are missing here. */
-    public int behind() {
-        return exchange.behind();
+    /** Returns the number of peers known to have changes that are missing locally. */
+    public int peersAhead() {
+        return protocol.peersAhead();
     }
 }

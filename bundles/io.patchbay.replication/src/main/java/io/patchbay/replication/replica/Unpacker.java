@@ -5,10 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Reads what {@link Packer} wrote. Spends no more memory than there are bytes. */
+/** Decodes the output of {@link Packer}. Allocations are bounded by the input size. */
 final class Unpacker {
-    /** No node has a longer name. */
-    private static final int NODE_LIMIT = 255;
+    private static final int MAX_NODE_NAME_LENGTH = 255;
 
     private final byte[] data;
     private final int end;
@@ -20,11 +19,11 @@ final class Unpacker {
         this.end = offset + length;
     }
 
-    /** What was read is not what a packer writes. */
-    static final class Malformed extends IllegalArgumentException {
+    /** Signals that the input is not in the format of {@link Packer}. */
+    static final class MalformedDataException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
-        Malformed(String message) {
+        MalformedDataException(String message) {
             super(message);
         }
     }
@@ -33,11 +32,11 @@ final class Unpacker {
         return position == end;
     }
 
-    long number() {
+    long readVarLong() {
         long number = 0;
         for (int shift = 0; shift < Long.SIZE; shift += 7) {
             if (position == end) {
-                throw new Malformed("it ends too early");
+                throw new MalformedDataException("unexpected end of input");
             }
             byte next = data[position++];
             number |= (next & 0x7fL) << shift;
@@ -45,91 +44,94 @@ final class Unpacker {
                 return number;
             }
         }
-        throw new Malformed("a number of more than 64 bits");
+        throw new MalformedDataException("varint exceeds 64 bits");
     }
 
-    boolean flag() {
-        return number() != 0;
+    boolean readBoolean() {
+        return readVarLong() != 0;
     }
 
-    /** A number of things of which each takes a byte at least. */
-    int count() {
-        long count = number();
+    /** Reads an element count, which cannot exceed the remaining bytes. */
+    int readCount() {
+        long count = readVarLong();
         if (count < 0 || count > end - position) {
-            throw new Malformed("it ends before " + count + " more");
+            throw new MalformedDataException(
+                    "element count " + count + " exceeds the remaining input");
         }
         return (int) count;
     }
 
-    byte[] bytes() {
-        int length = count();
+    byte[] readBytes() {
+        int length = readCount();
         position += length;
         return Arrays.copyOfRange(data, position - length, position);
     }
 
-    String text() {
-        var text = new char[count()];
+    String readString() {
+        var text = new char[readCount()];
         for (int i = 0; i < text.length; i++) {
-            text[i] = (char) number();
+            text[i] = (char) readVarLong();
         }
         return new String(text);
     }
 
-    Actor actor() {
-        var actor = new Actor(text(), number());
-        if (actor.node().length() > NODE_LIMIT || actor.epoch() < 0) {
-            throw new Malformed("a node that cannot be");
+    Actor readActor() {
+        var actor = new Actor(readString(), readVarLong());
+        if (actor.node().length() > MAX_NODE_NAME_LENGTH || actor.epoch() < 0) {
+            throw new MalformedDataException("invalid actor: node name too long or negative epoch");
         }
         return actor;
     }
 
-    Ranges ranges() {
-        Ranges ranges = Ranges.NONE;
-        for (int left = count(); left > 0; left--) {
-            long first = number();
-            long last = first + number();
+    Ranges readRanges() {
+        Ranges ranges = Ranges.EMPTY;
+        for (int remaining = readCount(); remaining > 0; remaining--) {
+            long first = readVarLong();
+            long last = first + readVarLong();
             if (first <= ranges.last() || last < first) {
-                throw new Malformed("ranges that do not rise");
+                throw new MalformedDataException("ranges are not in ascending order");
             }
             ranges = ranges.with(Ranges.of(first, last));
         }
         return ranges;
     }
 
-    Clock clock() {
-        var known = new TreeMap<Actor, Ranges>();
-        for (int left = count(); left > 0; left--) {
-            known.merge(actor(), ranges(), Ranges::with);
+    CausalContext readContext() {
+        var rangesByActor = new TreeMap<Actor, Ranges>();
+        for (int remaining = readCount(); remaining > 0; remaining--) {
+            rangesByActor.merge(readActor(), readRanges(), Ranges::with);
         }
-        return Clock.of(known);
+        return CausalContext.of(rangesByActor);
     }
 
-    Entry entry() {
-        int count = count();
+    RecordVersions readVersions() {
+        int count = readCount();
         var versions = new ArrayList<Version>(1);
-        for (int left = count; left > 0; left--) {
-            versions.add(version());
+        for (int remaining = count; remaining > 0; remaining--) {
+            versions.add(readVersion());
         }
-        return new Entry(List.copyOf(versions), clock());
+        return new RecordVersions(List.copyOf(versions), readContext());
     }
 
-    private Version version() {
-        var dot = new Dot(actor(), number());
-        long stamp = number();
-        int kind = (int) number();
+    private Version readVersion() {
+        var dot = new Dot(readActor(), readVarLong());
+        long timestamp = readVarLong();
+        int kind = (int) readVarLong();
         return switch (kind) {
-            case Packer.REMOVED -> new Version(dot, stamp, true, null);
-            case Packer.ELSEWHERE -> new Version(dot, stamp, false, null);
-            case Packer.HERE -> new Version(dot, stamp, false, bytes());
-            default -> throw new Malformed("a version of kind " + kind);
+            case Packer.TOMBSTONE -> new Version(dot, timestamp, true, null);
+            case Packer.VALUE_EXTERNAL -> new Version(dot, timestamp, false, null);
+            case Packer.VALUE_INLINE -> new Version(dot, timestamp, false, readBytes());
+            default -> throw new MalformedDataException("unknown version type " + kind);
         };
     }
 
-    List<Item> items() {
-        int count = count();
-        var items = new ArrayList<Item>();
-        for (int left = count; left > 0; left--) {
-            items.add(new Item(new Name(text(), text()), entry()));
+    List<ReplicatedRecord> readRecords() {
+        int count = readCount();
+        var items = new ArrayList<ReplicatedRecord>();
+        for (int remaining = count; remaining > 0; remaining--) {
+            items.add(
+                    new ReplicatedRecord(
+                            new RecordKey(readString(), readString()), readVersions()));
         }
         return items;
     }

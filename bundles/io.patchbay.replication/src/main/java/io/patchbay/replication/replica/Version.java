@@ -5,17 +5,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.Comparator;
 
 /**
- * What one change made of a record.
+ * One version of a record.
  *
- * @param stamp when, by a clock that is never behind what was seen before
- * @param value null if the record was removed, or if the value is where readers find it
+ * @param timestamp the hybrid logical clock time of the change
+ * @param value {@code null} for a tombstone, or if the value is stored in the record's data map
  */
-record Version(Dot dot, long stamp, boolean isRemoval, byte @Nullable [] value) {
-    /** Of changes that did not know of each other, the latest is last. */
-    static final Comparator<Version> LATEST =
-            Comparator.comparingLong(Version::stamp).thenComparing(Version::dot);
+record Version(Dot dot, long timestamp, boolean isTombstone, byte @Nullable [] value) {
+    /** The last-writer-wins order of concurrent versions, with the latest last. */
+    static final Comparator<Version> BY_TIMESTAMP =
+            Comparator.comparingLong(Version::timestamp).thenComparing(Version::dot);
 
-    Version withValue(byte @Nullable [] other) {
-        return new Version(dot, stamp, isRemoval, other);
+    Version withValue(byte @Nullable [] newValue) {
+        return new Version(dot, timestamp, isTombstone, newValue);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * The same records on several nodes, as a machine that is told what happens and says what to do: it
- * has no threads, clock, randomness, network or disk of its own.
+ * The replication algorithm as a deterministic state machine. The caller supplies threads, time,
+ * randomness, network and storage.
  *
  * <p>Private to its bundle.
  */

@@ -14,51 +14,52 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** A node that was expelled, as somebody took it for dead, and is there after all. */
+/** Tests a node that was presumed dead and expelled, but is still running. */
 class ExpulsionTest {
     private static final String GRANTS = "grants";
 
     private final Map<String, Node> nodes = new TreeMap<>();
     private final Node a = new Node("a");
     private final Node b = new Node("b");
-    private final Node gone = new Node("gone");
+    private final Node expelled = new Node("gone");
     private long now = 1_000_000_000_000L;
 
     private final class Node {
         private final String name;
-        private final SimDisk disk = new SimDisk();
+        private final SimulatedStorage storage = new SimulatedStorage();
         private final Replica replica;
 
         Node(String name) {
             this.name = name;
-            var surroundings =
-                    new Replica.Surroundings(
+            var environment =
+                    new Replica.Context(
                             name,
                             "first",
-                            disk,
+                            storage,
                             () -> now,
                             new Random(name.hashCode()),
-                            Simulation.WEIGHTS,
+                            Simulation.PRIORITIES,
                             100_000,
-                            new Figures());
-            this.replica = new Replica(surroundings, false);
-            replica.present(Set.of(), false);
+                            new ReplicaCounters());
+            this.replica = new Replica(environment, false);
+            replica.updateMembership(Set.of(), false);
         }
 
-        /** Keeps what is to be kept, and returns what is to be sent. */
-        List<Step.Letter> step() {
-            while (replica.isAdopting()) {
-                replica.adopt();
+        /** Commits the pending changes and returns the messages to send. */
+        List<ReplicaEffects.OutboundMessage> step() {
+            while (replica.isImporting()) {
+                replica.importBatch();
             }
-            Step step = replica.take();
-            disk.commit(step.changes());
-            return step.letters();
+            ReplicaEffects effects = replica.drainEffects();
+            storage.commit(effects.changes());
+            return effects.messages();
         }
 
-        boolean deliver(List<Step.Letter> letters) {
-            letters.forEach(
-                    letter -> nodes.get(letter.node()).replica.received(name, letter.message()));
-            return !letters.isEmpty();
+        boolean deliver(List<ReplicaEffects.OutboundMessage> messages) {
+            messages.forEach(
+                    outbound ->
+                            nodes.get(outbound.node()).replica.onMessage(name, outbound.message()));
+            return !messages.isEmpty();
         }
 
         void grant(String key) {
@@ -66,38 +67,38 @@ class ExpulsionTest {
         }
 
         boolean has(String key) {
-            return disk.read(GRANTS, key) != null;
+            return storage.read(GRANTS, key) != null;
         }
     }
 
     @BeforeEach
-    void joinAll() {
-        List.of(a, b, gone).forEach(node -> nodes.put(node.name, node));
-        join(a, b);
-        join(a, gone);
-        join(b, gone);
-        settle();
+    void connectAll() {
+        List.of(a, b, expelled).forEach(node -> nodes.put(node.name, node));
+        connect(a, b);
+        connect(a, expelled);
+        connect(b, expelled);
+        runUntilQuiescent();
         tick();
-        settle();
+        runUntilQuiescent();
     }
 
-    private static void join(Node one, Node other) {
-        one.replica.opened(other.name, 1 << 20);
-        other.replica.opened(one.name, 1 << 20);
+    private static void connect(Node first, Node second) {
+        first.replica.onChannelOpened(second.name, 1 << 20);
+        second.replica.onChannelOpened(first.name, 1 << 20);
     }
 
-    private static void part(Node one, Node other) {
-        one.replica.closed(other.name);
-        other.replica.closed(one.name);
+    private static void disconnect(Node first, Node second) {
+        first.replica.onChannelClosed(second.name);
+        second.replica.onChannelClosed(first.name);
     }
 
-    /** Lets all tell each other what they have to say. */
-    private void settle() {
-        boolean isSaid = true;
-        while (isSaid) {
-            isSaid = false;
+    /** Delivers messages until none are pending. */
+    private void runUntilQuiescent() {
+        boolean delivered = true;
+        while (delivered) {
+            delivered = false;
             for (Node node : nodes.values()) {
-                isSaid |= node.deliver(node.step());
+                delivered |= node.deliver(node.step());
             }
         }
     }
@@ -108,43 +109,43 @@ class ExpulsionTest {
     }
 
     @Test
-    void cannotTellOfChangesBeforeItLearnsOfThat() {
-        part(a, gone);
+    void ignoresChangesFromNodeUnawareOfItsExpulsion() {
+        disconnect(a, expelled);
         a.replica.expel("gone");
-        settle();
+        runUntilQuiescent();
 
-        join(a, gone);
+        connect(a, expelled);
         a.deliver(a.step());
-        gone.grant("late");
-        gone.deliver(gone.step());
-        settle();
+        expelled.grant("late");
+        expelled.deliver(expelled.step());
+        runUntilQuiescent();
 
-        assertThat(gone.replica.isExpelled()).isTrue();
+        assertThat(expelled.replica.isExpelled()).isTrue();
         assertThat(a.has("late")).isFalse();
     }
 
     @Test
-    void doesNotBringBackWhatWasRemovedThroughAnotherThatHasNotHeardOfIt() {
+    void doesNotResurrectDeletedRecordThroughUninformedPeer() {
         a.grant("taken");
-        settle();
-        part(a, gone);
-        part(b, gone);
-        gone.grant("taken");
+        runUntilQuiescent();
+        disconnect(a, expelled);
+        disconnect(b, expelled);
+        expelled.grant("taken");
         a.replica.write(List.of(Change.remove(GRANTS, "taken")));
-        settle();
+        runUntilQuiescent();
         tick();
-        settle();
+        runUntilQuiescent();
 
         a.replica.expel("gone");
-        a.step(); // what it says is lost
+        a.step(); // its messages are lost
         tick();
         a.step();
-        part(a, b);
-        join(b, gone);
-        settle();
-        part(b, gone);
-        join(a, b);
-        settle();
+        disconnect(a, b);
+        connect(b, expelled);
+        runUntilQuiescent();
+        disconnect(b, expelled);
+        connect(a, b);
+        runUntilQuiescent();
 
         assertThat(a.has("taken")).isFalse();
         assertThat(b.has("taken")).isFalse();

@@ -18,103 +18,110 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** In which order, and how often, nodes learn of what others know makes no difference. */
+/** Tests that merging is commutative, associative and idempotent. */
 class MergeLawsTest {
-    private static final Name NAME = new Name("notes", "key");
+    private static final RecordKey KEY = new RecordKey("notes", "key");
 
-    /** A node changes the record, or learns what another one knows of it. */
-    record Deed(int node, int other, boolean isRemoval) {}
+    /** A local write if both nodes are the same, otherwise a merge from the other node. */
+    record Operation(int node, int other, boolean isRemoval) {}
 
-    /** A node that has one record. */
-    private static final class Holder {
-        private final SimDisk disk;
-        private final Ledger ledger;
+    /** A replica that holds one record. */
+    private static final class SingleRecordReplica {
+        private final SimulatedStorage storage;
+        private final VersionedRecordStore store;
         private final Actor actor;
 
-        Holder(Actor actor, SimDisk disk) {
+        SingleRecordReplica(Actor actor, SimulatedStorage storage) {
             this.actor = actor;
-            this.disk = disk;
-            this.ledger =
-                    new Ledger(
-                            new Records(disk),
-                            new Stamps(() -> 1),
+            this.storage = storage;
+            this.store =
+                    new VersionedRecordStore(
+                            new WriteBatch(storage),
+                            new HybridLogicalClock(() -> 1),
                             (map, key, value) -> value == null ? 1 : 0,
-                            new Figures());
-            ledger.load(disk);
+                            new ReplicaCounters());
+            store.load(storage);
         }
 
         void write(boolean isRemoval) {
-            Change change = NAME.change(isRemoval ? null : actor.node().getBytes());
-            ledger.write(actor, List.of(change), new HashSet<>());
-            disk.commit(ledger.take());
+            Change change = KEY.toChange(isRemoval ? null : actor.node().getBytes());
+            store.write(actor, List.of(change), new HashSet<>());
+            storage.commit(store.drainChanges());
         }
 
-        Holder learn(Holder other) {
-            ledger.merge(Objects.requireNonNull(other.ledger.item(NAME)), other.ledger.clock());
-            disk.commit(ledger.take());
+        SingleRecordReplica mergeFrom(SingleRecordReplica other) {
+            store.merge(
+                    Objects.requireNonNull(other.store.exportRecord(KEY)), other.store.context());
+            storage.commit(store.drainChanges());
             return this;
         }
 
-        Holder copy() {
-            return new Holder(actor, disk.copy());
+        SingleRecordReplica copy() {
+            return new SingleRecordReplica(actor, storage.copy());
         }
 
         Set<Dot> dots() {
-            return disk.entry(NAME).versions().stream()
+            return storage.entry(KEY).versions().stream()
                     .map(Version::dot)
                     .collect(Collectors.toSet());
         }
     }
 
     @Provide
-    Arbitrary<List<Deed>> deeds() {
+    Arbitrary<List<Operation>> operations() {
         var node = Arbitraries.integers().between(0, 2);
         return Combinators.combine(node, node, Arbitraries.of(true, false))
-                .as(Deed::new)
+                .as(Operation::new)
                 .list()
                 .ofMaxSize(14);
     }
 
-    private static List<Holder> after(List<Deed> deeds) {
-        List<Holder> holders =
+    private static List<SingleRecordReplica> replay(List<Operation> operations) {
+        List<SingleRecordReplica> replicas =
                 IntStream.range(0, 3)
-                        .mapToObj(i -> new Holder(new Actor("n" + i, i), new SimDisk()))
+                        .mapToObj(
+                                i ->
+                                        new SingleRecordReplica(
+                                                new Actor("n" + i, i), new SimulatedStorage()))
                         .toList();
-        for (Deed deed : deeds) {
-            if (deed.node() == deed.other()) {
-                holders.get(deed.node()).write(deed.isRemoval());
+        for (Operation operation : operations) {
+            if (operation.node() == operation.other()) {
+                replicas.get(operation.node()).write(operation.isRemoval());
             } else {
-                holders.get(deed.node()).learn(holders.get(deed.other()));
+                replicas.get(operation.node()).mergeFrom(replicas.get(operation.other()));
             }
         }
-        return holders;
+        return replicas;
     }
 
     @Property(tries = 500)
-    void theOrderOfTwoMakesNoDifference(@ForAll("deeds") List<Deed> deeds) {
-        List<Holder> all = after(deeds);
+    void mergeIsCommutative(@ForAll("operations") List<Operation> operations) {
+        List<SingleRecordReplica> replicas = replay(operations);
 
-        assertThat(all.get(0).copy().learn(all.get(1)).dots())
-                .isEqualTo(all.get(1).copy().learn(all.get(0)).dots());
+        assertThat(replicas.get(0).copy().mergeFrom(replicas.get(1)).dots())
+                .isEqualTo(replicas.get(1).copy().mergeFrom(replicas.get(0)).dots());
     }
 
     @Property(tries = 500)
-    void whoLearnsFromWhomFirstMakesNoDifference(@ForAll("deeds") List<Deed> deeds) {
-        List<Holder> all = after(deeds);
-        Holder left = all.get(0).copy().learn(all.get(1)).learn(all.get(2));
-        Holder right = all.get(0).copy().learn(all.get(1).copy().learn(all.get(2)));
+    void mergeIsAssociative(@ForAll("operations") List<Operation> operations) {
+        List<SingleRecordReplica> replicas = replay(operations);
+        SingleRecordReplica left =
+                replicas.get(0).copy().mergeFrom(replicas.get(1)).mergeFrom(replicas.get(2));
+        SingleRecordReplica right =
+                replicas.get(0).copy().mergeFrom(replicas.get(1).copy().mergeFrom(replicas.get(2)));
 
         assertThat(left.dots()).isEqualTo(right.dots());
     }
 
     @Property(tries = 500)
-    void learningTheSameAgainMakesNoDifference(@ForAll("deeds") List<Deed> deeds) {
-        List<Holder> all = after(deeds);
-        Holder once = all.get(0).copy().learn(all.get(1));
+    void mergeIsIdempotent(@ForAll("operations") List<Operation> operations) {
+        List<SingleRecordReplica> replicas = replay(operations);
+        SingleRecordReplica once = replicas.get(0).copy().mergeFrom(replicas.get(1));
         Set<Dot> dots = once.dots();
 
-        assertThat(once.learn(all.get(1)).dots()).isEqualTo(dots);
-        assertThat(once.learn(all.get(0)).dots()).isEqualTo(dots);
-        assertThat(all.get(0).copy().learn(all.get(0)).dots()).isEqualTo(all.get(0).dots());
+        assertThat(once.mergeFrom(replicas.get(1)).dots()).isEqualTo(dots);
+        assertThat(once.mergeFrom(replicas.get(0)).dots()).isEqualTo(dots);
+        assertThat(replicas.get(0).copy().mergeFrom(replicas.get(0)).dots())
+                .isEqualTo(replicas.get(0).dots());
     }
 }

@@ -10,10 +10,10 @@ import net.jqwik.api.constraints.Size;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Ranges are sets of numbers. */
+/** Tests {@link Ranges} against a set of integers. */
 class RangesTest {
     private static Ranges ranges(Set<Integer> numbers) {
-        Ranges ranges = Ranges.NONE;
+        Ranges ranges = Ranges.EMPTY;
         for (int number : numbers) {
             ranges = ranges.with(Ranges.of(number, number));
         }
@@ -21,27 +21,27 @@ class RangesTest {
     }
 
     @Property
-    void theyDoWhatSetsDo(
-            @ForAll @Size(max = 12) Set<@IntRange(min = 1, max = 20) Integer> one,
-            @ForAll @Size(max = 12) Set<@IntRange(min = 1, max = 20) Integer> two) {
-        var both = new HashSet<>(one);
-        both.addAll(two);
-        var rest = new HashSet<>(one);
-        rest.removeAll(two);
+    void matchesSetSemantics(
+            @ForAll @Size(max = 12) Set<@IntRange(min = 1, max = 20) Integer> first,
+            @ForAll @Size(max = 12) Set<@IntRange(min = 1, max = 20) Integer> second) {
+        var union = new HashSet<>(first);
+        union.addAll(second);
+        var difference = new HashSet<>(first);
+        difference.removeAll(second);
 
-        assertThat(ranges(one).with(ranges(two))).isEqualTo(ranges(both));
-        assertThat(ranges(one).without(ranges(two))).isEqualTo(ranges(rest));
-        assertThat(ranges(one).containsAll(ranges(two))).isEqualTo(one.containsAll(two));
+        assertThat(ranges(first).with(ranges(second))).isEqualTo(ranges(union));
+        assertThat(ranges(first).without(ranges(second))).isEqualTo(ranges(difference));
+        assertThat(ranges(first).containsAll(ranges(second))).isEqualTo(first.containsAll(second));
         for (int i = 1; i <= 20; i++) {
-            assertThat(ranges(one).contains(i)).isEqualTo(one.contains(i));
+            assertThat(ranges(first).contains(i)).isEqualTo(first.contains(i));
         }
     }
 
     @Property
-    void theyAreReadAsTheyWereWritten(
+    void roundTripsThroughEncoding(
             @ForAll @Size(max = 12) Set<@IntRange(min = 1, max = 500) Integer> numbers) {
-        byte[] packed = new Packer().ranges(ranges(numbers)).done();
+        byte[] packed = new Packer().writeRanges(ranges(numbers)).toByteArray();
 
-        assertThat(new Unpacker(packed, 0, packed.length).ranges()).isEqualTo(ranges(numbers));
+        assertThat(new Unpacker(packed, 0, packed.length).readRanges()).isEqualTo(ranges(numbers));
     }
 }

@@ -23,15 +23,15 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Some replicas in a world that loses, doubles and reorders messages, parts and freezes nodes,
- * crashes them, takes their disks away or puts old ones in, and has a clock for each. Everything
- * follows from the seed.
+ * A deterministic simulation of several replicas, driven by a seed. It injects message loss,
+ * duplication and reordering, partitions, pauses, crashes, storage loss and rollback, and clock
+ * skew.
  */
 final class Simulation {
     static final List<String> MAPS = List.of("grants", "notes", "users");
 
-    /** In grants a removal counts more than what is given, among users one who is barred. */
-    static final Weights WEIGHTS =
+    /** In grants, a deletion wins. In users, a deletion wins, followed by a disabled user. */
+    static final ConflictPriority PRIORITIES =
             (map, key, value) ->
                     switch (map) {
                         case "grants" -> value == null ? 1 : 0;
@@ -39,38 +39,38 @@ final class Simulation {
                         default -> 0;
                     };
 
-    /** What is wrong on purpose. */
+    /** A deliberate bug that the simulation must detect. */
     enum Fault {
         NONE,
         /** One node has no merge rules. */
-        NO_WEIGHTS,
-        /** Traces of removed records go before everybody knows. */
-        EARLY_COLLECTION,
-        /** An old disk comes back unnoticed. */
-        OLD_DISK_UNNOTICED,
-        /** Others are told of changes before these are on the disk. */
-        SENT_BEFORE_KEPT
+        NO_MERGE_RULES,
+        /** Tombstones are purged before all members have seen them. */
+        EARLY_PURGE,
+        /** A storage is rolled back without a new incarnation. */
+        UNDETECTED_ROLLBACK,
+        /** Messages are sent before their changes are durable. */
+        SEND_BEFORE_COMMIT
     }
 
-    /** No record and no page comes near. */
+    /** Far larger than any record or page. */
     private static final int MESSAGE_LIMIT = 1 << 20;
 
-    /** How many things a replica is told at most before it says what to do, as if it were busy. */
-    private static final int AT_ONCE = 512;
+    /** Maximum number of events applied per step, to simulate a busy replica. */
+    private static final int MAX_BATCH_SIZE = 512;
 
     private final Random random;
     private final Fault fault;
 
-    /** What happens in each millisecond to come. */
+    /** Scheduled events by simulated time in milliseconds. */
     private final NavigableMap<Long, Queue<Runnable>> events = new TreeMap<>();
 
     private final List<Node> nodes;
-    private final History history = new History(WEIGHTS);
+    private final HistoryOracle history = new HistoryOracle(PRIORITIES);
     private final int keys;
     private final int pageBytes;
-    private boolean isRough = true;
+    private boolean faultsEnabled = true;
     private long now = 1_000_000_000_000L;
-    private long order;
+    private long sequence;
     private long messages;
 
     Simulation(long seed, int size, Fault fault) {
@@ -81,27 +81,30 @@ final class Simulation {
         this.nodes = IntStream.range(0, size).mapToObj(Node::new).toList();
     }
 
-    /** One node: its disk outlives its replica. */
+    /** A simulated node, whose storage survives restarts of its replica. */
     private final class Node {
         private final int index;
         private final String name;
-        private SimDisk disk = new SimDisk();
-        private SimDisk backup = new SimDisk();
+        private SimulatedStorage storage = new SimulatedStorage();
+        private SimulatedStorage backup = new SimulatedStorage();
 
-        /** The nodes to which there are channels, each with the number of the channel. */
+        /** The IDs of the open channels, by node index. */
         private final Map<Integer, Long> reachable = new HashMap<>();
 
-        private final Queue<Consumer<Replica>> waiting = new ArrayDeque<>();
+        private final Queue<Consumer<Replica>> pendingActions = new ArrayDeque<>();
         private @Nullable Replica replica;
         private String incarnation = "first";
         private boolean isWriting;
 
-        /** Somebody believes so: no backup of it may come back. */
-        private boolean isGone;
+        /**
+         * Whether another node has expelled this one, in which case its backups must not be
+         * restored.
+         */
+        private boolean isExpelled;
 
         private long frozenUntil;
         private long skew;
-        private int runs;
+        private int generation;
 
         Node(int index) {
             this.index = index;
@@ -109,165 +112,174 @@ final class Simulation {
         }
 
         void start() {
-            if (fault == Fault.EARLY_COLLECTION) {
-                disk.hideMembers();
+            if (fault == Fault.EARLY_PURGE) {
+                storage.hideMembers();
             }
-            var surroundings =
-                    new Replica.Surroundings(
+            var environment =
+                    new Replica.Context(
                             name,
                             incarnation,
-                            disk,
+                            storage,
                             () -> now + skew,
                             new Random(random.nextLong()),
-                            fault == Fault.NO_WEIGHTS && name.equals("n0")
+                            fault == Fault.NO_MERGE_RULES && name.equals("n0")
                                     ? (map, key, value) -> 0
-                                    : WEIGHTS,
+                                    : PRIORITIES,
                             pageBytes,
-                            new Figures());
-            runs++;
-            replica = new Replica(surroundings, false);
-            finish(List.of());
-            present();
-            tick(runs);
+                            new ReplicaCounters());
+            generation++;
+            replica = new Replica(environment, false);
+            applyEffects(List.of());
+            updateMembership();
+            tick(generation);
         }
 
-        private void tick(int run) {
-            after(
+        private void tick(int startedGeneration) {
+            schedule(
                     1000,
                     () -> {
-                        if (run == runs && replica != null && replica.isExpelled()) {
-                            loseDisk(this, new SimDisk());
-                        } else if (run == runs && replica != null) {
-                            act(Replica::tick);
-                            tick(run);
-                            if (isGone) {
-                                joinAll();
+                        if (startedGeneration == generation
+                                && replica != null
+                                && replica.isExpelled()) {
+                            replaceStorage(this, new SimulatedStorage());
+                        } else if (startedGeneration == generation && replica != null) {
+                            submit(Replica::tick);
+                            tick(startedGeneration);
+                            if (isExpelled) {
+                                connectAll();
                             }
                         }
                     });
         }
 
-        boolean hasTraces() {
-            return replica != null && replica.traces() > 0;
+        boolean hasTombstones() {
+            return replica != null && replica.tombstoneCount() > 0;
         }
 
-        /** If nobody has them, nothing can be promised. */
+        /** Returns whether this node holds the data. Guarantees apply only while some node does. */
         boolean hasRecords() {
-            return replica != null && replica.isBegun() && !isGone;
+            return replica != null && replica.isBootstrapped() && !isExpelled;
         }
 
-        /** Whether that is a member of whom this node has heard. */
-        boolean knows(Node other) {
-            Self self = Self.read(other.disk);
-            return self != null && disk.read(Members.MAP, self.actor().toString()) != null;
+        /** Returns whether this node has the other node's membership record. */
+        boolean knowsMember(Node other) {
+            ReplicaIdentity identity = ReplicaIdentity.read(other.storage);
+            return identity != null
+                    && storage.read(ReplicaMembership.MAP, identity.actor().toString()) != null;
         }
 
         void stop() {
             replica = null;
-            runs++;
-            waiting.clear();
+            generation++;
+            pendingActions.clear();
             isWriting = false;
-            part(this, other -> true);
+            partition(this, other -> true);
         }
 
-        void present() {
+        void updateMembership() {
             Set<String> others = new HashSet<>();
             reachable.keySet().forEach(other -> others.add(nodes.get(other).name));
-            boolean isSearching = others.isEmpty() || nodes.stream().anyMatch(this::isMissed);
-            act(replica -> replica.present(others, isSearching));
+            boolean isDiscovering =
+                    others.isEmpty() || nodes.stream().anyMatch(this::isUnreachableDataHolder);
+            submit(replica -> replica.updateMembership(others, isDiscovering));
         }
 
         /**
-         * Nobody begins anew while somebody else has the records: that would be another cluster.
+         * Returns whether the other node is bootstrapped but unreachable. Discovery must then
+         * continue, or a second cluster would form.
          */
-        private boolean isMissed(Node other) {
+        private boolean isUnreachableDataHolder(Node other) {
             if (other == this || reachable.containsKey(other.index)) {
                 return false;
             }
-            Self self = Self.read(other.disk);
-            return self != null && self.isBegun();
+            ReplicaIdentity identity = ReplicaIdentity.read(other.storage);
+            return identity != null && identity.isBootstrapped();
         }
 
-        /** One thing after the other, and none while changes are on their way to the disk. */
-        void act(Consumer<Replica> action) {
+        /** Queues an action. Actions run sequentially and never during a commit. */
+        void submit(Consumer<Replica> action) {
             if (replica != null) {
-                waiting.add(action);
-                proceed(runs);
+                pendingActions.add(action);
+                processPending(generation);
             }
         }
 
-        private void proceed(int run) {
-            while (run == runs && !waiting.isEmpty() && !isWriting && now >= frozenUntil) {
-                for (int left = 1 + random.nextInt(AT_ONCE);
-                        left > 0 && !waiting.isEmpty();
-                        left--) {
-                    waiting.remove().accept(replica);
+        private void processPending(int startedGeneration) {
+            while (startedGeneration == generation
+                    && !pendingActions.isEmpty()
+                    && !isWriting
+                    && now >= frozenUntil) {
+                for (int remaining = 1 + random.nextInt(MAX_BATCH_SIZE);
+                        remaining > 0 && !pendingActions.isEmpty();
+                        remaining--) {
+                    pendingActions.remove().accept(replica);
                 }
-                finish(List.of());
+                applyEffects(List.of());
             }
         }
 
         void freeze(long millis) {
-            int run = runs;
+            int startedGeneration = generation;
             frozenUntil = now + millis;
-            after(millis, () -> proceed(run));
+            schedule(millis, () -> processPending(startedGeneration));
         }
 
-        private void finish(List<Change> written) {
-            while (Objects.requireNonNull(replica).isAdopting()) {
-                replica.adopt();
+        private void applyEffects(List<Change> written) {
+            while (Objects.requireNonNull(replica).isImporting()) {
+                replica.importBatch();
             }
-            Step step = replica.take();
-            if (step.changes().isEmpty()) {
-                step.letters().forEach(this::send);
+            ReplicaEffects effects = replica.drainEffects();
+            if (effects.changes().isEmpty()) {
+                effects.messages().forEach(this::send);
                 return;
             }
             isWriting = true;
-            int run = runs;
-            if (fault == Fault.SENT_BEFORE_KEPT) {
-                step.letters().forEach(this::send);
+            int startedGeneration = generation;
+            if (fault == Fault.SEND_BEFORE_COMMIT) {
+                effects.messages().forEach(this::send);
             }
-            after(
-                    1 + random.nextInt(isRough && random.nextInt(10) == 0 ? 2000 : 20),
+            schedule(
+                    1 + random.nextInt(faultsEnabled && random.nextInt(10) == 0 ? 2000 : 20),
                     () -> {
-                        if (run == runs) {
-                            kept(step, written);
+                        if (startedGeneration == generation) {
+                            onCommitted(effects, written);
                         }
                     });
         }
 
-        private void kept(Step step, List<Change> written) {
-            disk.commit(step.changes());
+        private void onCommitted(ReplicaEffects effects, List<Change> written) {
+            storage.commit(effects.changes());
             written.forEach(this::acknowledge);
             isWriting = false;
-            if (fault != Fault.SENT_BEFORE_KEPT) {
-                step.letters().forEach(this::send);
+            if (fault != Fault.SEND_BEFORE_COMMIT) {
+                effects.messages().forEach(this::send);
             }
-            proceed(runs);
+            processPending(generation);
         }
 
         void write(Change change) {
-            if (replica == null || isWriting || now < frozenUntil || !replica.isBegun()) {
+            if (replica == null || isWriting || now < frozenUntil || !replica.isBootstrapped()) {
                 return;
             }
             replica.write(List.of(change));
-            finish(List.of(change));
+            applyEffects(List.of(change));
         }
 
         private void acknowledge(Change change) {
-            Name name = Name.of(change);
-            Entry entry = disk.entry(name);
+            RecordKey recordKey = RecordKey.of(change);
+            RecordVersions entry = storage.entry(recordKey);
             for (Version version : entry.versions()) {
                 boolean isNew = version.dot().actor().node().equals(name());
-                if (isNew && version.isRemoval() == (change.value() == null)) {
-                    acknowledge(name, version, change, entry.beyond());
+                if (isNew && version.isTombstone() == (change.value() == null)) {
+                    acknowledge(recordKey, version, change, entry.extraContext());
                 }
             }
         }
 
-        private void acknowledge(Name name, Version version, Change change, Clock beyond) {
-            if (!history.knows(version.dot())) {
-                history.add(name, version, change.value(), disk.clock(), beyond);
+        private void acknowledge(
+                RecordKey recordKey, Version version, Change change, CausalContext extraContext) {
+            if (!history.contains(version.dot())) {
+                history.add(recordKey, version, change.value(), storage.context(), extraContext);
             }
         }
 
@@ -275,72 +287,79 @@ final class Simulation {
             return name;
         }
 
-        private void send(Step.Letter letter) {
-            Node other = nodes.get(Integer.parseInt(letter.node().substring(1)));
+        private void send(ReplicaEffects.OutboundMessage outbound) {
+            Node other = nodes.get(Integer.parseInt(outbound.node().substring(1)));
             Long channel = reachable.get(other.index);
-            int copies = !isRough || random.nextInt(20) > 0 ? 1 : random.nextInt(3);
+            int copies = !faultsEnabled || random.nextInt(20) > 0 ? 1 : random.nextInt(3);
             for (int i = 0; i < copies; i++) {
                 messages++;
-                after(
-                        1 + (isRough ? random.nextInt(100) : 1),
+                schedule(
+                        1 + (faultsEnabled ? random.nextInt(100) : 1),
                         () -> {
                             if (channel != null && channel.equals(other.reachable.get(index))) {
-                                other.act(replica -> replica.received(name, letter.message()));
+                                other.submit(
+                                        replica -> replica.onMessage(name, outbound.message()));
                             }
                         });
             }
         }
     }
 
-    private void after(long millis, Runnable action) {
+    private void schedule(long millis, Runnable action) {
         events.computeIfAbsent(now + millis, time -> new ArrayDeque<>()).add(action);
     }
 
-    private static boolean mayJoin(Node one, Node other) {
-        return one.replica != null
+    private static boolean mayConnect(Node first, Node other) {
+        return first.replica != null
                 && other.replica != null
-                && !one.reachable.containsKey(other.index)
-                && !wouldMislead(one, other)
-                && !wouldMislead(other, one);
+                && !first.reachable.containsKey(other.index)
+                && !wouldServeStaleData(first, other)
+                && !wouldServeStaleData(other, first);
     }
 
-    /** Who has no records would copy what was removed since, and nobody could tell. */
-    private static boolean wouldMislead(Node one, Node other) {
-        return one.isGone && !Objects.requireNonNull(other.replica).isBegun();
+    /**
+     * Returns whether an empty node would copy deleted records from an expelled one, which is
+     * undetectable.
+     */
+    private static boolean wouldServeStaleData(Node first, Node other) {
+        return first.isExpelled && !Objects.requireNonNull(other.replica).isBootstrapped();
     }
 
-    /** Closes the channels between a node and some others. */
-    private void part(Node node, Predicate<Node> condition) {
+    /** Closes the channels between a node and the matching peers. */
+    private void partition(Node node, Predicate<Node> condition) {
         List<Node> others =
                 node.reachable.keySet().stream().map(nodes::get).filter(condition).toList();
         for (Node other : others) {
             node.reachable.remove(other.index);
             other.reachable.remove(node.index);
-            node.act(replica -> replica.closed(other.name));
-            other.act(replica -> replica.closed(node.name));
-            other.present();
+            node.submit(replica -> replica.onChannelClosed(other.name));
+            other.submit(replica -> replica.onChannelClosed(node.name));
+            other.updateMembership();
         }
-        node.present();
+        node.updateMembership();
     }
 
-    /** Lets all happen, then lets the world be kind for a while, and checks what came of it. */
+    /**
+     * Runs random writes and faults, lets the cluster converge without faults, and verifies the
+     * result.
+     */
     void run(int steps) {
-        nodes.forEach(node -> after(random.nextInt(2000), node::start));
-        after(3000, this::joinAll);
-        int millis = steps * (100 + nodes.size()); // many nodes take longer to begin
+        nodes.forEach(node -> schedule(random.nextInt(2000), node::start));
+        schedule(3000, this::connectAll);
+        int millis = steps * (100 + nodes.size()); // larger clusters bootstrap more slowly
         for (int i = 0; i < steps; i++) {
-            after(4000 + random.nextInt(millis), this::write);
+            schedule(4000 + random.nextInt(millis), this::write);
         }
         for (int i = 0; i < steps / 8; i++) {
-            after(5000 + random.nextInt(millis), this::disturb);
+            schedule(5000 + random.nextInt(millis), this::injectFault);
         }
         runUntil(now + 5000 + millis);
-        calm();
+        heal();
         runUntil(now + 300_000);
-        // Where there are many, it takes longer until each has heard that all others know.
-        for (int left = 10 * nodes.size();
-                left > 0 && nodes.stream().anyMatch(Node::hasTraces);
-                left--) {
+        // Larger clusters take longer to confirm that all members have seen each tombstone.
+        for (int remaining = 10 * nodes.size();
+                remaining > 0 && nodes.stream().anyMatch(Node::hasTombstones);
+                remaining--) {
             runUntil(now + 1000);
         }
         check();
@@ -358,136 +377,144 @@ final class Simulation {
         now = end;
     }
 
-    /** Opens all channels that there can be. */
-    private void joinAll() {
-        var joined = new LinkedHashMap<Node, List<Node>>();
-        for (Node one : nodes) {
-            for (Node other : nodes.subList(0, one.index)) {
-                if (mayJoin(one, other)) {
-                    long channel = order++;
-                    one.reachable.put(other.index, channel);
-                    other.reachable.put(one.index, channel);
-                    joined.computeIfAbsent(one, node -> new ArrayList<>()).add(other);
-                    joined.computeIfAbsent(other, node -> new ArrayList<>()).add(one);
+    /** Opens all permitted channels. */
+    private void connectAll() {
+        var connected = new LinkedHashMap<Node, List<Node>>();
+        for (Node first : nodes) {
+            for (Node other : nodes.subList(0, first.index)) {
+                if (mayConnect(first, other)) {
+                    long channel = sequence++;
+                    first.reachable.put(other.index, channel);
+                    other.reachable.put(first.index, channel);
+                    connected.computeIfAbsent(first, node -> new ArrayList<>()).add(other);
+                    connected.computeIfAbsent(other, node -> new ArrayList<>()).add(first);
                 }
             }
         }
-        joined.keySet().forEach(Node::present);
-        joined.forEach(
+        connected.keySet().forEach(Node::updateMembership);
+        connected.forEach(
                 (node, others) ->
                         others.forEach(
                                 other ->
-                                        node.act(
+                                        node.submit(
                                                 replica ->
-                                                        replica.opened(
+                                                        replica.onChannelOpened(
                                                                 other.name, MESSAGE_LIMIT))));
     }
 
     private void write() {
         String map = MAPS.get(random.nextInt(MAPS.size()));
         String key = "k" + random.nextInt(keys);
-        String value = (random.nextInt(4) == 0 ? "x" : "v") + order;
+        String value = (random.nextInt(4) == 0 ? "x" : "v") + sequence;
         Change change =
                 random.nextInt(3) == 0
                         ? Change.remove(map, key)
                         : Change.put(map, key, value.getBytes(StandardCharsets.UTF_8));
-        any().write(change);
+        randomNode().write(change);
     }
 
-    private Node any() {
+    private Node randomNode() {
         return nodes.get(random.nextInt(nodes.size()));
     }
 
-    private void disturb() {
-        Node node = any();
+    private void injectFault() {
+        Node node = randomNode();
         switch (random.nextInt(11)) {
-            case 0, 1 -> part(node, other -> random.nextBoolean());
-            case 2, 3, 4 -> joinAll();
+            case 0, 1 -> partition(node, other -> random.nextBoolean());
+            case 2, 3, 4 -> connectAll();
             case 5 -> node.stop();
             case 6 -> {
                 node.stop();
                 node.start();
-                joinAll();
+                connectAll();
             }
             case 7 -> node.freeze(random.nextInt(20_000));
             case 8 -> node.skew = random.nextInt(1_200_000) - 600_000;
-            case 9 -> expel(node, any());
+            case 9 -> expel(node, randomNode());
             default -> {
                 if (nodes.stream().anyMatch(other -> other != node && other.hasRecords())) {
-                    loseDisk(node, random.nextBoolean() ? node.backup.copy() : new SimDisk());
+                    replaceStorage(
+                            node,
+                            random.nextBoolean() ? node.backup.copy() : new SimulatedStorage());
                 }
             }
         }
-        if (random.nextBoolean() && !node.isGone) {
-            node.backup = node.disk.copy();
+        if (random.nextBoolean() && !node.isExpelled) {
+            node.backup = node.storage.copy();
         }
     }
 
-    /**
-     * Somebody believes that the node is gone for good. What it had is thrown away if it is not.
-     */
-    private void expel(Node node, Node by) {
-        if (node != by && by.hasRecords() && nodes.stream().allMatch(by::knows)) {
+    /** Expels a node that is presumed dead. Its data is discarded if it returns. */
+    private void expel(Node node, Node initiator) {
+        if (node != initiator
+                && initiator.hasRecords()
+                && nodes.stream().allMatch(initiator::knowsMember)) {
             node.stop();
-            node.backup = new SimDisk();
-            node.isGone = true;
-            by.act(replica -> replica.expel(node.name));
+            node.backup = new SimulatedStorage();
+            node.isExpelled = true;
+            initiator.submit(replica -> replica.expel(node.name));
         }
     }
 
-    private void loseDisk(Node node, SimDisk present) {
+    private void replaceStorage(Node node, SimulatedStorage replacement) {
         node.stop();
-        node.disk = present;
-        node.isGone = false;
-        if (fault != Fault.OLD_DISK_UNNOTICED) {
-            node.incarnation = "other" + order;
+        node.storage = replacement;
+        node.isExpelled = false;
+        if (fault != Fault.UNDETECTED_ROLLBACK) {
+            node.incarnation = "other" + sequence;
         }
-        history.lost(nodes.stream().map(other -> other.disk).toList());
+        history.onStorageLost(nodes.stream().map(other -> other.storage).toList());
         node.start();
-        joinAll();
+        connectAll();
     }
 
-    private void calm() {
-        isRough = false;
+    private void heal() {
+        faultsEnabled = false;
         for (Node node : nodes) {
             node.frozenUntil = 0;
-            int run = node.runs;
-            after(1, () -> node.proceed(run));
+            int startedGeneration = node.generation;
+            schedule(1, () -> node.processPending(startedGeneration));
             if (node.replica == null) {
                 node.start();
             }
         }
-        damage(any());
-        after(100, this::joinAll);
+        corruptValue(randomNode());
+        schedule(100, this::connectAll);
     }
 
-    /** The node finds, when it starts, that a value which another one has cannot be read. */
-    private void damage(Node node) {
+    /** Corrupts a value that another node also holds, and restarts the node. */
+    private void corruptValue(Node node) {
         String map = MAPS.get(random.nextInt(MAPS.size()));
-        var name = new Name(map, "k" + random.nextInt(keys));
-        Entry entry = node.disk.entry(name);
-        Node other = any();
+        var recordKey = new RecordKey(map, "k" + random.nextInt(keys));
+        RecordVersions entry = node.storage.entry(recordKey);
+        Node other = randomNode();
         if (other != node
-                && !node.isGone
-                && !other.isGone
-                && !entry.isGone()
-                && other.disk.entry(name).versions().equals(entry.versions())) {
+                && !node.isExpelled
+                && !other.isExpelled
+                && !entry.isDeleted()
+                && other.storage.entry(recordKey).versions().equals(entry.versions())) {
             node.stop();
-            node.disk.damage(map, name.key());
+            node.storage.corrupt(map, recordKey.key());
             node.start();
         }
     }
 
     private void check() {
-        Clock first = nodes.get(0).disk.clock();
+        CausalContext first = nodes.get(0).storage.context();
         for (Node node : nodes) {
             Replica replica = Objects.requireNonNull(node.replica);
-            History.check(replica.isBegun(), "%s has not begun", node.name);
-            History.check(!replica.isExpelled(), "%s was expelled", node.name);
-            history.check(node.disk);
-            Clock clock = node.disk.clock();
-            History.check(clock.equals(first), "%s knows %s, n0 %s", node.name, clock, first);
-            History.check(replica.traces() == 0, "%s keeps traces", node.name);
+            HistoryOracle.check(replica.isBootstrapped(), "%s is not bootstrapped", node.name);
+            HistoryOracle.check(!replica.isExpelled(), "%s was expelled", node.name);
+            history.check(node.storage);
+            CausalContext context = node.storage.context();
+            HistoryOracle.check(
+                    context.equals(first),
+                    "%s has context %s, but n0 has %s",
+                    node.name,
+                    context,
+                    first);
+            HistoryOracle.check(
+                    replica.tombstoneCount() == 0, "%s still has tombstones", node.name);
         }
     }
 

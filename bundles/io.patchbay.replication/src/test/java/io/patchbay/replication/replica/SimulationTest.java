@@ -11,41 +11,44 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
-/** Whatever happens, all replicas say in the end what they must, and nothing was lost. */
+/** Tests that replicas converge to the expected state under random faults without losing writes. */
 class SimulationTest {
     private static final long SEEDS = Long.getLong("simulation.seeds", 1000);
-    private static final long FIRST = Long.getLong("simulation.first", 1);
+    private static final long FIRST_SEED = Long.getLong("simulation.first", 1);
 
-    /** How many replicas there are in each world; 0 = some, as the seed says. */
+    /** The number of replicas per simulation; 0 derives it from the seed. */
     private static final int REPLICAS = Integer.getInteger("simulation.replicas", 0);
 
     @Test
-    void replicasAgreeOnWhatTheyMustWhateverHappens() {
-        LongStream.range(FIRST, FIRST + SEEDS).forEach(seed -> run(seed, Fault.NONE));
+    void convergesUnderRandomFaults() {
+        LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).forEach(seed -> run(seed, Fault.NONE));
     }
 
-    /** A trace went there in the moment in which it was written down who had to hear of it. */
+    /**
+     * Regression test: with this seed, a tombstone was purged while a membership record was being
+     * written.
+     */
     @Test
-    void whatWasFoundOnceStaysMended() {
+    void retainsTombstoneDuringMemberRegistration() {
         run(3223, Fault.NONE);
     }
 
-    /** A world of 1,000 takes minutes: the README of the bundle says how to run one. */
+    /** Simulating 1,000 replicas takes minutes; see the bundle's README. */
     @Test
-    void manyReplicasAgreeToo() {
-        new Simulation(FIRST, 100, Fault.NONE).run(60);
+    void convergesWithManyReplicas() {
+        new Simulation(FIRST_SEED, 100, Fault.NONE).run(60);
     }
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void whatIsWrongOnPurposeIsFound(Fault fault) {
-        OptionalLong found =
-                LongStream.range(1, 1000).filter(seed -> isFound(seed, fault)).findFirst();
+    void detectsInjectedBug(Fault fault) {
+        OptionalLong failingSeed =
+                LongStream.range(1, 1000).filter(seed -> isDetected(seed, fault)).findFirst();
 
-        assertThat(found).isPresent();
+        assertThat(failingSeed).isPresent();
     }
 
-    private static boolean isFound(long seed, Fault fault) {
+    private static boolean isDetected(long seed, Fault fault) {
         try {
             run(seed, fault);
             return false;

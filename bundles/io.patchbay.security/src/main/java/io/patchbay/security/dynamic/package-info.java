@@ -1,4 +1,4 @@
-/** Procedures of applications that realms leave decisions to. Private to the bundle. */
+/** Dynamic authentication and authorization by application procedures. Private to the bundle. */
 @NullMarked
 package io.patchbay.security.dynamic;
 

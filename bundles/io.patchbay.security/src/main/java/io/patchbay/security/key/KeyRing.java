@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The signing keys of a realm. Any thread. */
+/** The signing keys of a realm. Thread-safe. */
 public record KeyRing(List<SigningKey> keys) {
     private static final Logger LOG = LoggerFactory.getLogger(KeyRing.class);
 
     /**
-     * Takes what can be read.
+     * Parses PEM keys, logging and skipping invalid ones.
      *
-     * @param realm for the log
+     * @param realm identifies the realm in log messages
      */
     public static KeyRing of(Object realm, List<String> pems) {
         var keys = new ArrayList<SigningKey>();
@@ -24,24 +24,24 @@ public record KeyRing(List<SigningKey> keys) {
             try {
                 keys.add(SigningKey.of(pem));
             } catch (InvalidKeyException e) {
-                LOG.error("A key of realm {} is not used: {}", realm, e.getMessage());
+                LOG.error("Ignoring an invalid signing key of realm {}: {}", realm, e.getMessage());
             }
         }
         return new KeyRing(List.copyOf(keys));
     }
 
-    /** The one to sign with now, if there is any. */
+    /** Returns the active signing key, if any. */
     public Optional<SigningKey> first() {
         return keys.stream().findFirst();
     }
 
-    /** The one that is known by that name, if there is one. */
+    /** Returns the key with the given key ID, if any. */
     public Optional<SigningKey> find(String kid) {
         return keys.stream().filter(key -> key.kid().equals(kid)).findFirst();
     }
 
-    /** A JSON Web Key of each. */
+    /** Returns the public JSON Web Key of each key. */
     public List<Map<String, Object>> publicKeys() {
-        return keys.stream().map(SigningKey::publicKey).toList();
+        return keys.stream().map(SigningKey::publicJwk).toList();
     }
 }

@@ -13,43 +13,44 @@ import java.io.StringReader;
 import java.math.BigInteger;
 import java.util.Base64;
 
-/** Private keys of P-256 as text: PKCS #8, and SEC 1 where others wrote it (RFC 7468, RFC 5915). */
+/** A PEM codec for P-256 private keys. Writes PKCS #8 and also reads SEC 1 (RFC 7468, RFC 5915). */
 final class Pem {
-    private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
+    private static final Base64.Encoder BASE64_LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
     private Pem() {}
 
     static String write(byte[] pkcs8) {
         return "-----BEGIN PRIVATE KEY-----\n"
-                + LINES.encodeToString(pkcs8)
+                + BASE64_LINES.encodeToString(pkcs8)
                 + "\n-----END PRIVATE KEY-----\n";
     }
 
     /**
-     * The secret number of the key.
+     * Returns the private scalar of a key.
      *
-     * @throws IOException if it is no such key; the message says nothing of what it is
+     * @throws IOException if the text is not a P-256 private key; the message contains no key
+     *     material
      */
     static BigInteger read(String text) throws IOException {
         try (var reader = new PemReader(new StringReader(text))) {
             PemObject pem = reader.readPemObject();
             if (pem == null) {
-                throw new IOException("no PEM");
+                throw new IOException("not PEM-encoded");
             }
             return switch (pem.getType()) {
                 case "PRIVATE KEY" -> pkcs8(PrivateKeyInfo.getInstance(pem.getContent()));
                 case "EC PRIVATE KEY" -> sec1(ECPrivateKey.getInstance(pem.getContent()));
-                default -> throw new IOException("no private key");
+                default -> throw new IOException("not a private key");
             };
         } catch (RuntimeException e) {
-            throw new IOException("no such structure");
+            throw new IOException("malformed key encoding");
         }
     }
 
     private static BigInteger pkcs8(PrivateKeyInfo info) throws IOException {
         var algorithm = info.getPrivateKeyAlgorithm();
         if (!algorithm.getAlgorithm().equals(X9ObjectIdentifiers.id_ecPublicKey)) {
-            throw new IOException("no key of an elliptic curve");
+            throw new IOException("not an elliptic curve key");
         }
         checkCurve(algorithm.getParameters());
         return ECPrivateKey.getInstance(info.parsePrivateKey()).getKey();
@@ -63,7 +64,7 @@ final class Pem {
     private static void checkCurve(Object parameters) throws IOException {
         if (!(parameters instanceof ASN1ObjectIdentifier curve)
                 || !curve.equals(SECObjectIdentifiers.secp256r1)) {
-            throw new IOException("another curve");
+            throw new IOException("the curve is not P-256");
         }
     }
 }

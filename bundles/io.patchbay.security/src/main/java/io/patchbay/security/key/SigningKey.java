@@ -28,35 +28,35 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A key by which a realm signs: of the curve P-256, ES256 of RFC 7518, section 3.4. Only its public
- * part is shown. Any thread.
+ * A realm's P-256 signing key for ES256 (RFC 7518, section 3.4). Only the public key is exposed.
+ * Thread-safe.
  */
 public final class SigningKey {
-    /** What JOSE calls this way of signing. */
+    /** The JOSE algorithm name. */
     public static final String ALGORITHM = "ES256";
 
     private static final String CURVE = "secp256r1";
     private static final String SIGNATURE = "SHA256withECDSAinP1363Format";
     private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
-    private final PrivateKey secret;
-    private final PublicKey open;
+    private final PrivateKey privateKey;
+    private final PublicKey publicKey;
     private final Map<String, Object> jwk;
     private final String kid;
 
-    private SigningKey(BigInteger number) throws GeneralSecurityException {
+    private SigningKey(BigInteger scalar) throws GeneralSecurityException {
         X9ECParameters curve = SECNamedCurves.getByOID(SECObjectIdentifiers.secp256r1);
-        if (number.signum() <= 0 || number.compareTo(curve.getN()) >= 0) {
-            throw new InvalidKeyException("not on the curve");
+        if (scalar.signum() <= 0 || scalar.compareTo(curve.getN()) >= 0) {
+            throw new InvalidKeyException("the private scalar is out of range");
         }
-        var point = new FixedPointCombMultiplier().multiply(curve.getG(), number).normalize();
+        var point = new FixedPointCombMultiplier().multiply(curve.getG(), scalar).normalize();
         var parameters = AlgorithmParameters.getInstance("EC");
         parameters.init(new ECGenParameterSpec(CURVE));
         var specification = parameters.getParameterSpec(ECParameterSpec.class);
-        KeyFactory keys = KeyFactory.getInstance("EC");
-        this.secret = keys.generatePrivate(new ECPrivateKeySpec(number, specification));
-        this.open =
-                keys.generatePublic(
+        KeyFactory keyFactory = KeyFactory.getInstance("EC");
+        this.privateKey = keyFactory.generatePrivate(new ECPrivateKeySpec(scalar, specification));
+        this.publicKey =
+                keyFactory.generatePublic(
                         new ECPublicKeySpec(
                                 new ECPoint(
                                         point.getAffineXCoord().toBigInteger(),
@@ -68,13 +68,13 @@ public final class SigningKey {
         this.jwk = jwk(kid, x, y);
     }
 
-    /** RFC 7638. */
+    /** Computes the JWK thumbprint (RFC 7638). */
     private static String thumbprint(String x, String y) throws GeneralSecurityException {
-        String members =
+        String canonicalJwk =
                 "{\"crv\":\"P-256\",\"kty\":\"EC\",\"x\":\"%s\",\"y\":\"%s\"}".formatted(x, y);
         return BASE64.encodeToString(
                 MessageDigest.getInstance("SHA-256")
-                        .digest(members.getBytes(StandardCharsets.US_ASCII)));
+                        .digest(canonicalJwk.getBytes(StandardCharsets.US_ASCII)));
     }
 
     private static Map<String, Object> jwk(String kid, String x, String y) {
@@ -89,63 +89,64 @@ public final class SigningKey {
         return Map.copyOf(jwk);
     }
 
-    /** A new one, as PEM. */
+    /** Generates a private key and returns it as PEM. */
     public static String generate() {
         try {
             var generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec(CURVE));
             return Pem.write(generator.generateKeyPair().getPrivate().getEncoded());
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // each Java has that
+            throw new IllegalStateException(e); // available in every JDK
         }
     }
 
     /**
-     * Reads PEM: PKCS #8 or SEC 1.
+     * Parses a PEM key in PKCS #8 or SEC 1 format.
      *
-     * @throws InvalidKeyException if it is no such key; the message says nothing of what it is
+     * @throws InvalidKeyException if it is not a P-256 private key; the message contains no key
+     *     material
      */
     public static SigningKey of(String pem) throws InvalidKeyException {
         try {
             return new SigningKey(Pem.read(pem));
         } catch (IOException | GeneralSecurityException e) {
-            throw new InvalidKeyException("no private key of the curve P-256 in PEM");
+            throw new InvalidKeyException("not a PEM-encoded P-256 private key");
         }
     }
 
-    /** What it is known by: the thumbprint of its public part (RFC 7638). */
+    /** Returns the key ID, which is the thumbprint of the public key (RFC 7638). */
     public String kid() {
         return kid;
     }
 
-    /** The public part as JSON Web Key (RFC 7517). */
-    public Map<String, Object> publicKey() {
+    /** Returns the public key as a JSON Web Key (RFC 7517). */
+    public Map<String, Object> publicJwk() {
         return jwk;
     }
 
-    /** 64 bytes, as JSON Web Signatures have it. Takes some tenths of a millisecond. */
+    /** Returns a 64-byte signature in JWS format. Takes a few hundred microseconds. */
     public byte[] sign(byte[] data) {
         try {
             Signature signature = Signature.getInstance(SIGNATURE);
-            signature.initSign(secret);
+            signature.initSign(privateKey);
             signature.update(data);
             return signature.sign();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a key that was read cannot sign", e);
+            throw new IllegalStateException("Failed to sign with a validated ES256 key", e);
         }
     }
 
-    /** Whether this key has signed that. Takes some tenths of a millisecond. */
-    public boolean hasSigned(byte[] data, byte[] signature) {
+    /** Verifies a signature. Takes a few hundred microseconds. */
+    public boolean verify(byte[] data, byte[] signature) {
         try {
-            Signature verification = Signature.getInstance(SIGNATURE);
-            verification.initVerify(open);
-            verification.update(data);
-            return verification.verify(signature);
+            Signature verifier = Signature.getInstance(SIGNATURE);
+            verifier.initVerify(publicKey);
+            verifier.update(data);
+            return verifier.verify(signature);
         } catch (SignatureException e) {
-            return false; // it is none at all
+            return false; // malformed signature
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a key that was read cannot verify", e);
+            throw new IllegalStateException("Failed to verify with a validated ES256 key", e);
         }
     }
 

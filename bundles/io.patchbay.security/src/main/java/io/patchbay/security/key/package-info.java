@@ -1,4 +1,4 @@
-/** The keys by which realms sign tickets and tokens. Private to the bundle. */
+/** The keys with which realms sign tickets and tokens. Private to the bundle. */
 @NullMarked
 package io.patchbay.security.key;
 

@@ -4,19 +4,16 @@ import io.patchbay.api.metrics.MetricSource;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What is counted of logins. Any thread. */
+/** Counters for failed and throttled logins. Thread-safe. */
 final class LoginCounters {
     final LongAdder failed = new LongAdder();
     final LongAdder throttledByAddress = new LongAdder();
     final LongAdder throttledByAuthid = new LongAdder();
 
     void collect(MetricSource.Sink sink) {
-        sink.counter(
-                "patchbay_logins_failed_total",
-                "Clients that did not prove who they are",
-                failed.sum());
+        sink.counter("patchbay_logins_failed_total", "Failed login attempts", failed.sum());
         String throttled = "patchbay_logins_throttled_total";
-        String help = "Clients refused because too many before them had failed";
+        String help = "Login attempts rejected because of too many earlier failures";
         sink.counter(throttled, help, throttledByAddress.sum(), "by", "address");
         sink.counter(throttled, help, throttledByAuthid.sum(), "by", "authid");
     }

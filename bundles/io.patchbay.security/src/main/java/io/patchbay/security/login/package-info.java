@@ -1,4 +1,4 @@
-/** Clients that want to come into a realm, and whom they want to be. Private to its bundle. */
+/** Login attempts, principals and login throttling. Private to its bundle. */
 @NullMarked
 package io.patchbay.security.login;
 

@@ -1,10 +1,11 @@
 package io.patchbay.security.oauth;
 
 /**
- * How tokens are issued.
+ * The settings for issuing OAuth 2 tokens.
  *
- * @param accessS how long an access token is good, in seconds
- * @param refreshS how long a refresh token is good, in seconds
- * @param perUser for how many clients and devices a user may have tokens
+ * @param accessLifetimeS the access token lifetime, in seconds
+ * @param refreshLifetimeS the refresh token lifetime, in seconds
+ * @param maxGrantsPerUser the maximum number of client and device pairs for which a user may have
+ *     tokens
  */
-public record OAuthSettings(int accessS, int refreshS, int perUser) {}
+public record OAuthSettings(int accessLifetimeS, int refreshLifetimeS, int maxGrantsPerUser) {}

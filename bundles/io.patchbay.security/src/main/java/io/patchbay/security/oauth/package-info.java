@@ -1,4 +1,4 @@
-/** Tokens of OAuth 2, and the clients and owners of resources that they are issued for. */
+/** OAuth 2 tokens, clients and resource owners. */
 @NullMarked
 package io.patchbay.security.oauth;
 

@@ -1,10 +1,10 @@
 package io.patchbay.security.operation;
 
-import io.patchbay.security.record.Draft;
 import io.patchbay.security.record.GrantRecord;
-import io.patchbay.security.record.InvalidRecord;
+import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.wamp.Uri;
 
@@ -16,81 +16,92 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 
-/** Who may do what in a realm. Any thread. */
+/** Management operations for a realm's permission grants. Thread-safe. */
 public final class GrantOperations {
-    private final Operations operations;
+    private final OperationExecutor executor;
 
-    public GrantOperations(Operations operations) {
-        this.operations = operations;
+    public GrantOperations(OperationExecutor executor) {
+        this.executor = executor;
     }
 
-    /** Gives permissions, or takes them if the effect is {@code deny}, beside what is there. */
+    /**
+     * Adds grants to the existing ones. A grant with the effect {@code deny} denies its
+     * permissions.
+     */
     public CompletionStage<Void> create(Uri realm, Map<String, Object> data) {
-        return operations.perform(
-                (draft, happenings) -> {
-                    for (GrantRecord grant : read(draft, realm, data)) {
-                        GrantRecord.single(List.of(grant))
-                                .forEach(one -> draft.put(RecordId.grant(realm, one), one.json()));
-                        happenings.add(happening(realm, "added", grant));
+        return executor.execute(
+                (transaction, events) -> {
+                    for (GrantRecord grant : read(transaction, realm, data)) {
+                        GrantRecord.splitByPermission(List.of(grant))
+                                .forEach(
+                                        single ->
+                                                transaction.put(
+                                                        RecordId.grant(realm, single),
+                                                        single.toJson()));
+                        events.add(event(realm, "added", grant));
                     }
                 });
     }
 
-    /** Ends what {@link #create} with the same began; what was never there does not matter. */
+    /** Reverts a {@link #create} with the same data. Grants that do not exist are ignored. */
     public CompletionStage<Void> revoke(Uri realm, Map<String, Object> data) {
-        return operations.perform(
-                (draft, happenings) -> {
-                    for (GrantRecord grant : read(draft, realm, data)) {
-                        if (revoke(draft, realm, grant)) {
-                            happenings.add(happening(realm, "deleted", grant));
+        return executor.execute(
+                (transaction, events) -> {
+                    for (GrantRecord grant : read(transaction, realm, data)) {
+                        if (revoke(transaction, realm, grant)) {
+                            events.add(event(realm, "deleted", grant));
                         }
                     }
                 });
     }
 
-    /** Returns whether anything of it was there. */
-    private static boolean revoke(Draft draft, Uri realm, GrantRecord revoked) {
-        var there = new HashMap<RecordId, GrantRecord>();
-        draft.forEach(
+    /** Revokes a grant and returns whether any of its permissions existed. */
+    private static boolean revoke(RecordTransaction transaction, Uri realm, GrantRecord revoked) {
+        var existing = new HashMap<RecordId, GrantRecord>();
+        transaction.forEach(
                 RecordId.GRANTS,
                 RecordId.prefix(realm),
                 (id, value) ->
                         RecordView.read(id, value, GrantRecord::readStored)
-                                .filter(grant -> grant.sharesAny(revoked))
-                                .ifPresent(grant -> there.put(id, grant)));
-        there.forEach((id, grant) -> revoke(draft, id, grant, revoked));
-        return !there.isEmpty();
+                                .filter(grant -> grant.overlaps(revoked))
+                                .ifPresent(grant -> existing.put(id, grant)));
+        existing.forEach((id, grant) -> revoke(transaction, id, grant, revoked));
+        return !existing.isEmpty();
     }
 
-    /** A record that was written before each permission had its own may have others. */
-    private static void revoke(Draft draft, RecordId id, GrantRecord there, GrantRecord revoked) {
-        var rest = new TreeSet<>(there.permissions());
-        rest.removeAll(revoked.permissions());
-        if (rest.isEmpty()) {
-            draft.remove(id);
+    /**
+     * Removes the permissions from one record. A legacy record may hold further permissions, which
+     * are kept.
+     */
+    private static void revoke(
+            RecordTransaction transaction, RecordId id, GrantRecord existing, GrantRecord revoked) {
+        var remaining = new TreeSet<>(existing.permissions());
+        remaining.removeAll(revoked.permissions());
+        if (remaining.isEmpty()) {
+            transaction.remove(id);
         } else {
-            draft.put(id, there.with(rest).json());
+            transaction.put(id, existing.withPermissions(remaining).toJson());
         }
     }
 
     public List<Map<String, Object>> list(Uri realm) {
-        return all(operations.records(), realm).stream().map(GrantOperations::view).toList();
+        return loadAll(executor.records(), realm).stream().map(GrantOperations::view).toList();
     }
 
     /**
-     * The grants to one role itself.
+     * Returns the grants assigned directly to a role.
      *
-     * @param role as {@link io.patchbay.security.record.Role} has it
+     * @param role the role in {@link io.patchbay.security.record.Role} format
      */
     public List<Map<String, Object>> list(Uri realm, String role) {
-        return all(operations.records(), realm).stream()
+        return loadAll(executor.records(), realm).stream()
                 .filter(grant -> grant.role().equals(role))
                 .map(GrantOperations::view)
                 .toList();
     }
 
     private static Map<String, Object> view(GrantRecord grant) {
-        var view = new LinkedHashMap<>(grant.json());
+        var view = new LinkedHashMap<>(grant.toJson());
         Map<String, Object> resource = new LinkedHashMap<>();
         resource.put("uri", view.remove("uri"));
         resource.put("match", view.remove("match"));
@@ -98,28 +109,31 @@ public final class GrantOperations {
         return view;
     }
 
-    private static List<GrantRecord> all(RecordView records, Uri realm) {
-        Operations.realm(records, realm);
-        var all = new ArrayList<GrantRecord>();
+    private static List<GrantRecord> loadAll(RecordView records, Uri realm) {
+        OperationExecutor.requireRealm(records, realm);
+        var grants = new ArrayList<GrantRecord>();
         records.forEach(
                 RecordId.GRANTS,
                 RecordId.prefix(realm),
                 (id, value) ->
-                        RecordView.read(id, value, GrantRecord::readStored).ifPresent(all::add));
-        return GrantRecord.joined(all);
+                        RecordView.read(id, value, GrantRecord::readStored).ifPresent(grants::add));
+        return GrantRecord.mergeByKey(grants);
     }
 
     private static List<GrantRecord> read(RecordView records, Uri realm, Map<String, Object> data)
-            throws InvalidRecord {
+            throws InvalidRecordException {
         var unknown = new ArrayList<JsonCursor>();
         List<GrantRecord> grants =
-                Operations.reader(records, unknown)
-                        .grants(Operations.realm(records, realm), Operations.data(data));
-        Operations.refuse(unknown);
+                OperationExecutor.reader(records, unknown)
+                        .grants(
+                                OperationExecutor.requireRealm(records, realm),
+                                OperationExecutor.cursor(data));
+        OperationExecutor.rejectUnknownFields(unknown);
         return grants;
     }
 
-    private static Happening happening(Uri realm, String what, GrantRecord grant) {
-        return new Happening(realm, "bondy.grant." + what, List.of(realm.toString(), grant.role()));
+    private static SecurityEvent event(Uri realm, String eventType, GrantRecord grant) {
+        return new SecurityEvent(
+                realm, "bondy.grant." + eventType, List.of(realm.toString(), grant.role()));
     }
 }

@@ -1,12 +1,12 @@
 package io.patchbay.security.operation;
 
-import io.patchbay.security.record.Draft;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
-import io.patchbay.security.record.InvalidRecord;
+import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.JsonCursor;
-import io.patchbay.security.record.Names;
+import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.Role;
 import io.patchbay.wamp.Uri;
@@ -20,144 +20,149 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** The groups of a realm. Any thread. */
+/** Management operations for a realm's groups. Thread-safe. */
 public final class GroupOperations {
-    private static final Set<String> FIXED = Set.of("name");
+    private static final Set<String> IMMUTABLE_FIELDS = Set.of("name");
 
-    private final Operations operations;
+    private final OperationExecutor executor;
 
-    public GroupOperations(Operations operations) {
-        this.operations = operations;
+    public GroupOperations(OperationExecutor executor) {
+        this.executor = executor;
     }
 
     public CompletionStage<Map<String, Object>> add(Uri realm, Map<String, Object> data) {
-        return operations.submit(
-                (draft, happenings) -> {
-                    GroupRecord group = read(draft, realm, Operations.data(data));
-                    if (draft.bytes(RecordId.group(realm, group.name())).isPresent()) {
-                        throw new Refusal(
-                                Refusal.ALREADY_EXISTS,
-                                "there is a group '" + group.name() + "' already");
+        return executor.submit(
+                (transaction, events) -> {
+                    GroupRecord group = read(transaction, realm, OperationExecutor.cursor(data));
+                    if (transaction.bytes(RecordId.group(realm, group.name())).isPresent()) {
+                        throw new OperationRejectedException(
+                                OperationRejectedException.ALREADY_EXISTS,
+                                "group '" + group.name() + "' already exists");
                     }
-                    put(draft, realm, group);
-                    happenings.add(happening(realm, "added", group.name()));
-                    return group.json();
+                    put(transaction, realm, group);
+                    events.add(event(realm, "added", group.name()));
+                    return group.toJson();
                 });
     }
 
-    /** Changes what is said, and leaves the rest. */
+    /** Updates the given fields and leaves the others unchanged. */
     public CompletionStage<Map<String, Object>> update(
             Uri realm, String name, Map<String, Object> data) {
-        return operations.submit(
-                (draft, happenings) -> {
-                    GroupRecord before = find(draft, realm, name);
-                    JsonCursor merged = Operations.merged(before.json(), data, FIXED);
-                    GroupRecord group = read(draft, realm, merged);
-                    put(draft, realm, group);
-                    happenings.add(happening(realm, "updated", group.name()));
-                    return group.json();
+        return executor.submit(
+                (transaction, events) -> {
+                    GroupRecord current = find(transaction, realm, name);
+                    JsonCursor merged =
+                            OperationExecutor.merge(current.toJson(), data, IMMUTABLE_FIELDS);
+                    GroupRecord group = read(transaction, realm, merged);
+                    put(transaction, realm, group);
+                    events.add(event(realm, "updated", group.name()));
+                    return group.toJson();
                 });
     }
 
     public CompletionStage<Void> addGroups(Uri realm, String name, Collection<String> groups) {
-        return membership(realm, name, before -> union(before, groups));
+        return updateMembership(realm, name, current -> union(current, groups));
     }
 
     public CompletionStage<Void> removeGroups(Uri realm, String name, Collection<String> groups) {
-        return membership(realm, name, before -> difference(before, groups));
+        return updateMembership(realm, name, current -> difference(current, groups));
     }
 
-    private CompletionStage<Void> membership(
+    private CompletionStage<Void> updateMembership(
             Uri realm, String name, UnaryOperator<List<String>> change) {
-        return operations.perform(
-                (draft, happenings) -> {
-                    GroupRecord before = find(draft, realm, name);
-                    List<String> groups = change.apply(before.groups());
+        return executor.execute(
+                (transaction, events) -> {
+                    GroupRecord current = find(transaction, realm, name);
+                    List<String> groups = change.apply(current.groups());
                     JsonCursor merged =
-                            Operations.merged(before.json(), Map.of("groups", groups), FIXED);
-                    put(draft, realm, read(draft, realm, merged));
-                    happenings.add(happening(realm, "updated", before.name()));
+                            OperationExecutor.merge(
+                                    current.toJson(), Map.of("groups", groups), IMMUTABLE_FIELDS);
+                    put(transaction, realm, read(transaction, realm, merged));
+                    events.add(event(realm, "updated", current.name()));
                 });
     }
 
-    static List<String> union(List<String> before, Collection<String> more) {
-        var all = new LinkedHashSet<>(before);
-        more.forEach(name -> all.add(Names.fold(name)));
+    static List<String> union(List<String> current, Collection<String> added) {
+        var all = new LinkedHashSet<>(current);
+        added.forEach(name -> all.add(PrincipalNames.normalize(name)));
         return List.copyOf(all);
     }
 
-    static List<String> difference(List<String> before, Collection<String> less) {
-        var rest = new ArrayList<>(before);
-        less.forEach(name -> rest.remove(Names.fold(name)));
-        return rest;
+    static List<String> difference(List<String> current, Collection<String> removed) {
+        var remaining = new ArrayList<>(current);
+        removed.forEach(name -> remaining.remove(PrincipalNames.normalize(name)));
+        return remaining;
     }
 
-    /** Removes a group, the grants to it, and it from the groups that are members of it. */
+    /** Deletes a group, its grants, and the memberships of other groups in it. */
     public CompletionStage<Void> remove(Uri realm, String name) {
-        return operations.perform(
-                (draft, happenings) -> {
-                    GroupRecord group = find(draft, realm, name);
-                    draft.remove(RecordId.group(realm, group.name()));
-                    for (GroupRecord other : draft.groups(realm).values()) {
+        return executor.execute(
+                (transaction, events) -> {
+                    GroupRecord group = find(transaction, realm, name);
+                    transaction.remove(RecordId.group(realm, group.name()));
+                    for (GroupRecord other : transaction.groups(realm).values()) {
                         if (other.groups().contains(group.name())) {
-                            put(draft, realm, without(other, group.name()));
+                            put(transaction, realm, withoutParent(other, group.name()));
                         }
                     }
-                    removeGrants(draft, realm, Role.group(group.name()));
-                    happenings.add(happening(realm, "deleted", group.name()));
+                    removeGrants(transaction, realm, Role.group(group.name()));
+                    events.add(event(realm, "deleted", group.name()));
                 });
     }
 
-    private static GroupRecord without(GroupRecord group, String name) {
+    private static GroupRecord withoutParent(GroupRecord group, String name) {
         return new GroupRecord(
                 group.name(), difference(group.groups(), List.of(name)), group.meta());
     }
 
-    static void removeGrants(Draft draft, Uri realm, String role) {
-        var gone = new ArrayList<RecordId>();
-        draft.forEach(
+    static void removeGrants(RecordTransaction transaction, Uri realm, String role) {
+        var toRemove = new ArrayList<RecordId>();
+        transaction.forEach(
                 RecordId.GRANTS,
                 RecordId.prefix(realm),
                 (id, value) ->
                         RecordView.read(id, value, GrantRecord::readStored)
                                 .filter(grant -> grant.role().equals(role))
-                                .ifPresent(grant -> gone.add(id)));
-        gone.forEach(draft::remove);
+                                .ifPresent(grant -> toRemove.add(id)));
+        toRemove.forEach(transaction::remove);
     }
 
     public Map<String, Object> get(Uri realm, String name) {
-        return find(operations.records(), realm, name).json();
+        return find(executor.records(), realm, name).toJson();
     }
 
     public List<Map<String, Object>> list(Uri realm) {
-        RecordView records = operations.records();
-        Operations.realm(records, realm);
-        return records.groups(realm).values().stream().map(GroupRecord::json).toList();
+        RecordView records = executor.records();
+        OperationExecutor.requireRealm(records, realm);
+        return records.groups(realm).values().stream().map(GroupRecord::toJson).toList();
     }
 
     private static GroupRecord find(RecordView records, Uri realm, String name) {
-        Operations.realm(records, realm);
-        GroupRecord group = records.groups(realm).get(Names.fold(name));
+        OperationExecutor.requireRealm(records, realm);
+        GroupRecord group = records.groups(realm).get(PrincipalNames.normalize(name));
         if (group == null) {
-            throw new Refusal(Refusal.NOT_FOUND, "there is no group '" + name + "'");
+            throw new OperationRejectedException(
+                    OperationRejectedException.NOT_FOUND, "group '" + name + "' does not exist");
         }
         return group;
     }
 
     private static GroupRecord read(RecordView records, Uri realm, JsonCursor data)
-            throws InvalidRecord {
+            throws InvalidRecordException {
         var unknown = new ArrayList<JsonCursor>();
         GroupRecord group =
-                Operations.reader(records, unknown).group(Operations.realm(records, realm), data);
-        Operations.refuse(unknown);
+                OperationExecutor.reader(records, unknown)
+                        .group(OperationExecutor.requireRealm(records, realm), data);
+        OperationExecutor.rejectUnknownFields(unknown);
         return group;
     }
 
-    private static void put(Draft draft, Uri realm, GroupRecord group) {
-        draft.put(RecordId.group(realm, group.name()), group.json());
+    private static void put(RecordTransaction transaction, Uri realm, GroupRecord group) {
+        transaction.put(RecordId.group(realm, group.name()), group.toJson());
     }
 
-    private static Happening happening(Uri realm, String what, String name) {
-        return new Happening(realm, "bondy.group." + what, List.of(realm.toString(), name));
+    private static SecurityEvent event(Uri realm, String eventType, String name) {
+        return new SecurityEvent(
+                realm, "bondy.group." + eventType, List.of(realm.toString(), name));
     }
 }

@@ -1,16 +1,16 @@
 package io.patchbay.security.operation;
 
-import io.patchbay.security.record.Draft;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
-import io.patchbay.security.record.InvalidRecord;
-import io.patchbay.security.record.NewUser;
+import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RealmTree;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
+import io.patchbay.security.record.UserDefinition;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
@@ -19,14 +19,14 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The realm from which the others are managed, with somebody who may do that. It is made once;
- * whatever is changed about it later stays so. Any thread.
+ * Creates the master realm, from which other realms are managed, and its administrator. This
+ * happens only once, so later changes are preserved. Thread-safe.
  */
 public final class MasterRealm {
     public static final String ADMINISTRATOR = "admin";
 
-    private static final String GROUP = "bondy.administrators";
-    private static final RecordId MADE = RecordId.own("master");
+    private static final String ADMIN_GROUP = "bondy.administrators";
+    private static final RecordId CREATED_MARKER = RecordId.internal("master");
     private static final List<String> METHODS =
             List.of("password", "wampcra", "wamp-scram", "cryptosign", "ticket");
     private static final List<String> PERMISSIONS =
@@ -45,71 +45,72 @@ public final class MasterRealm {
                     "bondy.issue",
                     "bondy.revoke");
 
-    private final Operations operations;
+    private final OperationExecutor executor;
 
-    public MasterRealm(Operations operations) {
-        this.operations = operations;
+    public MasterRealm(OperationExecutor executor) {
+        this.executor = executor;
     }
 
-    public boolean isMade() {
-        return operations.records().bytes(MADE).isPresent();
+    public boolean isCreated() {
+        return executor.records().bytes(CREATED_MARKER).isPresent();
     }
 
-    /** The realm as it is, or as it will be made. */
+    /** Returns the stored master realm, or its initial definition if it does not exist yet. */
     public RealmRecord realm() {
-        return operations
-                .records()
+        return executor.records()
                 .realm(RealmRecord.MASTER)
-                .orElseGet(() -> tree(operations.records()).realm());
+                .orElseGet(() -> initialTree(executor.records()).realm());
     }
 
     /**
-     * Makes what is not there yet.
+     * Creates the records that do not exist yet.
      *
-     * @param password what to keep of that of the administrator
-     * @return whether there was no administrator, who now has that password
+     * @param passwordHash the administrator's password hash
+     * @return whether the administrator was created with this password
      */
-    public CompletionStage<Boolean> make(Map<String, Object> password) {
-        return operations.submitGenerated(
-                (draft, happenings) -> {
+    public CompletionStage<Boolean> create(Map<String, Object> passwordHash) {
+        return executor.submitGenerated(
+                (transaction, events) -> {
                     boolean hadAdministrator =
-                            draft.bytes(MADE).isPresent()
-                                    || draft.hasUser(RealmRecord.MASTER, ADMINISTRATOR);
-                    if (draft.bytes(MADE).isEmpty()) {
-                        make(draft, tree(draft), password);
-                        draft.put(MADE, new byte[] {'1'});
+                            transaction.bytes(CREATED_MARKER).isPresent()
+                                    || transaction.hasUser(RealmRecord.MASTER, ADMINISTRATOR);
+                    if (transaction.bytes(CREATED_MARKER).isEmpty()) {
+                        create(transaction, initialTree(transaction), passwordHash);
+                        transaction.put(CREATED_MARKER, new byte[] {'1'});
                     }
                     return !hadAdministrator;
                 });
     }
 
-    private static void make(Draft draft, RealmTree tree, Map<String, Object> password) {
+    private static void create(
+            RecordTransaction transaction, RealmTree tree, Map<String, Object> passwordHash) {
         Uri uri = tree.realm().uri();
-        putAbsent(draft, RecordId.realm(uri), tree.realm().json());
+        putIfAbsent(transaction, RecordId.realm(uri), tree.realm().toJson());
         for (GroupRecord group : tree.groups()) {
-            putAbsent(draft, RecordId.group(uri, group.name()), group.json());
+            putIfAbsent(transaction, RecordId.group(uri, group.name()), group.toJson());
         }
-        for (NewUser user : tree.users()) {
-            putAbsent(
-                    draft,
+        for (UserDefinition user : tree.users()) {
+            putIfAbsent(
+                    transaction,
                     RecordId.user(uri, user.user().username()),
-                    user.user().withPassword(password).json());
+                    user.user().withPassword(passwordHash).toJson());
         }
         for (SourceRecord source : tree.sources()) {
-            putAbsent(draft, RecordId.source(uri, source), source.json());
+            putIfAbsent(transaction, RecordId.source(uri, source), source.toJson());
         }
-        for (GrantRecord grant : GrantRecord.single(tree.grants())) {
-            putAbsent(draft, RecordId.grant(uri, grant), grant.json());
-        }
-    }
-
-    private static void putAbsent(Draft draft, RecordId id, Map<String, Object> json) {
-        if (draft.bytes(id).isEmpty()) {
-            draft.put(id, json);
+        for (GrantRecord grant : GrantRecord.splitByPermission(tree.grants())) {
+            putIfAbsent(transaction, RecordId.grant(uri, grant), grant.toJson());
         }
     }
 
-    private static RealmTree tree(RecordView records) {
+    private static void putIfAbsent(
+            RecordTransaction transaction, RecordId id, Map<String, Object> json) {
+        if (transaction.bytes(id).isEmpty()) {
+            transaction.put(id, json);
+        }
+    }
+
+    private static RealmTree initialTree(RecordView records) {
         var sources = new ArrayList<Map<String, Object>>();
         for (String method : METHODS) {
             sources.add(Map.of("usernames", "all", "authmethod", method, "cidr", "0.0.0.0/0"));
@@ -119,20 +120,20 @@ public final class MasterRealm {
                 Map.of(
                         "uri", RealmRecord.MASTER.toString(),
                         "description", "Manages the others",
-                        "groups", List.of(Map.of("name", GROUP)),
+                        "groups", List.of(Map.of("name", ADMIN_GROUP)),
                         "users",
                                 List.of(
                                         Map.of(
                                                 "username",
                                                 ADMINISTRATOR,
                                                 "groups",
-                                                List.of(GROUP))),
+                                                List.of(ADMIN_GROUP))),
                         "sources", sources,
                         "grants",
                                 List.of(
                                         Map.of(
                                                 "roles",
-                                                List.of("group/" + GROUP),
+                                                List.of("group/" + ADMIN_GROUP),
                                                 "permissions",
                                                 PERMISSIONS,
                                                 "uri",
@@ -141,10 +142,10 @@ public final class MasterRealm {
                                                 "prefix")));
         try {
             return new RealmReader(records, unknown -> {})
-                    .read(List.of(Operations.data(data)))
+                    .read(List.of(OperationExecutor.cursor(data)))
                     .get(0);
-        } catch (InvalidRecord e) {
-            throw new IllegalStateException(e); // nobody else writes it
+        } catch (InvalidRecordException e) {
+            throw new IllegalStateException(e); // the built-in definition is valid
         }
     }
 }

@@ -1,20 +1,20 @@
 package io.patchbay.security.operation;
 
 import io.patchbay.security.key.KeyRing;
-import io.patchbay.security.record.Draft;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
-import io.patchbay.security.record.Inheritable;
-import io.patchbay.security.record.InvalidRecord;
+import io.patchbay.security.record.InheritableSettings;
+import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.JsonCursor;
-import io.patchbay.security.record.NewUser;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RealmTree;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserChanges;
+import io.patchbay.security.record.UserDefinition;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
@@ -28,263 +28,287 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The realms. Any thread. */
+/** Management operations for realms. Thread-safe. */
 public final class RealmOperations {
-    private static final Set<String> FIXED = Set.of("uri");
-    private static final Set<String> DERIVED = Set.of("public_keys", "security_status");
-    private static final Set<String> SECRETS = Set.of("client_secret", "password", "secret");
+    private static final Set<String> IMMUTABLE_FIELDS = Set.of("uri");
+    private static final Set<String> DERIVED_FIELDS = Set.of("public_keys", "security_status");
+    private static final Set<String> SECRET_FIELDS = Set.of("client_secret", "password", "secret");
 
-    private final Operations operations;
-    private final PasswordHashing passwords;
+    private final OperationExecutor executor;
+    private final AsyncPasswordHasher hasher;
 
-    public RealmOperations(Operations operations, PasswordHashing passwords) {
-        this.operations = operations;
-        this.passwords = passwords;
+    public RealmOperations(OperationExecutor executor, AsyncPasswordHasher hasher) {
+        this.executor = executor;
+        this.hasher = hasher;
     }
 
-    /** Makes a realm with all that is in it. */
+    /** Creates a realm with its users, groups, sources and grants. */
     public CompletionStage<Map<String, Object>> create(Map<String, Object> data) {
-        Map<String, Object> sent = Operations.without(data, DERIVED);
-        return tree(sent)
-                .thenCompose(this::hashed)
+        Map<String, Object> fields = OperationExecutor.withoutFields(data, DERIVED_FIELDS);
+        return parseTree(fields)
+                .thenCompose(this::hashPasswords)
                 .thenCompose(
-                        kept ->
-                                operations.submit(
-                                        (draft, happenings) -> {
-                                            RealmTree tree = read(draft, Operations.data(sent));
-                                            RealmRecord realm = create(draft, tree, kept);
-                                            happenings.add(happening("created", realm.uri()));
-                                            return checked(data, view(draft, realm));
+                        hashes ->
+                                executor.submit(
+                                        (transaction, events) -> {
+                                            RealmTree tree =
+                                                    read(
+                                                            transaction,
+                                                            OperationExecutor.cursor(fields));
+                                            RealmRecord realm = create(transaction, tree, hashes);
+                                            events.add(event("created", realm.uri()));
+                                            return checkDerived(data, view(transaction, realm));
                                         }));
     }
 
-    private CompletionStage<RealmTree> tree(Map<String, Object> data) {
+    private CompletionStage<RealmTree> parseTree(Map<String, Object> data) {
         try {
             return CompletableFuture.completedStage(
-                    read(operations.records(), Operations.data(data)));
-        } catch (InvalidRecord e) {
-            return CompletableFuture.failedStage(Refusal.of(e));
-        } catch (Refusal e) {
+                    read(executor.records(), OperationExecutor.cursor(data)));
+        } catch (InvalidRecordException e) {
+            return CompletableFuture.failedStage(OperationRejectedException.of(e));
+        } catch (OperationRejectedException e) {
             return CompletableFuture.failedStage(e);
         }
     }
 
-    /** What to keep of the passwords of its users. */
-    private CompletionStage<Map<String, Map<String, Object>>> hashed(RealmTree tree) {
-        CompletionStage<Map<String, Map<String, Object>>> all =
+    /** Hashes the passwords of the realm's users and returns the hashes by username. */
+    private CompletionStage<Map<String, Map<String, Object>>> hashPasswords(RealmTree tree) {
+        CompletionStage<Map<String, Map<String, Object>>> result =
                 CompletableFuture.completedStage(new HashMap<>());
-        for (NewUser user : tree.users()) {
+        for (UserDefinition user : tree.users()) {
             String password = user.password();
             if (password != null) {
-                all =
-                        all.thenCombine(
-                                passwords.hash(password, tree.realm()),
-                                (kept, one) -> {
-                                    kept.put(user.user().username(), one);
-                                    return kept;
+                result =
+                        result.thenCombine(
+                                hasher.hash(password, tree.realm()),
+                                (hashes, hash) -> {
+                                    hashes.put(user.user().username(), hash);
+                                    return hashes;
                                 });
             }
         }
-        return all;
+        return result;
     }
 
-    private static RealmTree read(RecordView records, JsonCursor data) throws InvalidRecord {
-        Uri uri = RealmRecord.uri(data.get("uri"));
+    private static RealmTree read(RecordView records, JsonCursor data)
+            throws InvalidRecordException {
+        Uri uri = RealmRecord.readUri(data.get("uri"));
         if (records.realm(uri).isPresent()) {
-            throw new Refusal(Refusal.ALREADY_EXISTS, "there is a realm '" + uri + "' already");
+            throw new OperationRejectedException(
+                    OperationRejectedException.ALREADY_EXISTS,
+                    "realm '" + uri + "' already exists");
         }
         var unknown = new ArrayList<JsonCursor>();
         RealmTree tree = new RealmReader(records, unknown::add).read(List.of(data)).get(0);
-        Operations.refuse(unknown);
+        OperationExecutor.rejectUnknownFields(unknown);
         return tree;
     }
 
     private static RealmRecord create(
-            Draft draft, RealmTree tree, Map<String, Map<String, Object>> kept) {
-        RealmRecord realm = SigningKeys.withKey(tree.realm());
+            RecordTransaction transaction,
+            RealmTree tree,
+            Map<String, Map<String, Object>> hashes) {
+        RealmRecord realm = SigningKeys.ensureKey(tree.realm());
         Uri uri = realm.uri();
-        draft.put(RecordId.realm(uri), realm.json());
+        transaction.put(RecordId.realm(uri), realm.toJson());
         for (GroupRecord group : tree.groups()) {
-            draft.put(RecordId.group(uri, group.name()), group.json());
+            transaction.put(RecordId.group(uri, group.name()), group.toJson());
         }
-        for (NewUser user : tree.users()) {
+        for (UserDefinition user : tree.users()) {
             Uri sso = user.user().ssoRealmUri();
-            Map<String, Object> password = kept.getOrDefault(user.user().username(), Map.of());
-            new UserChanges(draft, (username, clear, where, before) -> password)
-                    .of(realm, user, sso == null ? null : Operations.realm(draft, sso))
-                    .forEach(draft::put);
+            Map<String, Object> password = hashes.getOrDefault(user.user().username(), Map.of());
+            new UserChanges(transaction, (username, clearText, targetRealm, previous) -> password)
+                    .build(
+                            realm,
+                            user,
+                            sso == null ? null : OperationExecutor.requireRealm(transaction, sso))
+                    .forEach(transaction::put);
         }
         for (SourceRecord source : tree.sources()) {
-            draft.put(RecordId.source(uri, source), source.json());
+            transaction.put(RecordId.source(uri, source), source.toJson());
         }
-        for (GrantRecord grant : GrantRecord.single(tree.grants())) {
-            draft.put(RecordId.grant(uri, grant), grant.json());
+        for (GrantRecord grant : GrantRecord.splitByPermission(tree.grants())) {
+            transaction.put(RecordId.grant(uri, grant), grant.toJson());
         }
         return realm;
     }
 
-    private static Map<String, Object> checked(Map<String, Object> data, Map<String, Object> view)
-            throws InvalidRecord {
-        Operations.checkDerived(data, DERIVED, view);
+    private static Map<String, Object> checkDerived(
+            Map<String, Object> data, Map<String, Object> view) throws InvalidRecordException {
+        OperationExecutor.checkDerived(data, DERIVED_FIELDS, view);
         return view;
     }
 
-    /** Changes what is said of the realm itself, and leaves the rest. */
+    /** Updates the given realm settings and leaves the others unchanged. */
     public CompletionStage<Map<String, Object>> update(Uri uri, Map<String, Object> data) {
-        return operations.submit(
-                (draft, happenings) -> {
-                    RealmRecord before = Operations.realm(draft, uri);
-                    JsonCursor merged = Operations.merged(before.json(), sent(before, data), FIXED);
+        return executor.submit(
+                (transaction, events) -> {
+                    RealmRecord previous = OperationExecutor.requireRealm(transaction, uri);
+                    JsonCursor merged =
+                            OperationExecutor.merge(
+                                    previous.toJson(),
+                                    updateFields(previous, data),
+                                    IMMUTABLE_FIELDS);
                     checkSecured(uri, merged);
                     var unknown = new ArrayList<JsonCursor>();
                     RealmRecord realm =
-                            SigningKeys.withKey(
-                                    new RealmReader(draft, unknown::add)
+                            SigningKeys.ensureKey(
+                                    new RealmReader(transaction, unknown::add)
                                             .read(List.of(merged))
                                             .get(0)
                                             .realm());
-                    Operations.refuse(unknown);
-                    checkContents(merged);
-                    draft.put(RecordId.realm(uri), realm.json());
-                    happenings.add(happening("updated", uri));
-                    return checked(data, view(draft, realm));
+                    OperationExecutor.rejectUnknownFields(unknown);
+                    rejectContentFields(merged);
+                    transaction.put(RecordId.realm(uri), realm.toJson());
+                    events.add(event("updated", uri));
+                    return checkDerived(data, view(transaction, realm));
                 });
     }
 
-    /** Secrets of which nobody is told stay where they are while others around them are sent. */
-    private static Map<String, Object> sent(RealmRecord before, Map<String, Object> data) {
-        Map<String, Object> sent = Operations.without(data, DERIVED);
-        if (sent.get("info") instanceof Map<?, ?> info) {
-            sent.put("info", withSecrets(info, before.info()));
+    /**
+     * Returns the fields to update. Secrets in {@code info} are hidden from callers, so they are
+     * preserved if their enclosing object is sent without them.
+     */
+    private static Map<String, Object> updateFields(
+            RealmRecord previous, Map<String, Object> data) {
+        Map<String, Object> fields = OperationExecutor.withoutFields(data, DERIVED_FIELDS);
+        if (fields.get("info") instanceof Map<?, ?> info) {
+            fields.put("info", withSecrets(info, previous.info()));
         }
-        return sent;
+        return fields;
     }
 
-    private static Map<String, Object> withSecrets(Map<?, ?> info, Map<?, ?> before) {
-        var all = new LinkedHashMap<String, Object>();
+    private static Map<String, Object> withSecrets(Map<?, ?> info, Map<?, ?> previous) {
+        var result = new LinkedHashMap<String, Object>();
         info.forEach(
                 (key, value) ->
-                        all.put(
+                        result.put(
                                 key.toString(),
                                 value instanceof Map<?, ?> inner
-                                                && before.get(key) instanceof Map<?, ?> innerBefore
-                                        ? withSecrets(inner, innerBefore)
+                                                && previous.get(key)
+                                                        instanceof Map<?, ?> previousInner
+                                        ? withSecrets(inner, previousInner)
                                         : value));
-        for (String secret : SECRETS) {
-            Object kept = before.get(secret);
-            if (kept != null && !all.containsKey(secret)) {
-                all.put(secret, kept);
+        for (String secret : SECRET_FIELDS) {
+            Object storedSecret = previous.get(secret);
+            if (storedSecret != null && !result.containsKey(secret)) {
+                result.put(secret, storedSecret);
             }
         }
-        return all;
+        return result;
     }
 
-    /** Who and what is in a realm is changed by other operations. */
-    private static void checkContents(JsonCursor data) throws InvalidRecord {
-        for (String contents : List.of("users", "groups", "sources", "grants")) {
-            if (data.has(contents)) {
-                throw data.get(contents).bad("nothing, as the realm is there already");
+    /** Rejects users, groups, sources and grants, which have their own operations. */
+    private static void rejectContentFields(JsonCursor data) throws InvalidRecordException {
+        for (String field : List.of("users", "groups", "sources", "grants")) {
+            if (data.has(field)) {
+                throw data.get(field).invalid("no value (allowed only when creating a realm)");
             }
         }
     }
 
-    private static void checkSecured(Uri uri, JsonCursor data) throws InvalidRecord {
+    private static void checkSecured(Uri uri, JsonCursor data) throws InvalidRecordException {
         if (uri.equals(RealmRecord.MASTER)
                 && Boolean.FALSE.equals(data.get("security_enabled").value())) {
-            throw new Refusal(
-                    Refusal.INVALID_VALUE, "the security of the master realm cannot be disabled");
+            throw new OperationRejectedException(
+                    OperationRejectedException.INVALID_VALUE,
+                    "the security of the master realm cannot be disabled");
         }
     }
 
-    public CompletionStage<Map<String, Object>> secure(Uri uri, boolean secured) {
+    public CompletionStage<Map<String, Object>> setSecurityEnabled(Uri uri, boolean secured) {
         return update(uri, Map.of("security_enabled", secured));
     }
 
     /**
-     * Removes a realm with all that is in it.
+     * Deletes a realm and its contents.
      *
-     * @param force though it has users
+     * @param force whether to delete it even if it has users
      */
     public CompletionStage<Void> delete(Uri uri, boolean force) {
-        return operations.perform(
-                (draft, happenings) -> {
-                    Operations.realm(draft, uri);
-                    checkUnused(draft, uri);
-                    Set<RecordId> contents = contents(draft, uri);
+        return executor.execute(
+                (transaction, events) -> {
+                    OperationExecutor.requireRealm(transaction, uri);
+                    checkDeletable(transaction, uri);
+                    Set<RecordId> contents = contents(transaction, uri);
                     boolean hasUsers =
                             contents.stream().anyMatch(id -> id.map().equals(RecordId.USERS));
                     if (hasUsers && !force) {
-                        throw new Refusal(
-                                Refusal.ACTIVE_USERS, "the realm '" + uri + "' has users");
+                        throw new OperationRejectedException(
+                                OperationRejectedException.ACTIVE_USERS,
+                                "the realm '" + uri + "' has users");
                     }
-                    contents.forEach(draft::remove);
-                    draft.remove(RecordId.realm(uri));
-                    happenings.add(happening("deleted", uri));
+                    contents.forEach(transaction::remove);
+                    transaction.remove(RecordId.realm(uri));
+                    events.add(event("deleted", uri));
                 });
     }
 
     private static Set<RecordId> contents(RecordView records, Uri uri) {
         var ids = new LinkedHashSet<RecordId>();
-        for (String map : RecordId.CONTENTS) {
+        for (String map : RecordId.REALM_CONTENT_MAPS) {
             records.forEach(map, RecordId.prefix(uri), (id, value) -> ids.add(id));
         }
         return ids;
     }
 
-    private static void checkUnused(RecordView records, Uri uri) {
+    private static void checkDeletable(RecordView records, Uri uri) {
         if (uri.equals(RealmRecord.MASTER)) {
-            throw new Refusal(Refusal.INVALID_VALUE, "the master realm cannot be deleted");
+            throw new OperationRejectedException(
+                    OperationRejectedException.INVALID_VALUE, "the master realm cannot be deleted");
         }
-        for (RealmRecord other : all(records)) {
+        for (RealmRecord other : loadAll(records)) {
             if (Objects.equals(uri, other.prototypeUri())
                     || Objects.equals(uri, other.inheritable().ssoRealmUri())) {
-                throw new Refusal(
-                        Refusal.INCONSISTENT,
-                        "the realm '%s' cannot be without '%s'".formatted(other.uri(), uri));
+                throw new OperationRejectedException(
+                        OperationRejectedException.INCONSISTENT,
+                        "realm '%s' depends on realm '%s'".formatted(other.uri(), uri));
             }
         }
     }
 
-    private static List<RealmRecord> all(RecordView records) {
-        var all = new ArrayList<RealmRecord>();
+    private static List<RealmRecord> loadAll(RecordView records) {
+        var result = new ArrayList<RealmRecord>();
         records.forEach(
                 RecordId.REALMS,
                 "",
-                (id, value) -> RecordView.read(id, value, RealmRecord::read).ifPresent(all::add));
-        return all;
+                (id, value) ->
+                        RecordView.read(id, value, RealmRecord::read).ifPresent(result::add));
+        return result;
     }
 
     public Map<String, Object> get(Uri uri) {
-        RecordView records = operations.records();
-        return view(records, Operations.realm(records, uri));
+        RecordView records = executor.records();
+        return view(records, OperationExecutor.requireRealm(records, uri));
     }
 
     public List<Map<String, Object>> list() {
-        RecordView records = operations.records();
-        return all(records).stream().map(realm -> view(records, realm)).toList();
+        RecordView records = executor.records();
+        return loadAll(records).stream().map(realm -> view(records, realm)).toList();
     }
 
-    /** Whether grants are asked in it, as it or else its prototype says. */
+    /** Returns whether grants are enforced, as set by the realm or else by its prototype. */
     public boolean isSecured(Uri uri) {
-        RecordView records = operations.records();
-        return isSecured(records, Operations.realm(records, uri));
+        RecordView records = executor.records();
+        return isSecured(records, OperationExecutor.requireRealm(records, uri));
     }
 
     private static boolean isSecured(RecordView records, RealmRecord realm) {
-        Inheritable settings = realm.inheritable();
+        InheritableSettings settings = realm.inheritable();
         if (realm.prototypeUri() != null) {
             settings =
                     records.realm(realm.prototypeUri())
                             .map(RealmRecord::inheritable)
-                            .map(realm.inheritable()::or)
+                            .map(realm.inheritable()::withFallback)
                             .orElse(settings);
         }
-        return !Boolean.FALSE.equals(settings.secured());
+        return !Boolean.FALSE.equals(settings.securityEnabled());
     }
 
-    /** What is told of a realm: of its keys the public parts, and no secrets. */
+    /** Returns the public view of a realm, with public keys but no private keys or secrets. */
     private static Map<String, Object> view(RecordView records, RealmRecord realm) {
-        var view = new LinkedHashMap<>(realm.json());
+        var view = new LinkedHashMap<>(realm.toJson());
         view.remove("private_keys");
         view.put("public_keys", KeyRing.of(realm.uri(), realm.keys().signing()).publicKeys());
         view.remove("encryption_keys");
@@ -295,19 +319,20 @@ public final class RealmOperations {
     }
 
     private static Map<String, Object> withoutSecrets(Map<?, ?> info) {
-        var shown = new LinkedHashMap<String, Object>();
+        var redacted = new LinkedHashMap<String, Object>();
         info.forEach(
                 (key, value) -> {
-                    if (!SECRETS.contains(key)) {
-                        shown.put(
+                    if (!SECRET_FIELDS.contains(key)) {
+                        redacted.put(
                                 key.toString(),
                                 value instanceof Map<?, ?> nested ? withoutSecrets(nested) : value);
                     }
                 });
-        return shown;
+        return redacted;
     }
 
-    static Happening happening(String what, Uri realm) {
-        return new Happening(RealmRecord.MASTER, "bondy.realm." + what, List.of(realm.toString()));
+    static SecurityEvent event(String eventType, Uri realm) {
+        return new SecurityEvent(
+                RealmRecord.MASTER, "bondy.realm." + eventType, List.of(realm.toString()));
     }
 }

@@ -2,12 +2,12 @@ package io.patchbay.security.operation;
 
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
-import io.patchbay.api.session.Sessions;
+import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.realm.Account;
-import io.patchbay.security.realm.Directory;
-import io.patchbay.security.realm.Guard;
-import io.patchbay.security.record.Names;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.wamp.Uri;
@@ -22,126 +22,152 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Ends the sessions of users who may not come in any more, or not by what they came in by: those
- * whose credentials have changed, and those who are disabled or deleted, together with those that
- * others vouched for under their names. The session that asked for the change stays.
+ * Kills the sessions of users who were disabled or deleted, or whose credentials changed. Disabling
+ * or deleting a user also kills externally authenticated sessions with the user's name or aliases.
+ * The session that requested the change is exempt.
  */
-public final class SessionCloser implements Happening.Listener {
+public final class SessionCloser implements SecurityEvent.Listener {
     private static final String CREDENTIALS_CHANGED = "bondy.user.credentials_changed";
-    private static final Set<String> CHANGES =
+    private static final Set<String> USER_CHANGE_TOPICS =
             Set.of("bondy.user.updated", "bondy.user.deleted", CREDENTIALS_CHANGED);
 
-    private final Directory directory;
+    private final StoredRealmDirectory directory;
     private final RecordView records;
-    private volatile @Nullable Sessions sessions;
-    private volatile List<Happening> expected = List.of();
+    private volatile @Nullable SessionTerminator terminator;
+    private volatile List<SecurityEvent> pendingEvents = List.of();
 
-    public SessionCloser(Directory directory, RecordView records) {
+    public SessionCloser(StoredRealmDirectory directory, RecordView records) {
         this.directory = directory;
         this.records = records;
-        directory.listen(this::stored);
+        directory.addUserListener(this::onUserStored);
     }
 
-    /** There are sessions now; null if not. Any thread. */
-    public void connect(@Nullable Sessions open) {
-        sessions = open;
+    /** Sets the service that kills sessions, or {@code null} if it is unavailable. Thread-safe. */
+    public void setTerminator(@Nullable SessionTerminator current) {
+        terminator = current;
     }
 
-    /** Those will be told by whoever asked for them. */
+    /**
+     * Records the pending events, whose changes are handled when the events arrive with the
+     * caller's session ID.
+     */
     @Override
-    public void expect(List<Happening> happenings) {
-        expected = List.copyOf(happenings);
+    public void onPendingEvents(List<SecurityEvent> events) {
+        pendingEvents = List.copyOf(events);
     }
 
-    /** What the realm file says, or a restored backup, nobody asks for in a session. */
-    private void stored(Guard guard, Uri realm, String username) {
-        boolean isExpected =
-                expected.stream()
-                        .anyMatch(each -> each.realm().equals(realm) && isAbout(each, username));
-        boolean isItsOwn = guard.uri().equals(realm) || records.hasUser(guard.uri(), username);
-        if (!isExpected && isItsOwn) {
-            Optional<Account> account = account(guard, username);
+    /**
+     * Handles changes that no session requested, such as those from the realm file or a restored
+     * backup.
+     */
+    private void onUserStored(StoredRealmSecurity security, Uri realm, String username) {
+        boolean hasPendingEvent =
+                pendingEvents.stream()
+                        .anyMatch(
+                                event ->
+                                        event.realm().equals(realm)
+                                                && affectsUser(event, username));
+        boolean isRealmUser =
+                security.uri().equals(realm) || records.hasUser(security.uri(), username);
+        if (!hasPendingEvent && isRealmUser) {
+            Optional<Account> account = account(security, username);
             if (account.filter(Account::isEnabled).isEmpty()) {
-                expel(guard, realm, username, account, 0);
+                killDisabledOrDeleted(security, realm, username, account, 0);
             }
         }
     }
 
-    /** The realm file has changed them. */
+    /** Handles a credential change made by the realm file or on another node. */
     public void credentialsChanged(Uri realm, String username) {
-        changed(realm, username, 0, true);
+        onUserChanged(realm, username, 0, true);
     }
 
-    private static boolean isAbout(Happening happening, String username) {
-        return CHANGES.contains(happening.topic()) && happening.about().get(1).equals(username);
+    private static boolean affectsUser(SecurityEvent event, String username) {
+        return USER_CHANGE_TOPICS.contains(event.topic())
+                && event.arguments().get(1).equals(username);
     }
 
-    private static Optional<Account> account(Guard guard, String username) {
-        return guard.account(username).filter(found -> found.username().equals(username));
+    private static Optional<Account> account(StoredRealmSecurity security, String username) {
+        return security.account(username).filter(found -> found.username().equals(username));
     }
 
     @Override
-    public void happened(Happening happening) {
-        if (CHANGES.contains(happening.topic())) {
-            changed(
-                    happening.realm(),
-                    happening.about().get(1),
-                    happening.by(),
-                    happening.topic().equals(CREDENTIALS_CHANGED));
+    public void onEvent(SecurityEvent event) {
+        if (USER_CHANGE_TOPICS.contains(event.topic())) {
+            onUserChanged(
+                    event.realm(),
+                    event.arguments().get(1),
+                    event.callerSessionId(),
+                    event.topic().equals(CREDENTIALS_CHANGED));
         }
     }
 
-    private void changed(Uri realm, String username, long by, boolean credentials) {
-        Uri keeper = records.find(realm, username).map(UserRecord::ssoRealmUri).orElse(realm);
-        for (Guard guard : directory.guards()) {
-            if (guard.has(realm) || guard.has(keeper)) {
-                Optional<Account> account = account(guard, username);
+    private void onUserChanged(
+            Uri realm, String username, long callerSessionId, boolean credentialsChanged) {
+        Uri credentialRealm =
+                records.findUser(realm, username).map(UserRecord::ssoRealmUri).orElse(realm);
+        for (StoredRealmSecurity security : directory.realms()) {
+            if (security.usesUsersOf(realm) || security.usesUsersOf(credentialRealm)) {
+                Optional<Account> account = account(security, username);
                 if (account.filter(Account::isEnabled).isEmpty()) {
-                    expel(guard, realm, username, account, by);
-                } else if (credentials && isKept(guard, account.get(), keeper)) {
-                    end(
-                            guard,
+                    killDisabledOrDeleted(security, realm, username, account, callerSessionId);
+                } else if (credentialsChanged
+                        && hasCredentialsIn(security, account.get(), credentialRealm)) {
+                    killSessions(
+                            security,
                             username,
                             session -> isUser(username, session),
-                            by,
+                            callerSessionId,
                             "the credentials have changed");
                 }
             }
         }
     }
 
-    private void expel(
-            Guard guard, Uri realm, String username, Optional<Account> account, long spared) {
-        boolean isItsOwn = account.isPresent() || guard.uri().equals(realm);
-        Set<String> names = names(username, account);
-        end(
-                guard,
+    private void killDisabledOrDeleted(
+            StoredRealmSecurity security,
+            Uri realm,
+            String username,
+            Optional<Account> account,
+            long exemptSessionId) {
+        boolean isRealmUser = account.isPresent() || security.uri().equals(realm);
+        Set<String> names = usernameAndAliases(username, account);
+        killSessions(
+                security,
                 username,
-                session -> isItsOwn ? isNamed(names, session) : isUser(username, session),
-                spared,
-                "the user may not come in any more");
+                session -> isRealmUser ? hasAuthidIn(names, session) : isUser(username, session),
+                exemptSessionId,
+                "the user was disabled or deleted");
     }
 
-    private static Set<String> names(String username, Optional<Account> account) {
+    private static Set<String> usernameAndAliases(String username, Optional<Account> account) {
         var names = new HashSet<>(Set.of(username));
         account.ifPresent(found -> names.addAll(found.user().aliases()));
         return names;
     }
 
-    private static boolean isKept(Guard guard, Account account, Uri keeper) {
+    private static boolean hasCredentialsIn(
+            StoredRealmSecurity security, Account account, Uri credentialRealm) {
         Uri sso = account.user().ssoRealmUri();
-        return keeper.equals(sso == null ? guard.uri() : sso);
+        return credentialRealm.equals(sso == null ? security.uri() : sso);
     }
 
-    /** Whoever comes in while this goes on finds out itself that it was meant, too. */
-    private void end(
-            Guard guard, String username, Predicate<Session> which, long spared, String message) {
-        guard.ending(username);
-        Sessions open = sessions;
-        if (open != null) {
-            open.end(
-                    guard.uri(),
-                    session -> session.id() != spared && which.test(session),
+    /**
+     * Kills the matching sessions. Advances the revocation epoch first so that concurrent logins
+     * detect the revocation.
+     */
+    private void killSessions(
+            StoredRealmSecurity security,
+            String username,
+            Predicate<Session> filter,
+            long exemptSessionId,
+            String message) {
+        security.advanceRevocationEpoch(username);
+        SessionTerminator current = terminator;
+        if (current != null) {
+            current.terminate(
+                    security.uri(),
+                    session -> session.id() != exemptSessionId && filter.test(session),
                     WampError.KILLED,
                     message);
         }
@@ -153,11 +179,14 @@ public final class SessionCloser implements Happening.Listener {
                 && identity.authid().equals(username);
     }
 
-    /** A bundle answers for whom it has opened a session. */
-    private static boolean isNamed(Set<String> names, Session session) {
+    /**
+     * Matches sessions by authid, except anonymous sessions and local ones, for which the opening
+     * bundle is responsible.
+     */
+    private static boolean hasAuthidIn(Set<String> names, Session session) {
         Identity identity = session.identity();
-        return !identity.authrole().equals(Names.ANONYMOUS)
+        return !identity.authrole().equals(PrincipalNames.ANONYMOUS)
                 && !session.connection().transport().equals(ConnectionInfo.LOCAL)
-                && names.contains(Names.fold(identity.authid()));
+                && names.contains(PrincipalNames.normalize(identity.authid()));
     }
 }

@@ -2,8 +2,8 @@ package io.patchbay.security.operation;
 
 import io.patchbay.security.key.KeyRing;
 import io.patchbay.security.key.SigningKey;
-import io.patchbay.security.realm.Directory;
-import io.patchbay.security.realm.Guard;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.wamp.Uri;
@@ -14,61 +14,61 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What realms sign tickets and tokens with. Any thread; nothing blocks. */
+/** Provides the keys with which realms sign tickets and tokens. Thread-safe and non-blocking. */
 public final class SigningKeys {
-    private final Directory directory;
-    private final Operations operations;
+    private final StoredRealmDirectory directory;
+    private final OperationExecutor executor;
 
-    public SigningKeys(Directory directory, Operations operations) {
+    public SigningKeys(StoredRealmDirectory directory, OperationExecutor executor) {
         this.directory = directory;
-        this.operations = operations;
+        this.executor = executor;
     }
 
     /**
-     * The key that a realm signs with, which is made if the realm has none. Fails with {@link
-     * Refusal} if there is no such realm.
+     * Returns the realm's active key, generating one if it has none. Fails with {@link
+     * OperationRejectedException} if the realm does not exist.
      */
-    public CompletionStage<SigningKey> of(Uri realm) {
+    public CompletionStage<SigningKey> getOrCreate(Uri realm) {
         return ring(realm)
                 .first()
                 .<CompletionStage<SigningKey>>map(CompletableFuture::completedStage)
-                .orElseGet(() -> make(realm));
+                .orElseGet(() -> generate(realm));
     }
 
-    /** The key of a realm that is known by that name, if there is one. */
+    /** Returns the realm's key with the given key ID, if any. */
     public Optional<SigningKey> find(Uri realm, String kid) {
         return ring(realm).find(kid);
     }
 
-    /** A JSON Web Key of each key of a realm, without its secret. */
+    /** Returns the public JSON Web Keys of a realm. */
     public List<Map<String, Object>> publicKeys(Uri realm) {
         return ring(realm).publicKeys();
     }
 
     private KeyRing ring(Uri realm) {
-        return directory.guard(realm).map(Guard::keys).orElse(new KeyRing(List.of()));
+        return directory.find(realm).map(StoredRealmSecurity::keys).orElse(new KeyRing(List.of()));
     }
 
-    private CompletionStage<SigningKey> make(Uri uri) {
-        return operations.submitGenerated(
-                (draft, happenings) -> {
-                    RealmRecord realm = withKey(Operations.realm(draft, uri));
-                    draft.put(RecordId.realm(uri), realm.json());
+    private CompletionStage<SigningKey> generate(Uri uri) {
+        return executor.submitGenerated(
+                (transaction, events) -> {
+                    RealmRecord realm = ensureKey(OperationExecutor.requireRealm(transaction, uri));
+                    transaction.put(RecordId.realm(uri), realm.toJson());
                     return KeyRing.of(uri, realm.keys().signing()).first().orElseThrow();
                 });
     }
 
-    /** Makes a key for each realm that has none. */
-    public void makeMissing() {
-        for (Guard guard : directory.guards()) {
-            if (!guard.hasKeys()) {
-                make(guard.uri());
+    /** Generates a key for each realm that has none. */
+    public void generateMissing() {
+        for (StoredRealmSecurity security : directory.realms()) {
+            if (!security.hasKeys()) {
+                generate(security.uri());
             }
         }
     }
 
-    /** The realm as it is if it has a key already. */
-    static RealmRecord withKey(RealmRecord realm) {
+    /** Returns the realm with a generated signing key, or unchanged if it has one. */
+    static RealmRecord ensureKey(RealmRecord realm) {
         RealmRecord.Keys keys = realm.keys();
         return keys.signing().isEmpty()
                 ? realm.withKeys(

@@ -2,7 +2,7 @@ package io.patchbay.security.operation;
 
 import io.patchbay.security.record.Cidr;
 import io.patchbay.security.record.JsonCursor;
-import io.patchbay.security.record.Names;
+import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
@@ -19,122 +19,131 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** From where and how the users of a realm may come. Any thread. */
+/**
+ * Management operations for a realm's sources, which define the addresses and authentication
+ * methods allowed for users. Thread-safe.
+ */
 public final class SourceOperations {
-    private final Operations operations;
+    private final OperationExecutor executor;
 
-    public SourceOperations(Operations operations) {
-        this.operations = operations;
+    public SourceOperations(OperationExecutor executor) {
+        this.executor = executor;
     }
 
     public CompletionStage<List<Map<String, Object>>> add(Uri realm, Map<String, Object> data) {
-        return operations.submit(
-                (draft, happenings) -> {
+        return executor.submit(
+                (transaction, events) -> {
                     var unknown = new ArrayList<JsonCursor>();
                     List<SourceRecord> sources =
-                            Operations.reader(draft, unknown)
-                                    .sources(Operations.realm(draft, realm), Operations.data(data));
-                    Operations.refuse(unknown);
+                            OperationExecutor.reader(transaction, unknown)
+                                    .sources(
+                                            OperationExecutor.requireRealm(transaction, realm),
+                                            OperationExecutor.cursor(data));
+                    OperationExecutor.rejectUnknownFields(unknown);
                     for (SourceRecord source : sources) {
-                        draft.put(RecordId.source(realm, source), source.json());
-                        happenings.add(happening(realm, "added", source));
+                        transaction.put(RecordId.source(realm, source), source.toJson());
+                        events.add(event(realm, "added", source));
                     }
-                    return sources.stream().map(SourceRecord::json).toList();
+                    return sources.stream().map(SourceRecord::toJson).toList();
                 });
     }
 
-    /** Removes the sources of these users with that range, whatever their method. */
+    /** Removes the sources with the given usernames and CIDR range, for all methods. */
     public CompletionStage<Void> remove(Uri realm, Collection<String> usernames, String cidr) {
-        return operations.perform(
-                (draft, happenings) -> {
-                    Cidr range = range(cidr);
-                    List<SourceRecord> gone =
-                            all(draft, realm)
+        return executor.execute(
+                (transaction, events) -> {
+                    Cidr range = parseCidr(cidr);
+                    List<SourceRecord> toRemove =
+                            loadAll(transaction, realm)
                                     .filter(source -> source.cidr().equals(range))
-                                    .filter(source -> isAmong(source, usernames))
+                                    .filter(source -> matchesUsername(source, usernames))
                                     .toList();
-                    if (gone.isEmpty()) {
-                        throw none(usernames, cidr);
+                    if (toRemove.isEmpty()) {
+                        throw notFound(usernames, cidr);
                     }
-                    for (SourceRecord source : gone) {
-                        draft.remove(RecordId.source(realm, source));
-                        happenings.add(happening(realm, "deleted", source));
+                    for (SourceRecord source : toRemove) {
+                        transaction.remove(RecordId.source(realm, source));
+                        events.add(event(realm, "deleted", source));
                     }
                 });
     }
 
-    private static Cidr range(String cidr) {
+    private static Cidr parseCidr(String cidr) {
         try {
             return Cidr.parse(cidr);
         } catch (IllegalArgumentException e) {
-            throw new Refusal(
-                    Refusal.INVALID_VALUE,
+            throw new OperationRejectedException(
+                    OperationRejectedException.INVALID_VALUE,
                     "cidr is \"%s\", expected an address range".formatted(cidr),
                     "cidr");
         }
     }
 
-    private static boolean isAmong(SourceRecord source, Collection<String> usernames) {
-        return usernames.stream().map(Names::fold).anyMatch(source.username()::equals);
+    private static boolean matchesUsername(SourceRecord source, Collection<String> usernames) {
+        return usernames.stream()
+                .map(PrincipalNames::normalize)
+                .anyMatch(source.username()::equals);
     }
 
-    /** The sources of these users with that range. */
+    /** Returns the sources with the given usernames and CIDR range. */
     public List<Map<String, Object>> get(Uri realm, Collection<String> usernames, String cidr) {
-        Cidr range = range(cidr);
+        Cidr range = parseCidr(cidr);
         List<Map<String, Object>> found =
-                all(operations.records(), realm)
+                loadAll(executor.records(), realm)
                         .filter(source -> source.cidr().equals(range))
-                        .filter(source -> isAmong(source, usernames))
-                        .map(SourceRecord::json)
+                        .filter(source -> matchesUsername(source, usernames))
+                        .map(SourceRecord::toJson)
                         .toList();
         if (found.isEmpty()) {
-            throw none(usernames, cidr);
+            throw notFound(usernames, cidr);
         }
         return found;
     }
 
-    private static Refusal none(Collection<String> usernames, String cidr) {
-        return new Refusal(
-                Refusal.NOT_FOUND, "there is no source of " + usernames + " with '" + cidr + "'");
+    private static OperationRejectedException notFound(Collection<String> usernames, String cidr) {
+        return new OperationRejectedException(
+                OperationRejectedException.NOT_FOUND,
+                "no source exists for users " + usernames + " and CIDR '" + cidr + "'");
     }
 
     public List<Map<String, Object>> list(Uri realm) {
-        return all(operations.records(), realm).map(SourceRecord::json).toList();
+        return loadAll(executor.records(), realm).map(SourceRecord::toJson).toList();
     }
 
     /**
-     * The sources by which a user may come, those with the smallest ranges first.
+     * Returns the sources that apply to a user, most specific range first.
      *
-     * @param address from where; null for anywhere
+     * @param address the client address, or {@code null} for any
      */
     public List<Map<String, Object>> match(
             Uri realm, String username, @Nullable InetAddress address) {
-        String name = Names.fold(username);
-        return all(operations.records(), realm)
+        String name = PrincipalNames.normalize(username);
+        return loadAll(executor.records(), realm)
                 .filter(
                         source ->
                                 source.username().equals(name)
-                                        || (source.username().equals(Names.ALL)
-                                                && !name.equals(Names.ANONYMOUS)))
+                                        || (source.username().equals(PrincipalNames.ALL)
+                                                && !name.equals(PrincipalNames.ANONYMOUS)))
                 .filter(source -> address == null || source.cidr().contains(address))
-                .sorted(Comparator.comparingInt(source -> -source.cidr().bits()))
-                .map(SourceRecord::json)
+                .sorted(Comparator.comparingInt(source -> -source.cidr().prefixLength()))
+                .map(SourceRecord::toJson)
                 .toList();
     }
 
-    private static Stream<SourceRecord> all(RecordView records, Uri realm) {
-        Operations.realm(records, realm);
-        var all = new ArrayList<SourceRecord>();
+    private static Stream<SourceRecord> loadAll(RecordView records, Uri realm) {
+        OperationExecutor.requireRealm(records, realm);
+        var sources = new ArrayList<SourceRecord>();
         records.forEach(
                 RecordId.SOURCES,
                 RecordId.prefix(realm),
                 (id, value) ->
-                        RecordView.read(id, value, SourceRecord::readStored).ifPresent(all::add));
-        return all.stream();
+                        RecordView.read(id, value, SourceRecord::readStored)
+                                .ifPresent(sources::add));
+        return sources.stream();
     }
 
-    private static Happening happening(Uri realm, String what, SourceRecord source) {
-        return new Happening(
-                realm, "bondy.source." + what, List.of(realm.toString(), source.username()));
+    private static SecurityEvent event(Uri realm, String eventType, SourceRecord source) {
+        return new SecurityEvent(
+                realm, "bondy.source." + eventType, List.of(realm.toString(), source.username()));
     }
 }

@@ -1,16 +1,16 @@
 package io.patchbay.security.operation;
 
-import io.patchbay.security.record.Draft;
-import io.patchbay.security.record.InvalidRecord;
+import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.JsonCursor;
-import io.patchbay.security.record.Names;
-import io.patchbay.security.record.NewUser;
+import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.Role;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserChanges;
+import io.patchbay.security.record.UserDefinition;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.wamp.Uri;
 
@@ -29,129 +29,145 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The users of a realm. Any thread. */
+/** Management operations for a realm's users. Thread-safe. */
 public final class UserOperations {
     private static final String ADDED = "bondy.user.added";
-    private static final Set<String> FIXED = Set.of("username", "sso_realm_uri");
-    private static final Set<String> DERIVED =
+    private static final Set<String> IMMUTABLE_FIELDS = Set.of("username", "sso_realm_uri");
+    private static final Set<String> DERIVED_FIELDS =
             Set.of("has_password", "has_authorized_keys", "sso_enabled");
 
-    private final Operations operations;
-    private final PasswordHashing passwords;
-    private final long by;
-    private final @Nullable Uri from;
+    private final OperationExecutor executor;
+    private final AsyncPasswordHasher hasher;
+    private final long callerSessionId;
+    private final @Nullable Uri callerRealm;
 
-    public UserOperations(Operations operations, PasswordHashing passwords) {
-        this(operations, passwords, 0, null);
+    public UserOperations(OperationExecutor executor, AsyncPasswordHasher hasher) {
+        this(executor, hasher, 0, null);
     }
 
     private UserOperations(
-            Operations operations, PasswordHashing passwords, long by, @Nullable Uri from) {
-        this.operations = operations;
-        this.passwords = passwords;
-        this.by = by;
-        this.from = from;
+            OperationExecutor executor,
+            AsyncPasswordHasher hasher,
+            long callerSessionId,
+            @Nullable Uri callerRealm) {
+        this.executor = executor;
+        this.hasher = hasher;
+        this.callerSessionId = callerSessionId;
+        this.callerRealm = callerRealm;
     }
 
     /**
-     * The same for a session that asks for them, which will not end by what it does to its own
-     * user. Credentials that an SSO realm keeps already are those of a user of other realms, too:
-     * they are changed from there, from the master realm, or by who knows the old password.
+     * Returns operations on behalf of a session, which is not killed by changes to its own user.
+     * Existing credentials in an SSO realm are shared with other realms, so they can be changed
+     * only from the SSO realm, from the master realm, or with the old password.
      *
-     * @param realm that of the session
+     * @param realm the session's realm
      */
-    public UserOperations by(long session, Uri realm) {
-        return new UserOperations(operations, passwords, session, realm);
+    public UserOperations forCaller(long session, Uri realm) {
+        return new UserOperations(executor, hasher, session, realm);
     }
 
-    private void checkKeeper(Draft draft, NewUser user) {
+    private void checkSsoCredentialAccess(RecordTransaction transaction, UserDefinition user) {
         Uri sso = user.user().ssoRealmUri();
         if (sso != null
-                && from != null
-                && !from.equals(sso)
-                && !from.equals(RealmRecord.MASTER)
+                && callerRealm != null
+                && !callerRealm.equals(sso)
+                && !callerRealm.equals(RealmRecord.MASTER)
                 && user.hasCredentials()
-                && (draft.hasUser(sso, user.user().username())
-                        || isLinkedByOtherRealm(draft, sso, user.user().username()))) {
-            throw new Refusal(
-                    Refusal.NOT_ALLOWED,
+                && (transaction.hasUser(sso, user.user().username())
+                        || isLinkedByOtherRealm(transaction, sso, user.user().username()))) {
+            throw new OperationRejectedException(
+                    OperationRejectedException.NOT_ALLOWED,
                     "the credentials of '"
                             + user.user().username()
-                            + "' are kept by "
+                            + "' are stored in SSO realm "
                             + sso
-                            + ", and can be changed only there");
+                            + " and can be changed only there");
         }
     }
 
     /** A link outlives a deleted SSO user, so recreating that user would take over the link. */
-    private boolean isLinkedByOtherRealm(Draft draft, Uri sso, String username) {
+    private boolean isLinkedByOtherRealm(RecordTransaction transaction, Uri sso, String username) {
         var realms = new ArrayList<Uri>();
-        draft.forEach(RecordId.REALMS, "", (id, value) -> realms.add(id.realm()));
+        transaction.forEach(RecordId.REALMS, "", (id, value) -> realms.add(id.realm()));
         return realms.stream()
-                .filter(realm -> !Objects.equals(realm, from))
-                .flatMap(realm -> draft.find(realm, username).stream())
+                .filter(realm -> !Objects.equals(realm, callerRealm))
+                .flatMap(realm -> transaction.findUser(realm, username).stream())
                 .anyMatch(user -> Objects.equals(sso, user.ssoRealmUri()));
     }
 
-    /** Adds a user, and the one in the SSO realm that it names if there is none. */
+    /** Adds a user, and also creates it in its SSO realm if it does not exist there. */
     public CompletionStage<Map<String, Object>> add(Uri realm, Map<String, Object> data) {
-        return hashed(realm, data)
+        return hashPassword(realm, data)
                 .thenCompose(
-                        kept ->
-                                operations.submit(
-                                        (draft, happenings) -> {
-                                            NewUser user =
-                                                    read(draft, realm, Operations.data(sent(data)));
+                        passwordHash ->
+                                executor.submit(
+                                        (transaction, events) -> {
+                                            UserDefinition user =
+                                                    read(
+                                                            transaction,
+                                                            realm,
+                                                            OperationExecutor.cursor(
+                                                                    withoutDerived(data)));
                                             String name = user.user().username();
-                                            if (draft.hasUser(realm, name)) {
-                                                throw new Refusal(
-                                                        Refusal.ALREADY_EXISTS,
-                                                        "there is a user '" + name + "' already");
+                                            if (transaction.hasUser(realm, name)) {
+                                                throw new OperationRejectedException(
+                                                        OperationRejectedException.ALREADY_EXISTS,
+                                                        "user '" + name + "' already exists");
                                             }
-                                            checkKeeper(draft, user);
-                                            put(draft, realm, user, kept);
-                                            happenings.add(
-                                                    new Happening(realm, ADDED, List.of(name)));
-                                            return checked(data, view(draft, realm, name));
+                                            checkSsoCredentialAccess(transaction, user);
+                                            put(transaction, realm, user, passwordHash);
+                                            events.add(
+                                                    new SecurityEvent(realm, ADDED, List.of(name)));
+                                            return checkDerived(
+                                                    data, view(transaction, realm, name));
                                         }));
     }
 
-    /** Changes what is said, and leaves the rest. */
+    /** Updates the given fields and leaves the others unchanged. */
     public CompletionStage<Map<String, Object>> update(
             Uri realm, String username, Map<String, Object> data) {
-        return update(realm, username, data, draft -> {});
+        return update(realm, username, data, transaction -> {});
     }
 
     private CompletionStage<Map<String, Object>> update(
-            Uri realm, String username, Map<String, Object> data, Consumer<Draft> precondition) {
-        return hashed(realm, data)
+            Uri realm,
+            String username,
+            Map<String, Object> data,
+            Consumer<RecordTransaction> precondition) {
+        return hashPassword(realm, data)
                 .thenCompose(
-                        kept ->
-                                operations.submit(
-                                        (draft, happenings) -> {
-                                            precondition.accept(draft);
-                                            change(draft, realm, username, sent(data), kept);
-                                            String name = find(draft, realm, username).username();
-                                            happenings.add(happening(realm, "updated", name));
+                        passwordHash ->
+                                executor.submit(
+                                        (transaction, events) -> {
+                                            precondition.accept(transaction);
+                                            applyUpdate(
+                                                    transaction,
+                                                    realm,
+                                                    username,
+                                                    withoutDerived(data),
+                                                    passwordHash);
+                                            String name =
+                                                    find(transaction, realm, username).username();
+                                            events.add(event(realm, "updated", name));
                                             if (changesCredentials(data)) {
-                                                operations.renewed(draft, realm, name);
-                                                happenings.add(
-                                                        happening(
-                                                                realm,
-                                                                "credentials_changed",
-                                                                name));
+                                                executor.markCredentialsChanged(
+                                                        transaction, realm, name);
+                                                events.add(
+                                                        event(realm, "credentials_changed", name));
                                             }
-                                            return checked(data, view(draft, realm, name));
+                                            return checkDerived(
+                                                    data, view(transaction, realm, name));
                                         }));
     }
 
-    private static Map<String, Object> sent(Map<String, Object> data) {
-        return Operations.without(data, DERIVED);
+    private static Map<String, Object> withoutDerived(Map<String, Object> data) {
+        return OperationExecutor.withoutFields(data, DERIVED_FIELDS);
     }
 
-    private static Map<String, Object> checked(Map<String, Object> data, Map<String, Object> view)
-            throws InvalidRecord {
-        Operations.checkDerived(data, DERIVED, view);
+    private static Map<String, Object> checkDerived(
+            Map<String, Object> data, Map<String, Object> view) throws InvalidRecordException {
+        OperationExecutor.checkDerived(data, DERIVED_FIELDS, view);
         return view;
     }
 
@@ -159,30 +175,34 @@ public final class UserOperations {
         return data.containsKey("password") || data.containsKey("authorized_keys");
     }
 
-    private void change(
-            Draft draft,
+    private void applyUpdate(
+            RecordTransaction transaction,
             Uri realm,
             String username,
             Map<String, Object> data,
-            Map<String, Object> kept)
-            throws InvalidRecord {
-        UserRecord before = find(draft, realm, username);
-        NewUser user = read(draft, realm, Operations.merged(shown(before), data, FIXED));
-        before.aliases().stream()
+            Map<String, Object> passwordHash)
+            throws InvalidRecordException {
+        UserRecord previous = find(transaction, realm, username);
+        UserDefinition user =
+                read(
+                        transaction,
+                        realm,
+                        OperationExecutor.merge(editableFields(previous), data, IMMUTABLE_FIELDS));
+        previous.aliases().stream()
                 .filter(alias -> !user.user().aliases().contains(alias))
-                .forEach(alias -> draft.remove(RecordId.alias(realm, alias)));
-        checkKeeper(draft, user);
-        put(draft, realm, user, kept);
+                .forEach(alias -> transaction.remove(RecordId.alias(realm, alias)));
+        checkSsoCredentialAccess(transaction, user);
+        put(transaction, realm, user, passwordHash);
     }
 
-    /** What of a record may be sent back. */
-    private static Map<String, Object> shown(UserRecord user) {
-        var shown = new LinkedHashMap<>(user.json());
-        shown.keySet().retainAll(UserRecord.names());
+    /** Returns the stored fields that are valid input for an update. */
+    private static Map<String, Object> editableFields(UserRecord user) {
+        var fields = new LinkedHashMap<>(user.toJson());
+        fields.keySet().retainAll(UserRecord.fieldNames());
         if (user.ssoRealmUri() != null) {
-            shown.remove("authorized_keys");
+            fields.remove("authorized_keys");
         }
-        return shown;
+        return fields;
     }
 
     public CompletionStage<Map<String, Object>> enable(Uri realm, String username) {
@@ -194,23 +214,23 @@ public final class UserOperations {
     }
 
     public boolean isEnabled(Uri realm, String username) {
-        return find(operations.records(), realm, username).isEnabled();
+        return find(executor.records(), realm, username).isEnabled();
     }
 
     /**
-     * Gives a user another password.
+     * Changes a user's password.
      *
-     * @param old what it must be so far; null if that does not matter
+     * @param oldPassword the current password, or {@code null} to skip its verification
      */
     public CompletionStage<Void> changePassword(
-            Uri realm, String username, String password, @Nullable String old) {
+            Uri realm, String username, String password, @Nullable String oldPassword) {
         Map<String, Object> data = Map.of("password", password);
-        if (old == null) {
+        if (oldPassword == null) {
             return update(realm, username, data).thenApply(user -> null);
         }
-        var entitled = new UserOperations(operations, passwords, by, null);
-        return checked(realm, username, old)
-                .thenCompose(unchanged -> entitled.update(realm, username, data, unchanged))
+        var authorized = new UserOperations(executor, hasher, callerSessionId, null);
+        return verifyOldPassword(realm, username, oldPassword)
+                .thenCompose(unchanged -> authorized.update(realm, username, data, unchanged))
                 .thenApply(user -> null);
     }
 
@@ -218,139 +238,143 @@ public final class UserOperations {
      * Verifies the old password. Returns a check that the name still refers to the verified
      * credentials, because the user can be replaced while passwords are being hashed.
      */
-    private CompletionStage<Consumer<Draft>> checked(Uri realm, String username, String old) {
+    private CompletionStage<Consumer<RecordTransaction>> verifyOldPassword(
+            Uri realm, String username, String oldPassword) {
         try {
-            UserRecord verified = keeper(operations.records(), realm, username);
-            Consumer<Draft> unchanged =
-                    draft ->
+            UserRecord verified = credentialOwner(executor.records(), realm, username);
+            Consumer<RecordTransaction> unchanged =
+                    transaction ->
                             requireOldPassword(
-                                    keeper(draft, realm, username)
-                                            .credentials()
-                                            .equals(verified.credentials()));
-            return passwords
-                    .verify(verified.password(), old)
+                                    credentialOwner(transaction, realm, username)
+                                            .credentialsDigest()
+                                            .equals(verified.credentialsDigest()));
+            return hasher.verify(verified.passwordHash(), oldPassword)
                     .thenApply(
-                            isRight -> {
-                                requireOldPassword(isRight);
+                            valid -> {
+                                requireOldPassword(valid);
                                 return unchanged;
                             });
-        } catch (Refusal e) {
+        } catch (OperationRejectedException e) {
             return CompletableFuture.failedStage(e);
         }
     }
 
     private static void requireOldPassword(boolean matches) {
         if (!matches) {
-            throw new Refusal(Refusal.BAD_SIGNATURE, "the old password is another");
+            throw new OperationRejectedException(
+                    OperationRejectedException.BAD_SIGNATURE, "the old password is incorrect");
         }
     }
 
     public CompletionStage<Map<String, Object>> addAlias(Uri realm, String username, String alias) {
-        return list(realm, username, "aliases", List.of(alias), true);
+        return updateListField(realm, username, "aliases", List.of(alias), true);
     }
 
     public CompletionStage<Map<String, Object>> removeAlias(
             Uri realm, String username, String alias) {
-        return list(realm, username, "aliases", List.of(alias), false);
+        return updateListField(realm, username, "aliases", List.of(alias), false);
     }
 
     public CompletionStage<Map<String, Object>> addGroups(
             Uri realm, String username, Collection<String> groups) {
-        return list(realm, username, "groups", groups, true);
+        return updateListField(realm, username, "groups", groups, true);
     }
 
     public CompletionStage<Map<String, Object>> removeGroups(
             Uri realm, String username, Collection<String> groups) {
-        return list(realm, username, "groups", groups, false);
+        return updateListField(realm, username, "groups", groups, false);
     }
 
-    private CompletionStage<Map<String, Object>> list(
-            Uri realm, String username, String member, Collection<String> names, boolean adds) {
-        return operations.submit(
-                (draft, happenings) -> {
-                    UserRecord before = find(draft, realm, username);
+    private CompletionStage<Map<String, Object>> updateListField(
+            Uri realm, String username, String field, Collection<String> names, boolean adds) {
+        return executor.submit(
+                (transaction, events) -> {
+                    UserRecord previous = find(transaction, realm, username);
                     List<String> list =
-                            member.equals("groups") ? before.groups() : before.aliases();
+                            field.equals("groups") ? previous.groups() : previous.aliases();
                     List<String> changed =
                             adds
                                     ? GroupOperations.union(list, names)
                                     : GroupOperations.difference(list, names);
-                    change(draft, realm, username, Map.of(member, changed), Map.of());
-                    happenings.add(happening(realm, "updated", before.username()));
-                    return view(draft, realm, before.username());
+                    applyUpdate(transaction, realm, username, Map.of(field, changed), Map.of());
+                    events.add(event(realm, "updated", previous.username()));
+                    return view(transaction, realm, previous.username());
                 });
     }
 
-    /** Keeps the same password another way, unless it is another one by now. */
-    public CompletionStage<Void> renewPassword(
-            Uri realm, String username, Map<String, Object> before, Map<String, Object> renewed) {
-        return operations
-                .submitGenerated(
-                        (draft, happenings) -> {
-                            draft.find(realm, username)
-                                    .filter(user -> user.password().equals(before))
+    /**
+     * Stores a new hash of the same password, unless the stored hash has changed in the meantime.
+     */
+    public CompletionStage<Void> replacePasswordHash(
+            Uri realm, String username, Map<String, Object> previous, Map<String, Object> newHash) {
+        return executor.submitGenerated(
+                        (transaction, events) -> {
+                            transaction
+                                    .findUser(realm, username)
+                                    .filter(user -> user.passwordHash().equals(previous))
                                     .ifPresent(
                                             user ->
-                                                    draft.put(
+                                                    transaction.put(
                                                             RecordId.user(realm, username),
-                                                            user.withRehashedPassword(renewed)
-                                                                    .json()));
-                            return draft;
+                                                            user.withRehashedPassword(newHash)
+                                                                    .toJson()));
+                            return transaction;
                         })
-                .thenAccept(draft -> {});
+                .thenAccept(transaction -> {});
     }
 
-    /** Removes a user with the sources and grants that are for it alone. */
+    /** Deletes a user with its aliases and its own sources and grants. */
     public CompletionStage<Void> remove(Uri realm, String username) {
-        return operations.perform(
-                (draft, happenings) -> {
-                    UserRecord user = find(draft, realm, username);
-                    draft.remove(RecordId.user(realm, user.username()));
-                    user.aliases().forEach(alias -> draft.remove(RecordId.alias(realm, alias)));
-                    GroupOperations.removeGrants(draft, realm, Role.user(user.username()));
-                    removeSources(draft, realm, user.username());
-                    happenings.add(happening(realm, "deleted", user.username()));
+        return executor.execute(
+                (transaction, events) -> {
+                    UserRecord user = find(transaction, realm, username);
+                    transaction.remove(RecordId.user(realm, user.username()));
+                    user.aliases()
+                            .forEach(alias -> transaction.remove(RecordId.alias(realm, alias)));
+                    GroupOperations.removeGrants(transaction, realm, Role.user(user.username()));
+                    removeSources(transaction, realm, user.username());
+                    events.add(event(realm, "deleted", user.username()));
                 });
     }
 
-    private static void removeSources(Draft draft, Uri realm, String username) {
-        var gone = new ArrayList<RecordId>();
-        draft.forEach(
+    private static void removeSources(RecordTransaction transaction, Uri realm, String username) {
+        var toRemove = new ArrayList<RecordId>();
+        transaction.forEach(
                 RecordId.SOURCES,
                 RecordId.prefix(realm),
                 (id, value) ->
                         RecordView.read(id, value, SourceRecord::readStored)
                                 .filter(source -> source.username().equals(username))
-                                .ifPresent(source -> gone.add(id)));
-        gone.forEach(draft::remove);
+                                .ifPresent(source -> toRemove.add(id)));
+        toRemove.forEach(transaction::remove);
     }
 
-    /** What is told of a user: nothing that could be used to be it. */
+    /** Returns the public view of a user, which contains no credentials. */
     public Map<String, Object> get(Uri realm, String username) {
-        return view(operations.records(), realm, username);
+        return view(executor.records(), realm, username);
     }
 
     /**
-     * Some users by rising names: at most so many of those that follow one.
+     * Returns a page of users in ascending name order.
      *
-     * @param after the name that they follow; empty for the first
+     * @param after the name after which the page starts; empty for the first page
      */
     public List<Map<String, Object>> list(Uri realm, String after, int limit) {
         return list(realm, after, limit, user -> true);
     }
 
-    /** Some of the users for which that holds. */
+    /** Returns a page of the users that satisfy the condition. */
     public List<Map<String, Object>> list(
             Uri realm, String after, int limit, Predicate<UserRecord> condition) {
-        RecordView records = operations.records();
-        Operations.realm(records, realm);
-        String first = RecordId.user(realm, Names.fold(after)).key();
+        RecordView records = executor.records();
+        OperationExecutor.requireRealm(records, realm);
+        String afterKey = RecordId.user(realm, PrincipalNames.normalize(after)).key();
         var list = new ArrayList<Map<String, Object>>();
         records.forEach(
                 RecordId.USERS,
                 RecordId.prefix(realm),
                 (id, value) -> {
-                    if (list.size() < limit && id.key().compareTo(first) > 0) {
+                    if (list.size() < limit && id.key().compareTo(afterKey) > 0) {
                         RecordView.read(id, value, UserRecord::readStored)
                                 .filter(condition)
                                 .ifPresent(user -> list.add(view(records, user)));
@@ -364,99 +388,110 @@ public final class UserOperations {
     }
 
     private static Map<String, Object> view(RecordView records, UserRecord user) {
-        UserRecord keeper = keeper(records, user);
+        UserRecord credentialOwner = credentialOwner(records, user);
         var view = new LinkedHashMap<String, Object>();
         view.put("username", user.username());
         view.put("enabled", user.isEnabled());
         view.put("groups", user.groups());
         view.put("aliases", user.aliases());
         view.put("meta", user.meta());
-        view.put("has_password", !keeper.password().isEmpty());
-        view.put("has_authorized_keys", !keeper.authorizedKeys().isEmpty());
+        view.put("has_password", !credentialOwner.passwordHash().isEmpty());
+        view.put("has_authorized_keys", !credentialOwner.authorizedKeys().isEmpty());
         if (user.ssoRealmUri() != null) {
             view.put("sso_realm_uri", user.ssoRealmUri().toString());
-            view.put("sso_enabled", keeper.isEnabled());
+            view.put("sso_enabled", credentialOwner.isEnabled());
         }
         return view;
     }
 
-    private static UserRecord keeper(RecordView records, Uri realm, String username) {
-        return keeper(records, find(records, realm, username));
+    private static UserRecord credentialOwner(RecordView records, Uri realm, String username) {
+        return credentialOwner(records, find(records, realm, username));
     }
 
-    private static UserRecord keeper(RecordView records, UserRecord user) {
+    private static UserRecord credentialOwner(RecordView records, UserRecord user) {
         Uri sso = user.ssoRealmUri();
-        return sso == null ? user : records.find(sso, user.username()).orElse(user);
+        return sso == null ? user : records.findUser(sso, user.username()).orElse(user);
     }
 
     private static UserRecord find(RecordView records, Uri realm, String username) {
-        Operations.realm(records, realm);
-        String name = Names.fold(username);
-        return records.find(realm, name)
-                .or(() -> records.alias(realm, name).flatMap(owner -> records.find(realm, owner)))
+        OperationExecutor.requireRealm(records, realm);
+        String name = PrincipalNames.normalize(username);
+        return records.findUser(realm, name)
+                .or(
+                        () ->
+                                records.alias(realm, name)
+                                        .flatMap(owner -> records.findUser(realm, owner)))
                 .orElseThrow(
                         () ->
-                                new Refusal(
-                                        Refusal.NOT_FOUND, "there is no user '" + username + "'"));
+                                new OperationRejectedException(
+                                        OperationRejectedException.NOT_FOUND,
+                                        "user '" + username + "' does not exist"));
     }
 
-    /** What to keep of the password that is sent; empty if none is. */
-    private CompletionStage<Map<String, Object>> hashed(Uri realm, Map<String, Object> data) {
+    /** Hashes the password in the request data. The result is empty if there is none. */
+    private CompletionStage<Map<String, Object>> hashPassword(Uri realm, Map<String, Object> data) {
         JsonCursor cursor = new JsonCursor("data", "/password", data.get("password"));
         if (cursor.value() == null) {
             return CompletableFuture.completedStage(Map.of());
         }
         try {
-            String password = NewUser.password(cursor);
-            return passwords.hash(password, keeperRealm(realm, data));
-        } catch (InvalidRecord e) {
-            return CompletableFuture.failedStage(Refusal.of(e));
-        } catch (Refusal e) {
+            String password = UserDefinition.readPassword(cursor);
+            return hasher.hash(password, credentialRealm(realm, data));
+        } catch (InvalidRecordException e) {
+            return CompletableFuture.failedStage(OperationRejectedException.of(e));
+        } catch (OperationRejectedException e) {
             return CompletableFuture.failedStage(e);
         }
     }
 
-    private RealmRecord keeperRealm(Uri realm, Map<String, Object> data) {
-        RecordView records = operations.records();
-        RealmRecord own = Operations.realm(records, realm);
+    private RealmRecord credentialRealm(Uri realm, Map<String, Object> data) {
+        RecordView records = executor.records();
+        RealmRecord userRealm = OperationExecutor.requireRealm(records, realm);
         return data.get("sso_realm_uri") instanceof String sso
-                ? records.realm(Uri.of(Names.fold(sso))).orElse(own)
-                : own;
+                ? records.realm(Uri.of(PrincipalNames.normalize(sso))).orElse(userRealm)
+                : userRealm;
     }
 
-    private static NewUser read(RecordView records, Uri realm, JsonCursor data)
-            throws InvalidRecord {
+    private static UserDefinition read(RecordView records, Uri realm, JsonCursor data)
+            throws InvalidRecordException {
         var unknown = new ArrayList<JsonCursor>();
-        NewUser user =
-                Operations.reader(records, unknown).user(Operations.realm(records, realm), data);
-        Operations.refuse(unknown);
+        UserDefinition user =
+                OperationExecutor.reader(records, unknown)
+                        .user(OperationExecutor.requireRealm(records, realm), data);
+        OperationExecutor.rejectUnknownFields(unknown);
         return user;
     }
 
-    private void put(Draft draft, Uri realm, NewUser user, Map<String, Object> kept) {
+    private void put(
+            RecordTransaction transaction,
+            Uri realm,
+            UserDefinition user,
+            Map<String, Object> passwordHash) {
         Uri sso = user.user().ssoRealmUri();
         new UserChanges(
-                        draft,
-                        (username, password, where, before) -> kept,
+                        transaction,
+                        (username, password, targetRealm, previous) -> passwordHash,
                         UUID.randomUUID().toString(),
-                        by)
-                .of(
-                        Operations.realm(draft, realm),
+                        callerSessionId)
+                .build(
+                        OperationExecutor.requireRealm(transaction, realm),
                         user,
-                        sso == null ? null : Operations.realm(draft, sso))
-                .forEach(draft::put);
+                        sso == null ? null : OperationExecutor.requireRealm(transaction, sso))
+                .forEach(transaction::put);
     }
 
-    private Happening happening(Uri realm, String what, String name) {
-        return happening(realm, what, name, by);
+    private SecurityEvent event(Uri realm, String eventType, String name) {
+        return event(realm, eventType, name, callerSessionId);
     }
 
-    private static Happening happening(Uri realm, String what, String name, long by) {
-        return new Happening(realm, "bondy.user." + what, List.of(realm.toString(), name), by);
+    private static SecurityEvent event(
+            Uri realm, String eventType, String name, long callerSessionId) {
+        return new SecurityEvent(
+                realm, "bondy.user." + eventType, List.of(realm.toString(), name), callerSessionId);
     }
 
-    /** A user has come in. */
-    public static Happening loggedIn(Uri realm, String username) {
-        return happening(realm, "logged_in", username, 0);
+    /** Creates the {@code bondy.user.logged_in} event. */
+    public static SecurityEvent loggedInEvent(Uri realm, String username) {
+        return event(realm, "logged_in", username, 0);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * What can be done to realms, users, groups, sources and grants while the router runs, and what is
- * told of them. Knows nothing of how it is asked for. Private to the bundle.
+ * Runtime management operations and views for realms, users, groups, sources and grants,
+ * independent of the calling protocol. Private to the bundle.
  */
 @NullMarked
 package io.patchbay.security.operation;

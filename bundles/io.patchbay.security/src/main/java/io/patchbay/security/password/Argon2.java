@@ -10,55 +10,52 @@ import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The one place that touches the library for it, which costs nothing until somebody comes here.
+ * Argon2id hashing, isolated so that the Bouncy Castle classes are loaded only on first use.
  *
- * <p>A thread uses its memory again while it has it: tens of thousands of new objects for each hash
- * would be copied by each collection meanwhile, which all of the router waits for. Once there is
- * nothing to hash the next collection that looks there takes it back.
+ * <p>Each thread reuses its block pool. Otherwise, every hash would allocate tens of thousands of
+ * objects that the garbage collector must copy while the router is paused. The pool is weakly
+ * referenced, so it is reclaimed when the thread is idle.
  */
 final class Argon2 {
     private static final int LANES = 1;
-    private static final int KEPT_KIB = 65_536;
-    private static final ThreadLocal<Reference<Memory>> KEPT =
+    private static final int MAX_CACHED_KIB = 65_536;
+    private static final ThreadLocal<Reference<MemoryPool>> CACHED_POOL =
             ThreadLocal.withInitial(() -> new WeakReference<>(null));
 
-    private record Memory(int kib, BlockPool blocks) {
-        static Memory of(int kib) {
-            return new Memory(
+    private record MemoryPool(int kib, BlockPool blocks) {
+        static MemoryPool of(int kib) {
+            return new MemoryPool(
                     kib, new FixedBlockPool(Argon2BytesGenerator.getBlockCount(kib, LANES)));
         }
     }
 
     private Argon2() {}
 
-    private static Memory memory(int kib) {
-        Memory kept = KEPT.get().get();
-        if (kept != null && kept.kib == kib) {
-            return kept;
+    private static MemoryPool memoryPool(int kib) {
+        MemoryPool cached = CACHED_POOL.get().get();
+        if (cached != null && cached.kib == kib) {
+            return cached;
         }
-        Memory made = Memory.of(kib);
-        if (kib <= KEPT_KIB) {
-            KEPT.set(new WeakReference<>(made));
+        MemoryPool created = MemoryPool.of(kib);
+        if (kib <= MAX_CACHED_KIB) {
+            CACHED_POOL.set(new WeakReference<>(created));
         }
-        return made;
+        return created;
     }
 
-    /**
-     * @param memory in KiB
-     */
-    static byte[] hash(String password, byte[] salt, int iterations, int memory) {
-        Memory kept = memory(memory);
+    static byte[] hash(String password, byte[] salt, int iterations, int memoryKib) {
+        MemoryPool pool = memoryPool(memoryKib);
         var generator = new Argon2BytesGenerator();
         generator.init(
                 new Argon2Parameters.Builder(Argon2Parameters.ARGON2_id)
                         .withVersion(Argon2Parameters.ARGON2_VERSION_13)
                         .withParallelism(LANES)
                         .withIterations(iterations)
-                        .withMemoryAsKB(memory)
+                        .withMemoryAsKB(memoryKib)
                         .withSalt(salt)
-                        .withBlockPool(kept.blocks)
+                        .withBlockPool(pool.blocks)
                         .build());
-        byte[] hash = new byte[Kdf.LENGTH];
+        byte[] hash = new byte[Kdf.KEY_BYTES];
         generator.generateBytes(password.getBytes(StandardCharsets.UTF_8), hash);
         return hash;
     }

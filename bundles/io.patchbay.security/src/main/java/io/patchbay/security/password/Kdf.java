@@ -8,58 +8,56 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * How keys are derived from passwords. Slow on purpose. Specification: "Key Derivation Functions".
+ * The deliberately slow functions that derive keys from passwords. Specification: "Key Derivation
+ * Functions".
  */
 public enum Kdf {
-    /** Takes memory as well as time: whoever guesses on special hardware gains little. */
+    /** Argon2id, which is memory-hard and thus resists attacks with specialized hardware. */
     ARGON2ID("argon2id13", 2, 1, 100, 19_456, 8, 1 << 20) {
         @Override
-        byte[] derive(String password, byte[] salt, int iterations, int memory) {
-            return Argon2.hash(password, salt, iterations, memory);
+        byte[] derive(String password, byte[] salt, int iterations, int memoryKib) {
+            return Argon2.hash(password, salt, iterations, memoryKib);
         }
     },
-    /** With HMAC-SHA256. */
+    /** PBKDF2 with HMAC-SHA256. */
     PBKDF2("pbkdf2", 600_000, 4096, 10_000_000, 0, 0, 0) {
         @Override
-        byte[] derive(String password, byte[] salt, int iterations, int memory) {
+        byte[] derive(String password, byte[] salt, int iterations, int memoryKib) {
             return pbkdf2(password, salt, iterations);
         }
     };
 
-    /** How many bytes come out. */
-    static final int LENGTH = 32;
+    /** The length of a derived key. */
+    static final int KEY_BYTES = 32;
 
     private final String wireName;
-    private final int usualIterations;
-    private final int leastIterations;
-    private final int mostIterations;
-    private final int usualMemory;
-    private final int leastMemory;
-    private final int mostMemory;
+    private final int defaultIterations;
+    private final int minIterations;
+    private final int maxIterations;
+    private final int defaultMemoryKib;
+    private final int minMemoryKib;
+    private final int maxMemoryKib;
 
     Kdf(
             String wireName,
-            int usualIterations,
-            int leastIterations,
-            int mostIterations,
-            int usualMemory,
-            int leastMemory,
-            int mostMemory) {
+            int defaultIterations,
+            int minIterations,
+            int maxIterations,
+            int defaultMemoryKib,
+            int minMemoryKib,
+            int maxMemoryKib) {
         this.wireName = wireName;
-        this.usualIterations = usualIterations;
-        this.leastIterations = leastIterations;
-        this.mostIterations = mostIterations;
-        this.usualMemory = usualMemory;
-        this.leastMemory = leastMemory;
-        this.mostMemory = mostMemory;
+        this.defaultIterations = defaultIterations;
+        this.minIterations = minIterations;
+        this.maxIterations = maxIterations;
+        this.defaultMemoryKib = defaultMemoryKib;
+        this.minMemoryKib = minMemoryKib;
+        this.maxMemoryKib = maxMemoryKib;
     }
 
-    /**
-     * @param memory in KiB
-     */
-    abstract byte[] derive(String password, byte[] salt, int iterations, int memory);
+    abstract byte[] derive(String password, byte[] salt, int iterations, int memoryKib);
 
-    /** As in {@code CHALLENGE.Details.kdf} of WAMP-SCRAM. */
+    /** Returns the name used in {@code CHALLENGE.Details.kdf} of WAMP-SCRAM. */
     public String wireName() {
         return wireName;
     }
@@ -68,41 +66,38 @@ public enum Kdf {
         return Stream.of(values()).filter(kdf -> kdf.wireName.equals(wireName)).findFirst();
     }
 
-    public int usualIterations() {
-        return usualIterations;
+    public int defaultIterations() {
+        return defaultIterations;
     }
 
-    public int leastIterations() {
-        return leastIterations;
+    public int minIterations() {
+        return minIterations;
     }
 
-    public int mostIterations() {
-        return mostIterations;
+    public int maxIterations() {
+        return maxIterations;
     }
 
-    /** In KiB. */
-    public int usualMemory() {
-        return usualMemory;
+    public int defaultMemoryKib() {
+        return defaultMemoryKib;
     }
 
-    /** In KiB. */
-    public int leastMemory() {
-        return leastMemory;
+    public int minMemoryKib() {
+        return minMemoryKib;
     }
 
-    /** In KiB. */
-    public int mostMemory() {
-        return mostMemory;
+    public int maxMemoryKib() {
+        return maxMemoryKib;
     }
 
     private static byte[] pbkdf2(String password, byte[] salt, int iterations) {
-        var spec = new PBEKeySpec(password.toCharArray(), salt, iterations, LENGTH * 8);
+        var spec = new PBEKeySpec(password.toCharArray(), salt, iterations, KEY_BYTES * 8);
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                     .generateSecret(spec)
                     .getEncoded();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e); // every Java has it
+            throw new IllegalStateException(e); // available in every JDK
         } finally {
             spec.clearPassword();
         }

@@ -6,41 +6,45 @@ import io.patchbay.api.auth.ScramKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a realm keeps passwords.
+ * The password hashing parameters of a realm.
  *
- * @param kdf what stands between a stolen record and the password
- * @param iterations of that function
- * @param memory that it takes, in KiB
- * @param craIterations of PBKDF2 for the keys of WAMP-CRA; 0 if the realm does not have that method
+ * @param kdf the key derivation function
+ * @param iterations its iteration count
+ * @param memoryKib its memory cost, in KiB
+ * @param craIterations the PBKDF2 iteration count for WAMP-CRA keys; 0 if the realm does not allow
+ *     WAMP-CRA
  */
-public record PasswordOptions(Kdf kdf, int iterations, int memory, int craIterations) {
-    /** 19 MiB, twice: some 50 ms of a present processor. */
-    public static final PasswordOptions USUAL =
+public record PasswordOptions(Kdf kdf, int iterations, int memoryKib, int craIterations) {
+    /** Argon2id with 19 MiB and two iterations, which takes about 50 ms on a current CPU. */
+    public static final PasswordOptions DEFAULT =
             new PasswordOptions(
-                    Kdf.ARGON2ID, Kdf.ARGON2ID.usualIterations(), Kdf.ARGON2ID.usualMemory(), 0);
+                    Kdf.ARGON2ID,
+                    Kdf.ARGON2ID.defaultIterations(),
+                    Kdf.ARGON2ID.defaultMemoryKib(),
+                    0);
 
-    /** What clients written for Bondy expect; each of them computes it at every login. */
-    public static final int USUAL_CRA_ITERATIONS = 10_000;
+    /** The count that Bondy clients expect. Clients derive the key at every login. */
+    public static final int DEFAULT_CRA_ITERATIONS = 10_000;
 
-    public static final int LEAST_CRA_ITERATIONS = 4096;
+    public static final int MIN_CRA_ITERATIONS = 4096;
 
-    public static final int MOST_CRA_ITERATIONS = 1_000_000;
+    public static final int MAX_CRA_ITERATIONS = 1_000_000;
 
-    /** The same with keys for WAMP-CRA. */
+    /** Returns a copy with the given WAMP-CRA iteration count. */
     public PasswordOptions withCra(int iterations) {
-        return new PasswordOptions(kdf, this.iterations, memory, iterations);
+        return new PasswordOptions(kdf, this.iterations, memoryKib, iterations);
     }
 
-    /** Whether a record is already as these ask for. */
-    public boolean hold(PasswordRecord password) {
+    /** Returns whether a record was hashed with these options. */
+    public boolean matches(PasswordRecord password) {
         ScramKey scram = password.scram();
         return scram.kdf().equals(kdf.wireName())
                 && scram.iterations() == iterations
-                && scram.memory() == memory
-                && hold(password.cra());
+                && scram.memory() == memoryKib
+                && matches(password.cra());
     }
 
-    private boolean hold(@Nullable CraKey cra) {
+    private boolean matches(@Nullable CraKey cra) {
         return cra == null ? craIterations == 0 : cra.iterations() == craIterations;
     }
 }

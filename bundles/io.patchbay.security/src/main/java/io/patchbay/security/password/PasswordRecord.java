@@ -14,32 +14,37 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What is kept of a password: enough to know it again and to let its owner in by WAMP-SCRAM, and in
- * realms with WAMP-CRA the key for that. Immutable.
+ * The stored form of a password: the WAMP-SCRAM keys, which also verify clear-text passwords, and
+ * optionally the WAMP-CRA key. Immutable.
  *
- * @param cra null if the realm has no WAMP-CRA
+ * @param cra the WAMP-CRA key, or {@code null} if the realm does not allow WAMP-CRA
  */
 public record PasswordRecord(ScramKey scram, @Nullable CraKey cra) {
     private static final Base64.Encoder BASE64 = Base64.getEncoder();
 
-    /** Takes as long as the options ask for. */
-    static PasswordRecord of(String password, PasswordOptions options, Salts salts) {
+    /** Hashes a password. Blocks for the duration of the key derivation. */
+    static PasswordRecord of(String password, PasswordOptions options, SaltGenerator salts) {
         byte[] salt = salts.next();
-        byte[] salted =
+        byte[] saltedPassword =
                 options.kdf()
-                        .derive(prepared(password), salt, options.iterations(), options.memory());
+                        .derive(
+                                saslPrep(password),
+                                salt,
+                                options.iterations(),
+                                options.memoryKib());
         var scram =
                 new ScramKey(
                         options.kdf().wireName(),
                         salt,
                         options.iterations(),
-                        options.memory(),
-                        Scram.storedKey(salted),
-                        Scram.serverKey(salted));
+                        options.memoryKib(),
+                        Scram.storedKey(saltedPassword),
+                        Scram.serverKey(saltedPassword));
         return new PasswordRecord(scram, cra(password, options, salts));
     }
 
-    private static @Nullable CraKey cra(String password, PasswordOptions options, Salts salts) {
+    private static @Nullable CraKey cra(
+            String password, PasswordOptions options, SaltGenerator salts) {
         if (options.craIterations() == 0) {
             return null;
         }
@@ -50,24 +55,27 @@ public record PasswordRecord(ScramKey scram, @Nullable CraKey cra) {
                         salt.getBytes(StandardCharsets.UTF_8),
                         options.craIterations(),
                         0);
-        return new CraKey(salt, options.craIterations(), Kdf.LENGTH, BASE64.encode(key));
+        return new CraKey(salt, options.craIterations(), Kdf.KEY_BYTES, BASE64.encode(key));
     }
 
-    /** Takes as long as making the record took, whatever the password. */
+    /** Verifies a password. Runs the full key derivation whether or not it is correct. */
     boolean matches(String password) {
-        byte[] salted =
+        byte[] saltedPassword =
                 Kdf.of(scram.kdf())
                         .orElseThrow()
                         .derive(
-                                prepared(password),
+                                saslPrep(password),
                                 scram.salt(),
                                 scram.iterations(),
                                 scram.memory());
-        return MessageDigest.isEqual(Scram.storedKey(salted), scram.storedKey());
+        return MessageDigest.isEqual(Scram.storedKey(saltedPassword), scram.storedKey());
     }
 
-    /** Clients do so for WAMP-SCRAM; what SASLprep does not allow they cannot use there. */
-    private static String prepared(String password) {
+    /**
+     * Applies SASLprep, as WAMP-SCRAM clients do. A password that SASLprep prohibits is returned
+     * unchanged and cannot be used with WAMP-SCRAM.
+     */
+    private static String saslPrep(String password) {
         try {
             return new SASLprep().prepareQuery(password);
         } catch (IllegalArgumentException e) {
@@ -75,7 +83,7 @@ public record PasswordRecord(ScramKey scram, @Nullable CraKey cra) {
         }
     }
 
-    /** As it is stored. */
+    /** Returns the persisted form. */
     public Map<String, Object> toMap() {
         var map = new LinkedHashMap<String, Object>();
         map.put("kdf", scram.kdf());
@@ -96,56 +104,57 @@ public record PasswordRecord(ScramKey scram, @Nullable CraKey cra) {
     }
 
     /**
-     * Reads what {@link #toMap} gave.
+     * Parses the output of {@link #toMap}.
      *
-     * @throws IllegalArgumentException if it is anything else; the message holds no value of it
+     * @throws IllegalArgumentException if the map is malformed; the message contains none of its
+     *     values
      */
     public static PasswordRecord of(Map<?, ?> map) {
         var scram =
                 new ScramKey(
-                        text(map, "kdf"),
-                        bytes(map, "salt"),
-                        number(map, "iterations"),
-                        number(map, "memory"),
-                        bytes(map, "stored_key"),
-                        bytes(map, "server_key"));
+                        getString(map, "kdf"),
+                        getBytes(map, "salt"),
+                        getInt(map, "iterations"),
+                        getInt(map, "memory"),
+                        getBytes(map, "stored_key"),
+                        getBytes(map, "server_key"));
         if (Kdf.of(scram.kdf()).isEmpty()) {
-            throw new IllegalArgumentException("kdf of a password is not known");
+            throw new IllegalArgumentException("kdf in the password record is not supported");
         }
         return new PasswordRecord(scram, map.get("cra") instanceof Map<?, ?> cra ? cra(cra) : null);
     }
 
     private static CraKey cra(Map<?, ?> map) {
         return new CraKey(
-                text(map, "salt"),
-                number(map, "iterations"),
-                number(map, "keylen"),
-                text(map, "key").getBytes(StandardCharsets.US_ASCII));
+                getString(map, "salt"),
+                getInt(map, "iterations"),
+                getInt(map, "keylen"),
+                getString(map, "key").getBytes(StandardCharsets.US_ASCII));
     }
 
-    private static String text(Map<?, ?> map, String key) {
+    private static String getString(Map<?, ?> map, String key) {
         if (map.get(key) instanceof String text) {
             return text;
         }
-        throw new IllegalArgumentException(key + " of a password is not a string");
+        throw new IllegalArgumentException(key + " in the password record is not a string");
     }
 
-    private static byte[] bytes(Map<?, ?> map, String key) {
+    private static byte[] getBytes(Map<?, ?> map, String key) {
         try {
-            return Base64.getDecoder().decode(text(map, key));
+            return Base64.getDecoder().decode(getString(map, key));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(key + " of a password is not Base64", e);
+            throw new IllegalArgumentException(key + " in the password record is not Base64", e);
         }
     }
 
-    private static int number(Map<?, ?> map, String key) {
+    private static int getInt(Map<?, ?> map, String key) {
         if (map.get(key) instanceof Number number) {
             return number.intValue();
         }
-        throw new IllegalArgumentException(key + " of a password is not a number");
+        throw new IllegalArgumentException(key + " in the password record is not a number");
     }
 
-    /** Without the keys. */
+    /** Omits the keys. */
     @Override
     public String toString() {
         return "PasswordRecord[" + scram + ", " + cra + "]";

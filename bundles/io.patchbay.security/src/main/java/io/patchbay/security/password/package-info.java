@@ -1,4 +1,4 @@
-/** Passwords: how they are kept, and whether one is right. Private to its bundle. */
+/** Password hashing and verification. Private to its bundle. */
 @NullMarked
 package io.patchbay.security.password;
 

@@ -5,11 +5,11 @@ import static io.patchbay.api.management.ManagementProcedure.inRealm;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
-import io.patchbay.api.session.WampFailure;
+import io.patchbay.api.session.WampException;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.SourceOperations;
-import io.patchbay.security.realm.Directory;
-import io.patchbay.security.realm.Guard;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.Cidr;
 import io.patchbay.wamp.Payload;
 
@@ -19,13 +19,14 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** {@code bondy.source.*}, {@code bondy.grant.*} and {@code bondy.rbac.*}. */
+/** The {@code bondy.source.*}, {@code bondy.grant.*} and {@code bondy.rbac.*} procedures. */
 final class AccessProcedures {
     private final SourceOperations sources;
     private final GrantOperations grants;
-    private final Directory directory;
+    private final StoredRealmDirectory directory;
 
-    AccessProcedures(SourceOperations sources, GrantOperations grants, Directory directory) {
+    AccessProcedures(
+            SourceOperations sources, GrantOperations grants, StoredRealmDirectory directory) {
         this.sources = sources;
         this.grants = grants;
         this.directory = directory;
@@ -35,30 +36,32 @@ final class AccessProcedures {
         return List.of(
                 inRealm("source.add", this::addSource, "data"),
                 inRealm("source.get", this::getSources, "usernames", "cidr"),
-                inRealm("source.list", call -> Answer.with(sources.list(call.realm()))),
-                inRealm("source.match", this::matchSources, "username").optionally("ip"),
+                inRealm("source.list", call -> ProcedureResults.of(sources.list(call.realm()))),
+                inRealm("source.match", this::matchSources, "username").withOptionalArgs("ip"),
                 inRealm("source.delete", this::deleteSources, "usernames", "cidr"),
                 inRealm("grant.create", this::createGrant, "data"),
                 inRealm("grant.revoke", this::revokeGrant, "data"),
                 inRealm("rbac.authorize", this::authorize, "authid", "permission", "resource")
-                        .optionally("context"));
+                        .withOptionalArgs("context"));
     }
 
     private CompletionStage<Payload> addSource(ManagementCall call) {
-        return Answer.once(
-                sources.add(call.realm(), call.dict("data"))
+        return ProcedureResults.fromStage(
+                sources.add(call.realm(), call.dictArg("data"))
                         .thenApply(added -> added.size() == 1 ? added.get(0) : added));
     }
 
     private CompletionStage<Payload> getSources(ManagementCall call) {
-        return Answer.with(
-                sources.get(call.realm(), call.strings("usernames"), call.string("cidr")));
+        return ProcedureResults.of(
+                sources.get(call.realm(), call.stringListArg("usernames"), call.stringArg("cidr")));
     }
 
     private CompletionStage<Payload> matchSources(ManagementCall call) {
-        return Answer.with(
+        return ProcedureResults.of(
                 sources.match(
-                        call.realm(), call.string("username"), address(call.optionalString("ip"))));
+                        call.realm(),
+                        call.stringArg("username"),
+                        address(call.optionalStringArg("ip"))));
     }
 
     private static @Nullable InetAddress address(@Nullable String ip) {
@@ -66,40 +69,41 @@ final class AccessProcedures {
             return null;
         }
         try {
-            return Cidr.address(ip);
+            return Cidr.parseAddress(ip);
         } catch (IllegalArgumentException e) {
             throw invalid("ip", ip, "an IP address");
         }
     }
 
     private CompletionStage<Payload> deleteSources(ManagementCall call) {
-        return Answer.nothing(
-                sources.remove(call.realm(), call.strings("usernames"), call.string("cidr")));
+        return ProcedureResults.emptyAfter(
+                sources.remove(
+                        call.realm(), call.stringListArg("usernames"), call.stringArg("cidr")));
     }
 
     private CompletionStage<Payload> createGrant(ManagementCall call) {
-        return Answer.nothing(grants.create(call.realm(), call.dict("data")));
+        return ProcedureResults.emptyAfter(grants.create(call.realm(), call.dictArg("data")));
     }
 
     private CompletionStage<Payload> revokeGrant(ManagementCall call) {
-        return Answer.nothing(grants.revoke(call.realm(), call.dict("data")));
+        return ProcedureResults.emptyAfter(grants.revoke(call.realm(), call.dictArg("data")));
     }
 
     private CompletionStage<Payload> authorize(ManagementCall call) {
-        Guard guard =
+        StoredRealmSecurity security =
                 directory
-                        .guard(call.realm())
+                        .find(call.realm())
                         .orElseThrow(() -> notFound("realm", call.realm().toString()));
-        return new Inquiry(guard, call).answer();
+        return new AuthorizeProcedure(security, call).execute();
     }
 
-    static WampFailure notFound(String what, String name) {
-        return ManagementError.because(
-                ManagementError.NOT_FOUND, "there is no " + what + " '" + name + "'");
+    static WampException notFound(String kind, String name) {
+        return ManagementError.exception(
+                ManagementError.NOT_FOUND, kind + " '" + name + "' does not exist");
     }
 
-    static WampFailure invalid(String argument, Object value, String expected) {
-        return ManagementError.because(
+    static WampException invalid(String argument, Object value, String expected) {
+        return ManagementError.exception(
                 ManagementError.INVALID_VALUE,
                 "argument '%s' is \"%s\", expected %s".formatted(argument, value, expected),
                 argument);

@@ -12,7 +12,7 @@ import io.patchbay.wamp.Payload;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** {@code bondy.group.*}. */
+/** The {@code bondy.group.*} procedures. */
 final class GroupProcedures {
     private final GroupOperations groups;
     private final GrantOperations grants;
@@ -26,7 +26,7 @@ final class GroupProcedures {
         return List.of(
                 inRealm("group.add", this::add, "data"),
                 inRealm("group.get", this::get, "name"),
-                inRealm("group.list", call -> Answer.with(groups.list(call.realm()))),
+                inRealm("group.list", call -> ProcedureResults.of(groups.list(call.realm()))),
                 inRealm("group.update", this::update, "name", "data"),
                 inRealm("group.delete", this::delete, "name"),
                 inRealm("group.add_group", this::addGroups, "name", "groups"),
@@ -37,39 +37,43 @@ final class GroupProcedures {
     }
 
     private static String name(ManagementCall call) {
-        return call.string("name");
+        return call.stringArg("name");
     }
 
     private CompletionStage<Payload> add(ManagementCall call) {
-        return Answer.once(groups.add(call.realm(), call.dict("data")));
+        return ProcedureResults.fromStage(groups.add(call.realm(), call.dictArg("data")));
     }
 
     private CompletionStage<Payload> get(ManagementCall call) {
-        return Answer.with(groups.get(call.realm(), name(call)));
+        return ProcedureResults.of(groups.get(call.realm(), name(call)));
     }
 
     private CompletionStage<Payload> update(ManagementCall call) {
-        return Answer.once(groups.update(call.realm(), name(call), call.dict("data")));
+        return ProcedureResults.fromStage(
+                groups.update(call.realm(), name(call), call.dictArg("data")));
     }
 
     private CompletionStage<Payload> delete(ManagementCall call) {
-        return Answer.nothing(groups.remove(call.realm(), name(call)));
+        return ProcedureResults.emptyAfter(groups.remove(call.realm(), name(call)));
     }
 
     private CompletionStage<Payload> addGroups(ManagementCall call) {
-        return changed(call, groups.addGroups(call.realm(), name(call), call.strings("groups")));
+        return groupAfter(
+                call, groups.addGroups(call.realm(), name(call), call.stringListArg("groups")));
     }
 
     private CompletionStage<Payload> removeGroups(ManagementCall call) {
-        return changed(call, groups.removeGroups(call.realm(), name(call), call.strings("groups")));
+        return groupAfter(
+                call, groups.removeGroups(call.realm(), name(call), call.stringListArg("groups")));
     }
 
-    private CompletionStage<Payload> changed(ManagementCall call, CompletionStage<Void> done) {
-        return Answer.once(done.thenApply(nothing -> groups.get(call.realm(), name(call))));
+    private CompletionStage<Payload> groupAfter(ManagementCall call, CompletionStage<Void> update) {
+        return ProcedureResults.fromStage(
+                update.thenApply(ignored -> groups.get(call.realm(), name(call))));
     }
 
     private CompletionStage<Payload> grants(ManagementCall call) {
         Object name = groups.get(call.realm(), name(call)).get("name");
-        return Answer.with(grants.list(call.realm(), Role.group(String.valueOf(name))));
+        return ProcedureResults.of(grants.list(call.realm(), Role.group(String.valueOf(name))));
     }
 }

@@ -2,12 +2,12 @@ package io.patchbay.security.procedure;
 
 import static io.patchbay.api.management.ManagementProcedure.inRealm;
 
-import io.patchbay.api.auth.AccessTokens.Granted;
+import io.patchbay.api.auth.AccessTokens.TokenResponse;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
-import io.patchbay.security.oauth.Members;
-import io.patchbay.security.oauth.Tokens;
+import io.patchbay.security.oauth.OAuthAccountOperations;
+import io.patchbay.security.oauth.OAuthTokenIssuer;
 import io.patchbay.wamp.Payload;
 
 import java.util.ArrayList;
@@ -15,95 +15,110 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** {@code bondy.oauth2.*}. Any thread. */
+/** The {@code bondy.oauth2.*} procedures. Thread-safe. */
 final class OAuthProcedures {
-    private static final int AT_ONCE = 1000;
+    private static final int MAX_PAGE_SIZE = 1000;
 
-    private final Tokens tokens;
-    private final Members clients;
-    private final Members owners;
+    private final OAuthTokenIssuer tokens;
+    private final OAuthAccountOperations clients;
+    private final OAuthAccountOperations owners;
 
-    OAuthProcedures(Tokens tokens, Members clients, Members owners) {
+    OAuthProcedures(
+            OAuthTokenIssuer tokens,
+            OAuthAccountOperations clients,
+            OAuthAccountOperations owners) {
         this.tokens = tokens;
         this.clients = clients;
         this.owners = owners;
     }
 
     List<ManagementProcedure> all() {
-        var all = new ArrayList<ManagementProcedure>();
-        all.addAll(of("oauth2.client.", "client_id", clients));
-        all.addAll(of("oauth2.resource_owner.", "username", owners));
-        all.add(inRealm("oauth2.resource_owners.list", call -> list(call, owners)));
-        all.add(inRealm("oauth2.token.get", this::get, "client_id", "token"));
-        all.add(inRealm("oauth2.token.refresh", this::refresh, "client_id", "token"));
-        all.add(inRealm("oauth2.token.revoke", this::revoke, "client_id", "token"));
-        all.add(inRealm("oauth2.token.revoke_all", this::revokeAll, "client_id", "authid"));
-        return all;
+        var procedures = new ArrayList<ManagementProcedure>();
+        procedures.addAll(accountProcedures("oauth2.client.", "client_id", clients));
+        procedures.addAll(accountProcedures("oauth2.resource_owner.", "username", owners));
+        procedures.add(inRealm("oauth2.resource_owners.list", call -> list(call, owners)));
+        procedures.add(inRealm("oauth2.token.get", this::get, "client_id", "token"));
+        procedures.add(inRealm("oauth2.token.refresh", this::refresh, "client_id", "token"));
+        procedures.add(inRealm("oauth2.token.revoke", this::revoke, "client_id", "token"));
+        procedures.add(inRealm("oauth2.token.revoke_all", this::revokeAll, "client_id", "authid"));
+        return procedures;
     }
 
-    private static List<ManagementProcedure> of(String prefix, String id, Members members) {
+    private static List<ManagementProcedure> accountProcedures(
+            String prefix, String idArgument, OAuthAccountOperations accounts) {
         return List.of(
                 inRealm(
                         prefix + "add",
-                        call -> Answer.once(members.add(call.realm(), call.dict("data"))),
+                        call ->
+                                ProcedureResults.fromStage(
+                                        accounts.add(call.realm(), call.dictArg("data"))),
                         "data"),
                 inRealm(
                         prefix + "update",
                         call ->
-                                Answer.once(
-                                        members.update(
-                                                call.realm(), call.string(id), call.dict("data"))),
-                        id,
+                                ProcedureResults.fromStage(
+                                        accounts.update(
+                                                call.realm(),
+                                                call.stringArg(idArgument),
+                                                call.dictArg("data"))),
+                        idArgument,
                         "data"),
                 inRealm(
                         prefix + "delete",
-                        call -> Answer.nothing(members.remove(call.realm(), call.string(id))),
-                        id),
+                        call ->
+                                ProcedureResults.emptyAfter(
+                                        accounts.remove(call.realm(), call.stringArg(idArgument))),
+                        idArgument),
                 inRealm(
                         prefix + "get",
-                        call -> Answer.with(members.get(call.realm(), call.string(id))),
-                        id),
-                inRealm(prefix + "list", call -> list(call, members)));
+                        call ->
+                                ProcedureResults.of(
+                                        accounts.get(call.realm(), call.stringArg(idArgument))),
+                        idArgument),
+                inRealm(prefix + "list", call -> list(call, accounts)));
     }
 
-    private static CompletionStage<Payload> list(ManagementCall call, Members members) {
-        int limit = (int) call.number("limit", AT_ONCE, AT_ONCE);
-        return Answer.with(members.list(call.realm(), call.text("after", ""), limit));
+    private static CompletionStage<Payload> list(
+            ManagementCall call, OAuthAccountOperations accounts) {
+        int limit = (int) call.longKwarg("limit", MAX_PAGE_SIZE, MAX_PAGE_SIZE);
+        return ProcedureResults.of(
+                accounts.list(call.realm(), call.stringKwarg("after", ""), limit));
     }
 
     private CompletionStage<Payload> get(ManagementCall call) {
-        return Answer.with(
-                tokens.lookUp(call.realm(), call.string("client_id"), call.string("token"))
+        return ProcedureResults.of(
+                tokens.lookUp(call.realm(), call.stringArg("client_id"), call.stringArg("token"))
                         .orElseThrow(OAuthProcedures::notFound));
     }
 
     private CompletionStage<Payload> refresh(ManagementCall call) {
-        return tokens.refresh(call.realm(), call.string("client_id"), call.string("token"))
-                .thenApply(granted -> told(granted.orElseThrow(OAuthProcedures::notFound)));
+        return tokens.refresh(call.realm(), call.stringArg("client_id"), call.stringArg("token"))
+                .thenApply(response -> toResult(response.orElseThrow(OAuthProcedures::notFound)));
     }
 
-    private static Payload told(Granted granted) {
-        var told = new LinkedHashMap<String, Object>();
-        told.put("token_type", "bearer");
-        told.put("access_token", granted.accessToken());
-        told.put("expires_in", granted.lifetimeS());
-        told.put("scope", granted.scope());
-        granted.refreshToken().ifPresent(token -> told.put("refresh_token", token));
-        return Payload.of(told);
+    private static Payload toResult(TokenResponse response) {
+        var result = new LinkedHashMap<String, Object>();
+        result.put("token_type", "bearer");
+        result.put("access_token", response.accessToken());
+        result.put("expires_in", response.lifetimeS());
+        result.put("scope", response.scope());
+        response.refreshToken().ifPresent(token -> result.put("refresh_token", token));
+        return Payload.of(result);
     }
 
     private static RuntimeException notFound() {
-        return ManagementError.because(
-                ManagementError.NOT_FOUND, "argument 'token' is no refresh token that is good");
+        return ManagementError.exception(
+                ManagementError.NOT_FOUND, "argument 'token' is not a valid refresh token");
     }
 
     private CompletionStage<Payload> revoke(ManagementCall call) {
-        return Answer.nothing(
-                tokens.revoke(call.realm(), call.string("client_id"), call.string("token")));
+        return ProcedureResults.emptyAfter(
+                tokens.revoke(call.realm(), call.stringArg("client_id"), call.stringArg("token")));
     }
 
     private CompletionStage<Payload> revokeAll(ManagementCall call) {
-        return Answer.nothing(
-                tokens.revokeAll(call.realm(), call.string("client_id"), call.string("authid")));
+        return ProcedureResults.emptyAfter(
+                tokens.revokeAll(
+                        call.realm(), call.stringArg("client_id"), call.stringArg("authid")));
     }
 }

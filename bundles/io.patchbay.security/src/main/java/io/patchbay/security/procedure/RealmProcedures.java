@@ -6,14 +6,14 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.RealmOperations;
-import io.patchbay.security.record.Names;
+import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** {@code bondy.realm.*}. */
+/** The {@code bondy.realm.*} procedures. */
 final class RealmProcedures {
     private final RealmOperations realms;
     private final GrantOperations grants;
@@ -27,49 +27,49 @@ final class RealmProcedures {
         return List.of(
                 onMaster("realm.create", this::create, "data"),
                 onMaster("realm.get", this::get, "uri"),
-                onMaster("realm.list", call -> Answer.with(realms.list())),
+                onMaster("realm.list", call -> ProcedureResults.of(realms.list())),
                 onMaster("realm.update", this::update, "uri", "data"),
                 onMaster("realm.delete", this::delete, "uri"),
                 onMaster("realm.grants", this::grants, "uri"),
-                onMaster("realm.security.enable", call -> secure(call, true), "uri"),
-                onMaster("realm.security.disable", call -> secure(call, false), "uri"),
+                onMaster("realm.security.enable", call -> setSecurityEnabled(call, true), "uri"),
+                onMaster("realm.security.disable", call -> setSecurityEnabled(call, false), "uri"),
                 onMaster("realm.security.status", this::status, "uri"),
                 onMaster("realm.security.is_enabled", this::isEnabled, "uri"));
     }
 
     private static Uri uri(ManagementCall call) {
-        return Uri.of(Names.fold(call.string("uri")));
+        return Uri.of(PrincipalNames.normalize(call.stringArg("uri")));
     }
 
     private CompletionStage<Payload> create(ManagementCall call) {
-        return Answer.once(realms.create(call.dict("data")));
+        return ProcedureResults.fromStage(realms.create(call.dictArg("data")));
     }
 
     private CompletionStage<Payload> get(ManagementCall call) {
-        return Answer.with(realms.get(uri(call)));
+        return ProcedureResults.of(realms.get(uri(call)));
     }
 
     private CompletionStage<Payload> update(ManagementCall call) {
-        return Answer.once(realms.update(uri(call), call.dict("data")));
+        return ProcedureResults.fromStage(realms.update(uri(call), call.dictArg("data")));
     }
 
     private CompletionStage<Payload> delete(ManagementCall call) {
-        return Answer.nothing(realms.delete(uri(call), call.flag("force")));
+        return ProcedureResults.emptyAfter(realms.delete(uri(call), call.booleanKwarg("force")));
     }
 
     private CompletionStage<Payload> grants(ManagementCall call) {
-        return Answer.with(grants.list(uri(call)));
+        return ProcedureResults.of(grants.list(uri(call)));
     }
 
-    private CompletionStage<Payload> secure(ManagementCall call, boolean secured) {
-        return Answer.nothing(realms.secure(uri(call), secured));
+    private CompletionStage<Payload> setSecurityEnabled(ManagementCall call, boolean secured) {
+        return ProcedureResults.emptyAfter(realms.setSecurityEnabled(uri(call), secured));
     }
 
     private CompletionStage<Payload> status(ManagementCall call) {
-        return Answer.with(realms.isSecured(uri(call)) ? "enabled" : "disabled");
+        return ProcedureResults.of(realms.isSecured(uri(call)) ? "enabled" : "disabled");
     }
 
     private CompletionStage<Payload> isEnabled(ManagementCall call) {
-        return Answer.with(realms.isSecured(uri(call)));
+        return ProcedureResults.of(realms.isSecured(uri(call)));
     }
 }

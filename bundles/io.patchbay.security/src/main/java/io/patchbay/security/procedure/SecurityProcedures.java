@@ -1,39 +1,39 @@
 package io.patchbay.security.procedure;
 
 import io.patchbay.api.management.ManagementProcedure;
-import io.patchbay.security.oauth.Members;
-import io.patchbay.security.oauth.Tokens;
+import io.patchbay.security.oauth.OAuthAccountOperations;
+import io.patchbay.security.oauth.OAuthTokenIssuer;
+import io.patchbay.security.operation.AsyncPasswordHasher;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.GroupOperations;
-import io.patchbay.security.operation.Operations;
-import io.patchbay.security.operation.PasswordHashing;
+import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.RealmOperations;
 import io.patchbay.security.operation.SourceOperations;
 import io.patchbay.security.operation.UserOperations;
-import io.patchbay.security.realm.Directory;
-import io.patchbay.security.ticket.Tickets;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.ticket.TicketIssuer;
 
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All procedures by which operations can be asked for. */
+/** Assembles all management procedures of the security bundle. */
 public final class SecurityProcedures {
     private SecurityProcedures() {}
 
     /**
-     * @param directory the realms as they are in force
+     * @param directory the active realms
      */
     public static List<ManagementProcedure> all(
-            Operations operations,
-            PasswordHashing passwords,
-            Directory directory,
-            Tickets tickets,
-            Tokens tokens) {
-        var realms = new RealmOperations(operations, passwords);
-        var users = new UserOperations(operations, passwords);
-        var groups = new GroupOperations(operations);
-        var sources = new SourceOperations(operations);
-        var grants = new GrantOperations(operations);
+            OperationExecutor executor,
+            AsyncPasswordHasher hasher,
+            StoredRealmDirectory directory,
+            TicketIssuer tickets,
+            OAuthTokenIssuer tokens) {
+        var realms = new RealmOperations(executor, hasher);
+        var users = new UserOperations(executor, hasher);
+        var groups = new GroupOperations(executor);
+        var sources = new SourceOperations(executor);
+        var grants = new GrantOperations(executor);
         return Stream.of(
                         new RealmProcedures(realms, grants).all(),
                         new UserProcedures(users, grants).all(),
@@ -42,20 +42,20 @@ public final class SecurityProcedures {
                         new TicketProcedures(tickets).all(),
                         new OAuthProcedures(
                                         tokens,
-                                        Members.clients(users, groups),
-                                        Members.owners(users, groups))
+                                        OAuthAccountOperations.clients(users, groups),
+                                        OAuthAccountOperations.owners(users, groups))
                                 .all())
                 .flatMap(List::stream)
-                .map(SecurityProcedures::telling)
+                .map(SecurityProcedures::withErrorMapping)
                 .toList();
     }
 
-    private static ManagementProcedure telling(ManagementProcedure procedure) {
+    private static ManagementProcedure withErrorMapping(ManagementProcedure procedure) {
         return new ManagementProcedure(
                 procedure.name(),
                 procedure.scope(),
                 procedure.required(),
                 procedure.optional(),
-                Answer.telling(procedure.handler()));
+                ProcedureResults.withErrorMapping(procedure.handler()));
     }
 }

@@ -9,10 +9,10 @@ import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
-import io.patchbay.security.ticket.Scope;
 import io.patchbay.security.ticket.Ticket;
+import io.patchbay.security.ticket.TicketIssuer;
 import io.patchbay.security.ticket.TicketRequest;
-import io.patchbay.security.ticket.Tickets;
+import io.patchbay.security.ticket.TicketScope;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -25,13 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** {@code bondy.ticket.*}. Any thread. */
+/** The {@code bondy.ticket.*} procedures. Thread-safe. */
 final class TicketProcedures {
-    private static final int LONGEST = 200;
+    private static final int MAX_ID_LENGTH = 200;
 
-    private final Tickets tickets;
+    private final TicketIssuer tickets;
 
-    TicketProcedures(Tickets tickets) {
+    TicketProcedures(TicketIssuer tickets) {
         this.tickets = tickets;
     }
 
@@ -47,40 +47,43 @@ final class TicketProcedures {
         Session caller = call.caller();
         Identity identity = caller.identity();
         if (!identity.authprovider().equals(Identity.REALM_USER)
-                || !tickets.mayHave(identity.authmethod())) {
-            throw notAuthorized("a session by '" + identity.authmethod() + "' is given no tickets");
+                || !tickets.allowsMethod(identity.authmethod())) {
+            throw notAuthorized(
+                    "sessions authenticated with '"
+                            + identity.authmethod()
+                            + "' cannot request tickets");
         }
-        TicketRequest request = request(call.keywords());
-        Scope scope = tickets.scope(caller.realm(), identity, request);
-        check(caller, Action.ISSUE, scope.kind());
+        TicketRequest request = parseRequest(call.keywords());
+        TicketScope scope = tickets.resolveScope(caller.realm(), identity, request);
+        checkPermission(caller, Action.ISSUE, scope.resource());
         return tickets.issue(caller.realm(), identity, caller.id(), scope, request.lifetimeS())
-                .thenApply(TicketProcedures::told);
+                .thenApply(TicketProcedures::toResult);
     }
 
-    private static Payload told(Tickets.Issued issued) {
-        var told = new LinkedHashMap<String, Object>();
-        told.put("ticket", issued.text());
-        told.put("id", issued.ticket().id());
-        told.put("issued_at", issued.ticket().issuedAt());
-        told.put("expires_at", issued.ticket().expiresAt());
-        told.put("scope", issued.ticket().scope().json());
-        return Payload.of(told);
+    private static Payload toResult(TicketIssuer.IssuedTicket issued) {
+        var result = new LinkedHashMap<String, Object>();
+        result.put("ticket", issued.token());
+        result.put("id", issued.ticket().id());
+        result.put("issued_at", issued.ticket().issuedAt());
+        result.put("expires_at", issued.ticket().expiresAt());
+        result.put("scope", issued.ticket().scope().toJson());
+        return Payload.of(result);
     }
 
-    private static TicketRequest request(Map<String, Object> keywords) {
+    private static TicketRequest parseRequest(Map<String, Object> keywords) {
         return new TicketRequest(
-                seconds(keywords),
+                lifetimeSeconds(keywords),
                 allowSso(keywords),
-                text(keywords, "client_ticket", Integer.MAX_VALUE),
-                text(keywords, "client_id", LONGEST),
-                text(keywords, "device_id", LONGEST));
+                optionalString(keywords, "client_ticket", Integer.MAX_VALUE),
+                optionalString(keywords, "client_id", MAX_ID_LENGTH),
+                optionalString(keywords, "device_id", MAX_ID_LENGTH));
     }
 
-    private static long seconds(Map<String, Object> keywords) {
+    private static long lifetimeSeconds(Map<String, Object> keywords) {
         return switch (keywords.get("expiry_time_secs")) {
             case null -> 0;
             case Long seconds when seconds > 0 -> seconds;
-            default -> throw invalid("expiry_time_secs", "a whole number of seconds from 1");
+            default -> throw invalid("expiry_time_secs", "a positive integer number of seconds");
         };
     }
 
@@ -92,71 +95,77 @@ final class TicketProcedures {
         };
     }
 
-    private static @Nullable String text(Map<String, Object> keywords, String key, int longest) {
+    private static @Nullable String optionalString(
+            Map<String, Object> keywords, String key, int maxLength) {
         return switch (keywords.get(key)) {
             case null -> null;
             case String text
                     when !text.isEmpty()
-                            && text.length() <= longest
+                            && text.length() <= maxLength
                             && text.chars().noneMatch(Character::isISOControl) ->
                     text;
             default ->
-                    throw invalid(
-                            key, "a string of 1 to " + longest + " characters that can be seen");
+                    throw invalid(key, "a string of 1 to " + maxLength + " printable characters");
         };
     }
 
-    private static RuntimeException invalid(String what, String expected) {
-        return ManagementError.because(
+    private static RuntimeException invalid(String key, String expected) {
+        return ManagementError.exception(
                 ManagementError.INVALID_VALUE,
-                "keyword argument '" + what + "' is not " + expected,
-                what);
+                "keyword argument '" + key + "' is not " + expected,
+                key);
     }
 
     private CompletionStage<Payload> verify(ManagementCall call) {
-        return Answer.with(good(call).claims());
+        return ProcedureResults.of(requireValidTicket(call).claims());
     }
 
-    private Ticket good(ManagementCall call) {
-        return tickets.verify(call.realm(), call.string("ticket"))
+    private Ticket requireValidTicket(ManagementCall call) {
+        return tickets.verify(call.realm(), call.stringArg("ticket"))
                 .orElseThrow(
                         () ->
-                                ManagementError.because(
+                                ManagementError.exception(
                                         Uri.of("bondy.error.bad_signature"),
-                                        "argument 'ticket' is not a ticket that is good here now",
+                                        "argument 'ticket' is not a valid ticket for this realm",
                                         "ticket"));
     }
 
-    /** One's own anybody may revoke; a ticket that is not good any more needs no more. */
+    /**
+     * Revokes a ticket, which must still be valid. Callers need no permission to revoke their own
+     * tickets.
+     */
     private CompletionStage<Payload> revoke(ManagementCall call) {
-        Ticket ticket = good(call);
-        if (!ticket.roles().isEmpty() || !isOwn(call, ticket.authid())) {
-            check(call.caller(), Action.REVOKE, ticket.scope().kind());
+        Ticket ticket = requireValidTicket(call);
+        if (!ticket.roles().isEmpty() || !isCaller(call, ticket.authid())) {
+            checkPermission(call.caller(), Action.REVOKE, ticket.scope().resource());
         }
-        return Answer.nothing(tickets.revoke(ticket));
+        return ProcedureResults.emptyAfter(tickets.revoke(ticket));
     }
 
     private CompletionStage<Payload> revokeAll(ManagementCall call) {
-        String authid = call.string("authid");
-        if (!isOwn(call, authid)
+        String authid = call.stringArg("authid");
+        if (!isCaller(call, authid)
                 && !call.caller()
-                        .rights()
-                        .allow(Action.REVOKE, Uri.of(Scope.KINDS), MatchPolicy.PREFIX)) {
-            throw notGranted(Action.REVOKE, Scope.KINDS);
+                        .permissions()
+                        .isAllowed(
+                                Action.REVOKE,
+                                Uri.of(TicketScope.RESOURCE_PREFIX),
+                                MatchPolicy.PREFIX)) {
+            throw notGranted(Action.REVOKE, TicketScope.RESOURCE_PREFIX);
         }
-        return Answer.nothing(tickets.revokeAll(call.realm(), authid));
+        return ProcedureResults.emptyAfter(tickets.revokeAll(call.realm(), authid));
     }
 
-    private static boolean isOwn(ManagementCall call, String authid) {
+    private static boolean isCaller(ManagementCall call, String authid) {
         Session caller = call.caller();
         return caller.identity().authprovider().equals(Identity.REALM_USER)
                 && caller.identity().authid().equals(authid)
                 && caller.realm().equals(call.realm());
     }
 
-    private static void check(Session caller, Action action, Uri kind) {
-        if (!caller.rights().allow(action, kind, MatchPolicy.EXACT)) {
-            throw notGranted(action, kind.toString());
+    private static void checkPermission(Session caller, Action action, Uri resource) {
+        if (!caller.permissions().isAllowed(action, resource, MatchPolicy.EXACT)) {
+            throw notGranted(action, resource.toString());
         }
     }
 
@@ -164,7 +173,7 @@ final class TicketProcedures {
         return notAuthorized(action.permission() + " on '" + resource + "' is not granted");
     }
 
-    private static RuntimeException notAuthorized(String why) {
-        return ManagementError.because(WampError.NOT_AUTHORIZED, why);
+    private static RuntimeException notAuthorized(String reason) {
+        return ManagementError.exception(WampError.NOT_AUTHORIZED, reason);
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code bondy.user.*}. */
+/** The {@code bondy.user.*} procedures. */
 final class UserProcedures {
     private final UserOperations users;
     private final GrantOperations grants;
@@ -34,7 +34,7 @@ final class UserProcedures {
                 inRealm("user.disable", this::disable, "username"),
                 inRealm("user.is_enabled", this::isEnabled, "username"),
                 inRealm("user.change_password", this::changePassword, "username", "password")
-                        .optionally("old_password"),
+                        .withOptionalArgs("old_password"),
                 inRealm("user.add_alias", this::addAlias, "username", "alias"),
                 inRealm("user.remove_alias", this::removeAlias, "username", "alias"),
                 inRealm("user.add_group", this::addGroups, "username", "groups"),
@@ -45,78 +45,86 @@ final class UserProcedures {
     }
 
     private static String username(ManagementCall call) {
-        return call.string("username");
+        return call.stringArg("username");
     }
 
     private CompletionStage<Payload> add(ManagementCall call) {
-        return Answer.once(users(call).add(call.realm(), call.dict("data")));
+        return ProcedureResults.fromStage(forCaller(call).add(call.realm(), call.dictArg("data")));
     }
 
     private CompletionStage<Payload> get(ManagementCall call) {
-        return Answer.with(users.get(call.realm(), username(call)));
+        return ProcedureResults.of(users.get(call.realm(), username(call)));
     }
 
-    /** All there are, or a part: there may be millions. */
+    /** Lists users with pagination, as a realm may have millions. */
     private CompletionStage<Payload> list(ManagementCall call) {
         return CompletableFuture.completedStage(
-                call.listed(users.list(call.realm(), call.text("after", ""), call.limit())));
+                call.listResult(
+                        users.list(call.realm(), call.stringKwarg("after", ""), call.limit())));
     }
 
-    /** Those that spare the session that calls. */
-    private UserOperations users(ManagementCall call) {
-        return users.by(call.caller().id(), call.caller().realm());
+    /** Returns operations that do not kill the calling session. */
+    private UserOperations forCaller(ManagementCall call) {
+        return users.forCaller(call.caller().id(), call.caller().realm());
     }
 
     private CompletionStage<Payload> update(ManagementCall call) {
-        return Answer.once(users(call).update(call.realm(), username(call), call.dict("data")));
+        return ProcedureResults.fromStage(
+                forCaller(call).update(call.realm(), username(call), call.dictArg("data")));
     }
 
     private CompletionStage<Payload> delete(ManagementCall call) {
-        return Answer.nothing(users(call).remove(call.realm(), username(call)));
+        return ProcedureResults.emptyAfter(forCaller(call).remove(call.realm(), username(call)));
     }
 
     private CompletionStage<Payload> enable(ManagementCall call) {
-        return Answer.nothing(users.enable(call.realm(), username(call)));
+        return ProcedureResults.emptyAfter(users.enable(call.realm(), username(call)));
     }
 
     private CompletionStage<Payload> disable(ManagementCall call) {
-        return Answer.nothing(users(call).disable(call.realm(), username(call)));
+        return ProcedureResults.emptyAfter(forCaller(call).disable(call.realm(), username(call)));
     }
 
     private CompletionStage<Payload> isEnabled(ManagementCall call) {
-        return Answer.with(users.isEnabled(call.realm(), username(call)));
+        return ProcedureResults.of(users.isEnabled(call.realm(), username(call)));
     }
 
     private CompletionStage<Payload> changePassword(ManagementCall call) {
-        return Answer.nothing(
-                users(call)
+        return ProcedureResults.emptyAfter(
+                forCaller(call)
                         .changePassword(
                                 call.realm(),
                                 username(call),
-                                call.string("password"),
-                                call.optionalString("old_password")));
+                                call.stringArg("password"),
+                                call.optionalStringArg("old_password")));
     }
 
     private CompletionStage<Payload> addAlias(ManagementCall call) {
-        return Answer.once(users.addAlias(call.realm(), username(call), call.string("alias")));
+        return ProcedureResults.fromStage(
+                users.addAlias(call.realm(), username(call), call.stringArg("alias")));
     }
 
     private CompletionStage<Payload> removeAlias(ManagementCall call) {
-        return Answer.once(users.removeAlias(call.realm(), username(call), call.string("alias")));
+        return ProcedureResults.fromStage(
+                users.removeAlias(call.realm(), username(call), call.stringArg("alias")));
     }
 
     private CompletionStage<Payload> addGroups(ManagementCall call) {
-        return Answer.once(users.addGroups(call.realm(), username(call), call.strings("groups")));
+        return ProcedureResults.fromStage(
+                users.addGroups(call.realm(), username(call), call.stringListArg("groups")));
     }
 
     private CompletionStage<Payload> removeGroups(ManagementCall call) {
-        return Answer.once(
-                users.removeGroups(call.realm(), username(call), call.strings("groups")));
+        return ProcedureResults.fromStage(
+                users.removeGroups(call.realm(), username(call), call.stringListArg("groups")));
     }
 
-    /** Those to the user itself; an alias is not enough for it to be found. */
+    /**
+     * Lists the user's direct grants. Resolves aliases first, because grants are stored by
+     * username.
+     */
     private CompletionStage<Payload> grants(ManagementCall call) {
         Object name = users.get(call.realm(), username(call)).get("username");
-        return Answer.with(grants.list(call.realm(), Role.user(String.valueOf(name))));
+        return ProcedureResults.of(grants.list(call.realm(), Role.user(String.valueOf(name))));
     }
 }

@@ -12,13 +12,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A user, and the one of the SSO realm that keeps its credentials, which may be the same.
- * Immutable.
+ * A user together with the record that holds its credentials. Immutable.
  *
- * @param user in the realm that it comes into
- * @param keeper who has the credentials
+ * @param user the user in the realm being joined
+ * @param credentialOwner the corresponding user in the SSO realm, or the same user without SSO
  */
-public record Account(UserRecord user, UserRecord keeper) {
+public record Account(UserRecord user, UserRecord credentialOwner) {
     /** The methods that verify the password or keys stored in a user record. */
     public static final Set<String> CREDENTIAL_METHODS =
             Set.of("password", "wampcra", "wamp-scram", "cryptosign");
@@ -27,7 +26,7 @@ public record Account(UserRecord user, UserRecord keeper) {
     public String id() {
         Uri sso = user.ssoRealmUri();
         String local = user.username() + ' ' + user.revision().id();
-        return sso == null ? local : local + ' ' + sso + ' ' + keeper.revision().id();
+        return sso == null ? local : local + ' ' + sso + ' ' + credentialOwner.revision().id();
     }
 
     /**
@@ -43,7 +42,8 @@ public record Account(UserRecord user, UserRecord keeper) {
     }
 
     Authentication authentication(Uri realm, @Nullable List<String> roleLimit, long expiresAt) {
-        return new Authentication(realm, id(), keeper.credentials(), roleLimit, expiresAt);
+        return new Authentication(
+                realm, id(), credentialOwner.credentialsDigest(), roleLimit, expiresAt);
     }
 
     public String username() {
@@ -51,16 +51,16 @@ public record Account(UserRecord user, UserRecord keeper) {
     }
 
     public boolean isEnabled() {
-        return user.isEnabled() && keeper.isEnabled();
+        return user.isEnabled() && credentialOwner.isEnabled();
     }
 
-    /** What is told to its sessions, but for what is said of its groups. */
+    /** Returns the metadata for the user's sessions, excluding group metadata. */
     Map<String, Object> meta() {
-        if (keeper == user) {
+        if (credentialOwner == user) {
             return user.meta();
         }
         var meta = new LinkedHashMap<String, Object>(user.meta());
-        meta.put("sso", keeper.meta());
+        meta.put("sso", credentialOwner.meta());
         return meta;
     }
 }

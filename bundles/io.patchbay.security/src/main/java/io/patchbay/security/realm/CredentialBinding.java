@@ -1,7 +1,7 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.session.Authentication;
-import io.patchbay.security.record.InvalidRecord;
+import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.JsonCursor;
 import io.patchbay.wamp.Uri;
 
@@ -31,18 +31,18 @@ public record CredentialBinding(String credentials, @Nullable Issuer issuer) {
      */
     public record Issuer(Uri realm, String account, List<String> roles, boolean isRestricted) {}
 
-    public static CredentialBinding read(JsonCursor json) throws InvalidRecord {
+    public static CredentialBinding read(JsonCursor json) throws InvalidRecordException {
         return new CredentialBinding(
-                json.get("credentials").text(),
+                json.get("credentials").asString(),
                 json.has("issuer") ? readIssuer(json.get("issuer")) : null);
     }
 
-    private static Issuer readIssuer(JsonCursor json) throws InvalidRecord {
+    private static Issuer readIssuer(JsonCursor json) throws InvalidRecordException {
         return new Issuer(
-                Uri.of(json.get("realm").text()),
-                json.get("account").text(),
-                Objects.requireNonNullElse(json.get("roles").optionalTexts(), List.of()),
-                json.get("restricted").bool(true));
+                Uri.of(json.get("realm").asString()),
+                json.get("account").asString(),
+                Objects.requireNonNullElse(json.get("roles").optionalStrings(), List.of()),
+                json.get("restricted").asBoolean(true));
     }
 
     public void write(Map<String, Object> json) {
@@ -64,7 +64,7 @@ public record CredentialBinding(String credentials, @Nullable Issuer issuer) {
 
     /** Returns whether the credential is valid for the given account of the realm. */
     public boolean matches(Uri realm, Account account) {
-        return credentials.equals(account.keeper().credentials())
+        return credentials.equals(account.credentialOwner().credentialsDigest())
                 && (issuer == null
                         || !issuer.realm().equals(realm)
                         || issuer.account().equals(account.id()));

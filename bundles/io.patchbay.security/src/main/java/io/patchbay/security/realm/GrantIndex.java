@@ -11,29 +11,33 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Finds the actions that all grants on a URI allow, at a price that does not grow with their
- * number. What is denied is not allowed, whatever else says so. Immutable.
+ * An index that finds the actions allowed on a URI without scanning all grants. It uses a hash map
+ * for exact grants, binary search for prefixes and a trie for wildcards. Deny overrides allow.
+ * Immutable.
  */
 final class GrantIndex {
-    /** Actions that are allowed are the low half of an effect, those that are denied the high. */
-    private static final int DENIED = 16;
+    /**
+     * An effect holds the allowed actions in its low 16 bits and the denied ones in its high 16
+     * bits.
+     */
+    private static final int DENY_SHIFT = 16;
 
-    private static final int ALLOWED = (1 << DENIED) - 1;
+    private static final int ALLOW_MASK = (1 << DENY_SHIFT) - 1;
 
     private final Map<Uri, Integer> exact = new HashMap<>();
     private final String[] prefixes;
     private final int[] prefixEffects;
-    private final int[] shorter;
+    private final int[] parentPrefixes;
     private final @Nullable Node wildcards;
 
-    GrantIndex(List<Grant> grants) {
+    GrantIndex(List<CompiledGrant> grants) {
         var byPrefix = new TreeMap<String, Integer>();
         Node root = null;
-        for (Grant grant : grants) {
-            int effect = grant.denies() ? grant.actions() << DENIED : grant.actions();
+        for (CompiledGrant grant : grants) {
+            int effect = grant.denies() ? grant.actions() << DENY_SHIFT : grant.actions();
             switch (grant.match()) {
-                case EXACT -> exact.merge(grant.uri(), effect, GrantIndex::both);
-                case PREFIX -> byPrefix.merge(grant.uri().toString(), effect, GrantIndex::both);
+                case EXACT -> exact.merge(grant.uri(), effect, GrantIndex::union);
+                case PREFIX -> byPrefix.merge(grant.uri().toString(), effect, GrantIndex::union);
                 case WILDCARD -> {
                     root = root == null ? new Node() : root;
                     root.add(grant.uri().toString().split("\\.", -1), effect);
@@ -43,84 +47,88 @@ final class GrantIndex {
         wildcards = root;
         prefixes = byPrefix.keySet().toArray(String[]::new);
         prefixEffects = byPrefix.values().stream().mapToInt(Integer::intValue).toArray();
-        shorter = new int[prefixes.length];
+        parentPrefixes = new int[prefixes.length];
         for (int i = 0; i < prefixes.length; i++) {
-            shorter[i] = longest(prefixes[i], i - 1);
-            prefixEffects[i] |= shorter[i] < 0 ? 0 : prefixEffects[shorter[i]];
+            parentPrefixes[i] = longestPrefix(prefixes[i], i - 1);
+            prefixEffects[i] |= parentPrefixes[i] < 0 ? 0 : prefixEffects[parentPrefixes[i]];
         }
     }
 
-    private static int both(int one, int other) {
-        return one | other;
+    private static int union(int first, int second) {
+        return first | second;
     }
 
-    /** Bits of {@link io.patchbay.api.access.Action#ordinal}. */
-    int on(Uri uri) {
+    /**
+     * Returns the allowed actions as a bit mask indexed by {@link
+     * io.patchbay.api.access.Action#ordinal}.
+     */
+    int allowedActions(Uri uri) {
         int effects = exact.getOrDefault(uri, 0);
         String text = uri.toString();
         if (prefixes.length > 0) {
             int found = Arrays.binarySearch(prefixes, text);
-            int longest = found >= 0 ? found : longest(text, -found - 2);
+            int longest = found >= 0 ? found : longestPrefix(text, -found - 2);
             effects |= longest < 0 ? 0 : prefixEffects[longest];
         }
         if (wildcards != null) {
-            effects |= wildcards.on(text, 0);
+            effects |= wildcards.match(text, 0);
         }
-        return effects & ~(effects >>> DENIED) & ALLOWED;
+        return effects & ~(effects >>> DENY_SHIFT) & ALLOW_MASK;
     }
 
     /**
-     * The longest prefix of the text that there is up to that place, which is the last one that
-     * does not come after the text: all between the two begin with it.
+     * Returns the index of the longest prefix of the text, or -1. {@code from} is the last entry
+     * that does not sort after the text. Every matching prefix is also a prefix of that entry, so
+     * following its parents suffices.
      */
-    private int longest(String text, int from) {
-        int at = from;
-        while (at >= 0 && !text.startsWith(prefixes[at])) {
-            at = shorter[at];
+    private int longestPrefix(String text, int from) {
+        int index = from;
+        while (index >= 0 && !text.startsWith(prefixes[index])) {
+            index = parentPrefixes[index];
         }
-        return at;
+        return index;
     }
 
-    /** A component of wildcard patterns, and what may follow. */
+    /** A trie node for one component of the wildcard patterns. */
     private static final class Node {
-        private final Map<String, Node> next = new HashMap<>();
-        private @Nullable Node any;
+        private final Map<String, Node> children = new HashMap<>();
+        private @Nullable Node wildcardChild;
         private int effects;
 
         void add(String[] components, int effect) {
             Node node = this;
             for (String component : components) {
-                node = component.isEmpty() ? node.wildcard() : node.next(component);
+                node = component.isEmpty() ? node.wildcard() : node.child(component);
             }
             node.effects |= effect;
         }
 
         private Node wildcard() {
-            Node there = any;
-            if (there == null) {
-                there = new Node();
-                any = there;
+            Node child = wildcardChild;
+            if (child == null) {
+                child = new Node();
+                wildcardChild = child;
             }
-            return there;
+            return child;
         }
 
-        private Node next(String component) {
-            return next.computeIfAbsent(component, key -> new Node());
+        private Node child(String component) {
+            return children.computeIfAbsent(component, key -> new Node());
         }
 
-        /** The effects on a URI of which so much has been looked at. */
-        int on(String uri, int from) {
+        /** Returns the combined effects for the rest of a URI, starting at offset {@code from}. */
+        int match(String uri, int from) {
             int dot = uri.indexOf('.', from);
             int end = dot < 0 ? uri.length() : dot;
-            Node exact = next.isEmpty() ? null : next.get(uri.substring(from, end));
-            return then(exact, uri, dot) | then(any, uri, dot);
+            Node exact = children.isEmpty() ? null : children.get(uri.substring(from, end));
+            return descend(exact, uri, dot) | descend(wildcardChild, uri, dot);
         }
 
-        private static int then(@Nullable Node node, String uri, int dot) {
+        private static int descend(@Nullable Node node, String uri, int dot) {
             if (node == null) {
                 return 0;
             }
-            return dot < 0 ? node.effects : node.on(uri, dot + 1);
+            return dot < 0 ? node.effects : node.match(uri, dot + 1);
         }
     }
 }

@@ -3,7 +3,7 @@ package io.patchbay.security.realm;
 import io.patchbay.api.store.Change;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
-import io.patchbay.security.record.InvalidRecord;
+import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
@@ -18,7 +18,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What the store says of a realm, record by record. For one thread at a time. */
+/** The parsed store records of one realm, excluding users. Not thread-safe. */
 final class RealmContents {
     private static final Logger LOG = LoggerFactory.getLogger(RealmContents.class);
 
@@ -32,25 +32,25 @@ final class RealmContents {
         RecordId id = RecordId.of(change);
         byte[] value = change.value();
         unreadable.remove(id);
-        forget(id);
+        remove(id);
         if (value == null) {
             return;
         }
         try {
             put(id, value);
-        } catch (InvalidRecord e) {
-            LOG.error("{}", e.getMessage());
-            lose(id);
+        } catch (InvalidRecordException e) {
+            LOG.error("Invalid security record: {}", e.getMessage());
+            markUnreadable(id);
         }
     }
 
-    /** There was something that nobody can read. */
-    void lose(RecordId id) {
-        forget(id);
+    /** Marks a record as corrupt or unparsable. */
+    void markUnreadable(RecordId id) {
+        remove(id);
         unreadable.add(id);
     }
 
-    private void forget(RecordId id) {
+    private void remove(RecordId id) {
         switch (id.map()) {
             case RecordId.REALMS -> realm = null;
             case RecordId.GROUPS -> groups.remove(id);
@@ -59,7 +59,7 @@ final class RealmContents {
         }
     }
 
-    private void put(RecordId id, byte[] value) throws InvalidRecord {
+    private void put(RecordId id, byte[] value) throws InvalidRecordException {
         switch (id.map()) {
             case RecordId.REALMS -> realm = RecordView.parse(id, value, RealmRecord::read);
             case RecordId.GROUPS -> groups.put(id, RecordView.parse(id, value, GroupRecord::read));
@@ -69,7 +69,7 @@ final class RealmContents {
         }
     }
 
-    /** The records that nobody can read: what the others mean without them nobody knows. */
+    /** Returns the unreadable records. Without them, the realm's policy cannot be determined. */
     Set<RecordId> unreadable() {
         return unreadable;
     }
@@ -82,7 +82,9 @@ final class RealmContents {
                 && unreadable.isEmpty();
     }
 
-    /** The realm; null if there is none, or none that is whole. */
+    /**
+     * Returns a snapshot, or {@code null} if the realm does not exist or has unreadable records.
+     */
     @Nullable RealmState state() {
         return realm == null || !unreadable.isEmpty()
                 ? null

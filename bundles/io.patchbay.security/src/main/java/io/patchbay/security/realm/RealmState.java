@@ -13,10 +13,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * All that is known of a realm, but for its users. Immutable.
+ * An immutable snapshot of a realm's records, excluding users.
  *
- * @param groups by name
- * @param grants each with a key of its own
+ * @param groups the groups by name
+ * @param grants the grants, each with its own store key
  */
 record RealmState(
         RealmRecord realm,
@@ -39,7 +39,6 @@ record RealmState(
                 Set.copyOf(grants));
     }
 
-    /** What the roles may and may not do. */
     Map<String, List<GrantRecord>> grantsByRole() {
         return grants.stream().collect(Collectors.groupingBy(GrantRecord::role));
     }

@@ -1,27 +1,29 @@
 package io.patchbay.security.realm;
 
-import io.patchbay.security.record.Names;
+import io.patchbay.security.record.PrincipalNames;
 
 import java.util.Collection;
 import java.util.List;
 
 /**
- * In what roles somebody acts. Whoever acts in fewer groups than it is in does without what the
- * others allow, not without what they deny. Immutable.
+ * The roles of a session. Allow grants apply only from active groups, while deny grants apply from
+ * all groups of the user. Immutable.
  *
  * @param base {@code all} or {@code anonymous}
- * @param user its name if there are grants for it, else empty
- * @param acting the groups that it acts in, in order
- * @param member the groups that it is in, in order
+ * @param user the username if a grant or trust rule names the user, otherwise empty
+ * @param activeGroups the active groups, sorted
+ * @param memberGroups all groups of the user, sorted
  */
-record RoleSet(String base, String user, List<String> acting, List<String> member) {
-    static final RoleSet ANONYMOUS = new RoleSet(Names.ANONYMOUS, "", List.of(), List.of());
+record RoleSet(String base, String user, List<String> activeGroups, List<String> memberGroups) {
+    static final RoleSet ANONYMOUS =
+            new RoleSet(PrincipalNames.ANONYMOUS, "", List.of(), List.of());
 
-    static RoleSet of(String user, Collection<String> acting, Collection<String> member) {
+    static RoleSet of(
+            String user, Collection<String> activeGroups, Collection<String> memberGroups) {
         return new RoleSet(
-                Names.ALL,
+                PrincipalNames.ALL,
                 user,
-                acting.stream().sorted().distinct().toList(),
-                member.stream().sorted().distinct().toList());
+                activeGroups.stream().sorted().distinct().toList(),
+                memberGroups.stream().sorted().distinct().toList());
     }
 }

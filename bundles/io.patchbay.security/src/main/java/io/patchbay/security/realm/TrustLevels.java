@@ -1,6 +1,6 @@
 package io.patchbay.security.realm;
 
-import io.patchbay.api.realm.Rights;
+import io.patchbay.api.realm.SessionPermissions;
 import io.patchbay.security.record.Role;
 import io.patchbay.security.record.TrustRule;
 import io.patchbay.wamp.Uri;
@@ -9,45 +9,45 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
-/** How far a realm trusts somebody, by the rules that are about it. Any thread. */
+/** The trust rules of a realm that apply to one role set. Thread-safe. */
 final class TrustLevels {
-    /** What there is without rules. */
-    static final TrustLevels NONE = new TrustLevels(Rights.NO_TRUST_LEVEL, List.of());
+    /** The instance for realms without trust rules. */
+    static final TrustLevels NONE = new TrustLevels(SessionPermissions.NO_TRUST_LEVEL, List.of());
 
-    private final int otherwise;
+    private final int defaultLevel;
     private final List<TrustRule> rules;
 
-    private TrustLevels(int otherwise, List<TrustRule> rules) {
-        this.otherwise = otherwise;
+    private TrustLevels(int defaultLevel, List<TrustRule> rules) {
+        this.defaultLevel = defaultLevel;
         this.rules = rules;
     }
 
     /**
-     * @param rules of the realm
-     * @param roles in which somebody acts
-     * @param groups all that it acts in
+     * @param rules all trust rules of the realm
+     * @param roles the session's roles
+     * @param groups the active groups, including their transitive parents
      */
     static TrustLevels of(List<TrustRule> rules, RoleSet roles, Collection<String> groups) {
         return rules.isEmpty()
                 ? NONE
                 : new TrustLevels(
-                        0, rules.stream().filter(rule -> isFor(rule, roles, groups)).toList());
+                        0, rules.stream().filter(rule -> appliesTo(rule, roles, groups)).toList());
     }
 
-    private static boolean isFor(TrustRule rule, RoleSet roles, Collection<String> groups) {
-        Set<String> meant = rule.roles();
-        return meant.isEmpty()
-                || meant.contains(roles.base())
-                || meant.contains(Role.user(roles.user()))
-                || groups.stream().anyMatch(group -> meant.contains(Role.group(group)));
+    private static boolean appliesTo(TrustRule rule, RoleSet roles, Collection<String> groups) {
+        Set<String> ruleRoles = rule.roles();
+        return ruleRoles.isEmpty()
+                || ruleRoles.contains(roles.base())
+                || ruleRoles.contains(Role.user(roles.user()))
+                || groups.stream().anyMatch(group -> ruleRoles.contains(Role.group(group)));
     }
 
-    int of(Uri uri) {
+    int levelFor(Uri uri) {
         for (TrustRule rule : rules) {
             if (rule.match().matches(rule.uri(), uri)) {
                 return rule.level();
             }
         }
-        return otherwise;
+        return defaultLevel;
     }
 }

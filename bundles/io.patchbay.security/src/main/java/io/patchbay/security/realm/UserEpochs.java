@@ -3,8 +3,8 @@ package io.patchbay.security.realm;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * Tells whether something has changed about a user. What changes about one may seem to have changed
- * about a few others as well: it takes no more memory however many there are. Any thread.
+ * Striped counters that detect changes to users in constant memory. Users in the same stripe share
+ * a counter, so false positives are possible. Thread-safe.
  */
 final class UserEpochs {
     private static final int STRIPES = 1024;
@@ -16,11 +16,11 @@ final class UserEpochs {
         return (hash ^ hash >>> 16) & STRIPES - 1;
     }
 
-    int now(int stripe) {
+    int get(int stripe) {
         return epochs.get(stripe);
     }
 
-    void changed(String username) {
+    void advance(String username) {
         epochs.incrementAndGet(stripe(username));
     }
 }

@@ -1,4 +1,4 @@
-/** Realms: what their file says of them, who may join and what they may do. */
+/** The runtime state of realms: effective policies, role resolution and permission checks. */
 @NullMarked
 package io.patchbay.security.realm;
 

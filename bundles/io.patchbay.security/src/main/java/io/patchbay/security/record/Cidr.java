@@ -6,41 +6,46 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /**
- * A range of IP addresses, say {@code 127.0.0.0/8}. Immutable.
+ * An IP address range in CIDR notation, such as {@code 127.0.0.0/8}. Immutable.
  *
- * @param network the lowest of them
- * @param bits how many bits they have in common
+ * @param network the network address
+ * @param prefixLength the prefix length, in bits
  */
-public record Cidr(byte[] network, int bits) {
+public record Cidr(byte[] network, int prefixLength) {
     private static final String BYTE = "(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])";
 
-    /** Whatever else InetAddress takes it would look up as a name. */
+    /** Matches address literals; InetAddress would resolve any other string through DNS. */
     private static final Pattern ADDRESS =
             Pattern.compile(BYTE + "(\\." + BYTE + "){3}|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
     /**
-     * @throws IllegalArgumentException if it is not an address, a slash and a number of bits
+     * Parses an address with an optional prefix length.
+     *
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static Cidr parse(String text) {
         int slash = text.indexOf('/');
         String address = slash < 0 ? text : text.substring(0, slash);
-        byte[] network = address(address).getAddress();
-        int most = network.length * 8;
+        byte[] network = parseAddress(address).getAddress();
+        int maxPrefixLength = network.length * 8;
         try {
-            int bits = slash < 0 ? most : Integer.parseInt(text.substring(slash + 1));
-            if (bits < 0 || bits > most) {
+            int prefixLength =
+                    slash < 0 ? maxPrefixLength : Integer.parseInt(text.substring(slash + 1));
+            if (prefixLength < 0 || prefixLength > maxPrefixLength) {
                 throw new IllegalArgumentException(text);
             }
-            return new Cidr(masked(network, bits), bits);
+            return new Cidr(masked(network, prefixLength), prefixLength);
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(text, e);
         }
     }
 
     /**
-     * @throws IllegalArgumentException if it is not an IP address
+     * Parses an IP address literal.
+     *
+     * @throws IllegalArgumentException if the text is malformed
      */
-    public static InetAddress address(String text) {
+    public static InetAddress parseAddress(String text) {
         if (!ADDRESS.matcher(text).matches()) {
             throw new IllegalArgumentException(text);
         }
@@ -56,21 +61,21 @@ public record Cidr(byte[] network, int bits) {
         if (address.length != network.length) {
             return false;
         }
-        int whole = bits / 8;
-        for (int i = 0; i < whole; i++) {
+        int fullBytes = prefixLength / 8;
+        for (int i = 0; i < fullBytes; i++) {
             if (address[i] != network[i]) {
                 return false;
             }
         }
-        int rest = bits % 8;
-        int mask = 0xff00 >> rest & 0xff;
-        return rest == 0 || (address[whole] & mask) == (network[whole] & mask);
+        int remainingBits = prefixLength % 8;
+        int mask = 0xff00 >> remainingBits & 0xff;
+        return remainingBits == 0 || (address[fullBytes] & mask) == (network[fullBytes] & mask);
     }
 
-    private static byte[] masked(byte[] address, int bits) {
+    private static byte[] masked(byte[] address, int prefixLength) {
         for (int i = 0; i < address.length; i++) {
-            int kept = Math.clamp(bits - i * 8L, 0, 8);
-            address[i] &= (byte) (0xff00 >> kept);
+            int maskBits = Math.clamp(prefixLength - i * 8L, 0, 8);
+            address[i] &= (byte) (0xff00 >> maskBits);
         }
         return address;
     }
@@ -78,22 +83,22 @@ public record Cidr(byte[] network, int bits) {
     @Override
     public boolean equals(Object other) {
         return other instanceof Cidr cidr
-                && bits == cidr.bits
+                && prefixLength == cidr.prefixLength
                 && Arrays.equals(network, cidr.network);
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(network) * 31 + bits;
+        return Arrays.hashCode(network) * 31 + prefixLength;
     }
 
-    /** As it is written. */
+    /** Returns the range in CIDR notation. */
     @Override
     public String toString() {
         try {
-            return InetAddress.getByAddress(network).getHostAddress() + "/" + bits;
+            return InetAddress.getByAddress(network).getHostAddress() + "/" + prefixLength;
         } catch (UnknownHostException e) {
-            throw new IllegalStateException(e); // it has the length of an address
+            throw new IllegalStateException(e); // the address length is always valid
         }
     }
 }

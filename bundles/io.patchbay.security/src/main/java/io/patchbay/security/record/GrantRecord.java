@@ -19,15 +19,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What somebody may or, if it denies, may not do.
+ * A grant that allows or denies permissions to a role on a URI pattern.
  *
- * @param role who, as {@link Role} has it
- * @param denies whether it takes the permissions, against all grants that give them
- * @param permissions those of {@link Action}, and others
+ * @param role the role in {@link Role} format
+ * @param denies whether it denies the permissions, overriding all grants that allow them
+ * @param permissions the permissions of {@link Action}, or custom permission URIs
  */
 public record GrantRecord(
         String role, boolean denies, SortedSet<String> permissions, Uri uri, MatchPolicy match) {
-    private static final Set<String> NAMES =
+    private static final Set<String> FIELDS =
             Set.of(
                     "roles",
                     "permissions",
@@ -37,8 +37,8 @@ public record GrantRecord(
                     "resources",
                     "effect",
                     "meta");
-    private static final Set<String> RESOURCE_NAMES = Set.of("uri", "match");
-    private static final int LONGEST_URI = 400;
+    private static final Set<String> RESOURCE_FIELDS = Set.of("uri", "match");
+    private static final int MAX_URI_LENGTH = 400;
     private static final List<String> PERMISSIONS =
             Stream.concat(
                             Stream.of(Action.values()).map(Action::permission),
@@ -49,27 +49,28 @@ public record GrantRecord(
             Stream.of(Action.values())
                     .collect(Collectors.toUnmodifiableMap(Action::permission, action -> action));
 
-    /** Tells whom an operator means by the name of a role. */
+    /** Resolves the role names in a grant definition. */
     @FunctionalInterface
-    public interface RoleNames {
-        /** As {@link Role} has it. */
-        String role(JsonCursor name) throws InvalidRecord;
+    public interface RoleNameResolver {
+        /** Returns the role in {@link Role} format. */
+        String resolve(JsonCursor name) throws InvalidRecordException;
     }
 
-    public static Set<String> names() {
-        return NAMES;
+    public static Set<String> fieldNames() {
+        return FIELDS;
     }
 
-    public static Set<String> resourceNames() {
-        return RESOURCE_NAMES;
+    public static Set<String> resourceFieldNames() {
+        return RESOURCE_FIELDS;
     }
 
-    /** Reads what an operator wrote: a grant for each role and resource. */
-    public static List<GrantRecord> read(JsonCursor grant, RoleNames roles) throws InvalidRecord {
+    /** Parses a grant definition into one grant per role and resource. */
+    public static List<GrantRecord> read(JsonCursor grant, RoleNameResolver roles)
+            throws InvalidRecordException {
         var grants = new ArrayList<GrantRecord>();
         boolean denies = denies(grant.get("effect"));
         for (JsonCursor name : grant.get("roles").oneOrMore()) {
-            String role = roles.role(name);
+            String role = roles.resolve(name);
             SortedSet<String> permissions = permissions(grant.get("permissions"));
             for (JsonCursor resource : resources(grant)) {
                 Uri uri = uri(resource.get("uri"));
@@ -80,21 +81,25 @@ public record GrantRecord(
         return grants;
     }
 
-    /** Reads what {@link #json} wrote. */
-    public static GrantRecord readStored(JsonCursor grant) throws InvalidRecord {
-        return read(grant, JsonCursor::text).get(0);
+    /** Parses the output of {@link #toJson}. */
+    public static GrantRecord readStored(JsonCursor grant) throws InvalidRecordException {
+        return read(grant, JsonCursor::asString).get(0);
     }
 
-    /** What an operator calls the resources of a grant: one, a list, or the grant itself. */
-    public static List<JsonCursor> resources(JsonCursor grant) throws InvalidRecord {
-        var given = new ArrayList<JsonCursor>();
-        for (String member : List.of("uri", "resource", "resources")) {
-            if (grant.has(member)) {
-                given.add(grant.get(member));
+    /**
+     * Returns the resources of a grant definition: {@code resource}, the items of {@code
+     * resources}, or the definition itself.
+     */
+    public static List<JsonCursor> resources(JsonCursor grant) throws InvalidRecordException {
+        var present = new ArrayList<JsonCursor>();
+        for (String field : List.of("uri", "resource", "resources")) {
+            if (grant.has(field)) {
+                present.add(grant.get(field));
             }
         }
-        if (given.size() > 1) {
-            throw given.get(1).bad("nothing, as " + given.get(0).pointer() + " is there");
+        if (present.size() > 1) {
+            throw present.get(1)
+                    .invalid("no value (conflicts with " + present.get(0).pointer() + ")");
         }
         if (grant.has("resource")) {
             return List.of(grant.get("resource"));
@@ -104,51 +109,51 @@ public record GrantRecord(
                 : List.of(grant);
     }
 
-    private static boolean denies(JsonCursor cursor) throws InvalidRecord {
-        return switch (cursor.text("allow")) {
+    private static boolean denies(JsonCursor cursor) throws InvalidRecordException {
+        return switch (cursor.asString("allow")) {
             case "allow" -> false;
             case "deny" -> true;
-            default -> throw cursor.bad("\"allow\" or \"deny\"");
+            default -> throw cursor.invalid("\"allow\" or \"deny\"");
         };
     }
 
-    private static SortedSet<String> permissions(JsonCursor list) throws InvalidRecord {
+    private static SortedSet<String> permissions(JsonCursor list) throws InvalidRecordException {
         var permissions = new TreeSet<String>();
         for (JsonCursor item : list.items("an array of permissions")) {
-            if (!isPermission(item.text())) {
-                throw item.bad("a permission, one of " + PERMISSIONS + " or another URI");
+            if (!isPermission(item.asString())) {
+                throw item.invalid("a permission, one of " + PERMISSIONS + " or another URI");
             }
-            permissions.add(item.text());
+            permissions.add(item.asString());
         }
         return permissions;
     }
 
-    static Uri uri(JsonCursor cursor) throws InvalidRecord {
-        String text = cursor.text();
+    static Uri uri(JsonCursor cursor) throws InvalidRecordException {
+        String text = cursor.asString();
         if (text.isEmpty() || text.equals("*") || text.equals("any")) {
             return Uri.of("");
         }
         Uri uri = Uri.of(text);
         if (!uri.isValidPattern(UriRule.LOOSE)
-                || text.length() > LONGEST_URI
+                || text.length() > MAX_URI_LENGTH
                 || text.chars().anyMatch(Character::isISOControl)) {
-            throw cursor.bad("a URI or a pattern of up to " + LONGEST_URI + " characters");
+            throw cursor.invalid("a URI or a pattern of up to " + MAX_URI_LENGTH + " characters");
         }
         return uri;
     }
 
-    static MatchPolicy match(JsonCursor cursor, Uri uri) throws InvalidRecord {
-        String match = cursor.text(derived(uri));
+    static MatchPolicy match(JsonCursor cursor, Uri uri) throws InvalidRecordException {
+        String match = cursor.asString(inferMatchPolicy(uri));
         return switch (match) {
             case "exact", "prefix", "wildcard" ->
                     uri.toString().isEmpty()
                             ? MatchPolicy.PREFIX
                             : MatchPolicy.valueOf(match.toUpperCase(Locale.ROOT));
-            default -> throw cursor.bad("\"exact\", \"prefix\" or \"wildcard\"");
+            default -> throw cursor.invalid("\"exact\", \"prefix\" or \"wildcard\"");
         };
     }
 
-    private static String derived(Uri uri) {
+    private static String inferMatchPolicy(Uri uri) {
         String text = uri.toString();
         if (text.isEmpty() || text.endsWith(".")) {
             return "prefix";
@@ -156,7 +161,7 @@ public record GrantRecord(
         return text.contains("..") || text.startsWith(".") ? "wildcard" : "exact";
     }
 
-    /** Bits of {@link Action#ordinal}. */
+    /** Returns the actions as a bit mask indexed by {@link Action#ordinal}. */
     public int actions() {
         int actions = 0;
         for (String permission : permissions) {
@@ -166,72 +171,72 @@ public record GrantRecord(
         return actions;
     }
 
-    /** The permissions that the router itself never asks for. */
-    public Set<String> others() {
+    /** Returns the permissions that the router itself never checks. */
+    public Set<String> customPermissions() {
         return permissions.stream()
                 .filter(permission -> !ACTIONS.containsKey(permission))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** What the router asks for by that permission; empty if it never does. */
+    /** Returns the action for a permission, or empty for a custom permission. */
     public static Optional<Action> action(String permission) {
         return Optional.ofNullable(ACTIONS.get(permission));
     }
 
-    /** Whether that can be a permission. */
+    /** Returns whether the text is a valid permission URI. */
     public static boolean isPermission(String text) {
         return !text.isEmpty() && Uri.of(text).isValid(UriRule.LOOSE);
     }
 
-    /** What tells it from others: they give or take permissions to somebody else or elsewhere. */
+    /** The role, effect and resource that identify a grant. */
     public record Key(String role, boolean denies, Uri uri, MatchPolicy match) {}
 
     public Key key() {
         return new Key(role, denies, uri, match);
     }
 
-    /** Whether both say something of the same permission of the same role in the same place. */
-    public boolean sharesAny(GrantRecord other) {
+    /** Returns whether both grants have the same key and share a permission. */
+    public boolean overlaps(GrantRecord other) {
         return key().equals(other.key()) && !Collections.disjoint(permissions, other.permissions);
     }
 
-    /** The same grants with one for each key. */
-    public static List<GrantRecord> joined(List<GrantRecord> grants) {
-        var joined = new LinkedHashMap<Key, GrantRecord>();
+    /** Merges the permissions of grants with the same key. */
+    public static List<GrantRecord> mergeByKey(List<GrantRecord> grants) {
+        var merged = new LinkedHashMap<Key, GrantRecord>();
         for (GrantRecord grant : grants) {
-            joined.merge(grant.key(), grant, GrantRecord::and);
+            merged.merge(grant.key(), grant, GrantRecord::merge);
         }
-        return List.copyOf(joined.values());
+        return List.copyOf(merged.values());
     }
 
     /**
-     * The same grants as they are stored, with one permission each: so of what several nodes change
-     * at once nothing is lost but what contradicts itself.
+     * Splits grants into their stored form, with one permission each, so that concurrent changes on
+     * several nodes conflict only if they affect the same permission.
      */
-    public static List<GrantRecord> single(List<GrantRecord> grants) {
-        var single = new ArrayList<GrantRecord>();
-        for (GrantRecord grant : joined(grants)) {
+    public static List<GrantRecord> splitByPermission(List<GrantRecord> grants) {
+        var split = new ArrayList<GrantRecord>();
+        for (GrantRecord grant : mergeByKey(grants)) {
             if (grant.permissions.isEmpty()) {
-                single.add(grant);
+                split.add(grant);
             }
             for (String permission : grant.permissions) {
-                single.add(grant.with(new TreeSet<>(Set.of(permission))));
+                split.add(grant.withPermissions(new TreeSet<>(Set.of(permission))));
             }
         }
-        return single;
+        return split;
     }
 
-    private GrantRecord and(GrantRecord other) {
-        var all = new TreeSet<>(permissions);
-        all.addAll(other.permissions);
-        return with(all);
+    private GrantRecord merge(GrantRecord other) {
+        var union = new TreeSet<>(permissions);
+        union.addAll(other.permissions);
+        return withPermissions(union);
     }
 
-    public GrantRecord with(SortedSet<String> changed) {
-        return new GrantRecord(role, denies, changed, uri, match);
+    public GrantRecord withPermissions(SortedSet<String> newPermissions) {
+        return new GrantRecord(role, denies, newPermissions, uri, match);
     }
 
-    public Map<String, Object> json() {
+    public Map<String, Object> toJson() {
         return Map.of(
                 "roles",
                 List.of(role),

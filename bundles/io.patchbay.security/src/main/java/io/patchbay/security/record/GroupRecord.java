@@ -7,28 +7,28 @@ import java.util.Set;
 /**
  * A group of users.
  *
- * @param groups those whose rights its members have as well
- * @param meta what sessions of its members are told
+ * @param groups the parent groups, whose permissions its members inherit
+ * @param meta the metadata sent to its members' sessions
  */
 public record GroupRecord(String name, List<String> groups, Map<String, Object> meta) {
-    private static final Set<String> NAMES = Set.of("name", "groups", "meta");
+    private static final Set<String> FIELDS = Set.of("name", "groups", "meta");
 
     public GroupRecord {
         groups = List.copyOf(groups);
     }
 
-    public static Set<String> names() {
-        return NAMES;
+    public static Set<String> fieldNames() {
+        return FIELDS;
     }
 
-    public static GroupRecord read(JsonCursor group) throws InvalidRecord {
+    public static GroupRecord read(JsonCursor group) throws InvalidRecordException {
         return new GroupRecord(
-                Names.group(group.get("name")),
-                Names.groups(group.get("groups")),
-                group.get("meta").members());
+                PrincipalNames.readGroup(group.get("name")),
+                PrincipalNames.readGroups(group.get("groups")),
+                group.get("meta").asMap());
     }
 
-    public Map<String, Object> json() {
+    public Map<String, Object> toJson() {
         return Map.of("name", name, "groups", groups, "meta", meta);
     }
 }

@@ -8,21 +8,21 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Groups that are members of groups.
+ * The membership graph of nested groups.
  *
- * @param groups by name
+ * @param groups the groups by name
  */
 public record GroupTree(Map<String, GroupRecord> groups) {
-    /** Those that there are of these groups, and all that they are members of. */
-    public Set<String> of(Collection<String> names) {
-        var all = new TreeSet<String>();
-        Deque<String> open = new ArrayDeque<>(names);
-        while (!open.isEmpty()) {
-            GroupRecord group = groups.get(open.pop());
-            if (group != null && all.add(group.name())) {
-                open.addAll(group.groups());
+    /** Returns the given groups and their transitive parents, ignoring unknown groups. */
+    public Set<String> expand(Collection<String> names) {
+        var visited = new TreeSet<String>();
+        Deque<String> pending = new ArrayDeque<>(names);
+        while (!pending.isEmpty()) {
+            GroupRecord group = groups.get(pending.pop());
+            if (group != null && visited.add(group.name())) {
+                pending.addAll(group.groups());
             }
         }
-        return all;
+        return visited;
     }
 }

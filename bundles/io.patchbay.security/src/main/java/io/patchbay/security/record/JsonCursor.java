@@ -9,58 +9,58 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A place in a JSON document that somebody wrote. Whatever is not as expected there is told with
- * the document's name, JSON pointer, value and expectation.
+ * A position in a JSON document, with validating accessors. Errors include the document name, JSON
+ * pointer, actual value and expected value.
  *
- * @param document what the document is called, say its file
- * @param value what stands there; null when it is null or missing
+ * @param document the document name, such as its file path
+ * @param value the value at this position, or {@code null} if it is null or missing
  */
 public record JsonCursor(String document, String pointer, @Nullable Object value) {
-    private static final int SHOWN = 80;
+    private static final int MAX_VALUE_LENGTH = 80;
 
     public static JsonCursor root(String document, @Nullable Object value) {
         return new JsonCursor(document, "", value);
     }
 
-    public JsonCursor get(String key) throws InvalidRecord {
+    public JsonCursor get(String key) throws InvalidRecordException {
         String escaped = key.replace("~", "~0").replace("/", "~1");
         return new JsonCursor(document, pointer + "/" + escaped, object().get(key));
     }
 
-    public boolean has(String key) throws InvalidRecord {
+    public boolean has(String key) throws InvalidRecordException {
         return object().get(key) != null;
     }
 
-    /** The members that are not among those. */
-    public List<JsonCursor> others(Set<String> known) throws InvalidRecord {
-        var others = new ArrayList<JsonCursor>();
+    /** Returns the fields whose names are not in the given set. */
+    public List<JsonCursor> unknownFields(Set<String> known) throws InvalidRecordException {
+        var unknown = new ArrayList<JsonCursor>();
         for (Object key : object().keySet()) {
             if (!known.contains(key)) {
-                others.add(get(key.toString()));
+                unknown.add(get(key.toString()));
             }
         }
-        return others;
+        return unknown;
     }
 
-    private Map<?, ?> object() throws InvalidRecord {
+    private Map<?, ?> object() throws InvalidRecordException {
         if (value instanceof Map<?, ?> object) {
             return object;
         }
-        throw bad("an object");
+        throw invalid("an object");
     }
 
-    /** All that is in an object; empty if there is none. */
-    public Map<String, Object> members() throws InvalidRecord {
-        var members = new LinkedHashMap<String, Object>();
+    /** Returns the fields of an object, or an empty map if the value is missing. */
+    public Map<String, Object> asMap() throws InvalidRecordException {
+        var fields = new LinkedHashMap<String, Object>();
         if (value != null) {
-            object().forEach((key, member) -> members.put(key.toString(), member));
+            object().forEach((key, fieldValue) -> fields.put(key.toString(), fieldValue));
         }
-        return members;
+        return fields;
     }
 
-    public List<JsonCursor> items(String expected) throws InvalidRecord {
+    public List<JsonCursor> items(String expected) throws InvalidRecordException {
         if (!(value instanceof List<?> array)) {
-            throw bad(expected);
+            throw invalid(expected);
         }
         var items = new ArrayList<JsonCursor>();
         for (int i = 0; i < array.size(); i++) {
@@ -69,104 +69,109 @@ public record JsonCursor(String document, String pointer, @Nullable Object value
         return items;
     }
 
-    public List<JsonCursor> optionalItems(String expected) throws InvalidRecord {
+    public List<JsonCursor> optionalItems(String expected) throws InvalidRecordException {
         return value == null ? List.of() : items(expected);
     }
 
-    public String text() throws InvalidRecord {
+    public String asString() throws InvalidRecordException {
         if (value instanceof String text) {
             return text;
         }
-        throw bad("a string");
+        throw invalid("a string");
     }
 
-    public String text(String absent) throws InvalidRecord {
-        return value == null ? absent : text();
+    public String asString(String defaultValue) throws InvalidRecordException {
+        return value == null ? defaultValue : asString();
     }
 
-    public boolean bool(boolean absent) throws InvalidRecord {
-        Boolean bool = optionalBool();
-        return bool == null ? absent : bool;
+    public boolean asBoolean(boolean defaultValue) throws InvalidRecordException {
+        Boolean bool = optionalBoolean();
+        return bool == null ? defaultValue : bool;
     }
 
-    public @Nullable Boolean optionalBool() throws InvalidRecord {
+    public @Nullable Boolean optionalBoolean() throws InvalidRecordException {
         return switch (value) {
             case null -> null;
             case Boolean bool -> bool;
-            default -> throw bad("true or false");
+            default -> throw invalid("true or false");
         };
     }
 
-    /** A whole number from 0. */
-    public int number(int absent) throws InvalidRecord {
+    /** Returns a non-negative {@code int}, or the default if the value is missing. */
+    public int asInt(int defaultValue) throws InvalidRecordException {
         return switch (value) {
-            case null -> absent;
+            case null -> defaultValue;
             case Integer number when number >= 0 -> number;
             case Long number when number >= 0 && number <= Integer.MAX_VALUE -> number.intValue();
-            default -> throw bad("a whole number from 0 to " + Integer.MAX_VALUE);
+            default -> throw invalid("an integer from 0 to " + Integer.MAX_VALUE);
         };
     }
 
-    /** A whole number from 0, which may be a large one. */
-    public long large() throws InvalidRecord {
+    /** Returns a required non-negative {@code long}. */
+    public long asLong() throws InvalidRecordException {
         return switch (value) {
             case Integer number when number >= 0 -> number;
             case Long number when number >= 0 -> number;
-            case null, default -> throw bad("a whole number from 0");
+            case null, default -> throw invalid("a non-negative integer");
         };
     }
 
-    /** The strings of an array; nothing at all if there is none. */
-    public @Nullable List<String> optionalTexts() throws InvalidRecord {
-        return value == null ? null : textList();
+    /** Returns the strings of an array, or {@code null} if the value is missing. */
+    public @Nullable List<String> optionalStrings() throws InvalidRecordException {
+        return value == null ? null : stringList();
     }
 
-    /** The strings of an array, or a string alone. */
-    public List<JsonCursor> oneOrMore() throws InvalidRecord {
+    /** Returns the items of an array, treating a string as an array of one item. */
+    public List<JsonCursor> oneOrMore() throws InvalidRecordException {
         return value instanceof String ? List.of(this) : items("a string or an array of strings");
     }
 
-    private List<String> textList() throws InvalidRecord {
-        var texts = new ArrayList<String>();
+    private List<String> stringList() throws InvalidRecordException {
+        var strings = new ArrayList<String>();
         for (JsonCursor item : items("an array of strings")) {
-            texts.add(item.text());
+            strings.add(item.asString());
         }
-        return texts;
+        return strings;
     }
 
-    public InvalidRecord bad(String expected) {
-        return bad(
+    public InvalidRecordException invalid(String expected) {
+        return invalid(
                 expected,
-                value == null ? InvalidRecord.Reason.MISSING : InvalidRecord.Reason.INVALID);
+                value == null
+                        ? InvalidRecordException.Reason.MISSING
+                        : InvalidRecordException.Reason.INVALID);
     }
 
-    public InvalidRecord bad(String expected, InvalidRecord.Reason reason) {
-        String shown =
+    public InvalidRecordException invalid(String expected, InvalidRecordException.Reason reason) {
+        String actual =
                 switch (value) {
                     case null -> "missing";
                     case String text -> "\"" + text + "\"";
                     default -> value.toString();
                 };
-        return told(
-                shown.length() <= SHOWN ? shown : shown.substring(0, SHOWN) + "…",
+        return error(
+                actual.length() <= MAX_VALUE_LENGTH
+                        ? actual
+                        : actual.substring(0, MAX_VALUE_LENGTH) + "…",
                 expected,
                 reason);
     }
 
-    /** Does not show what stands there. */
-    public InvalidRecord badSecret(String expected) {
+    /** Creates a validation error that omits the value. */
+    public InvalidRecordException invalidSecret(String expected) {
         return value == null
-                ? bad(expected)
-                : told("not in order", expected, InvalidRecord.Reason.INVALID);
+                ? invalid(expected)
+                : error("invalid", expected, InvalidRecordException.Reason.INVALID);
     }
 
-    private InvalidRecord told(String is, String expected, InvalidRecord.Reason reason) {
-        return new InvalidRecord(
+    private InvalidRecordException error(
+            String actual, String expected, InvalidRecordException.Reason reason) {
+        return new InvalidRecordException(
                 document
                         + ": "
                         + (pointer.isEmpty() ? "the document" : pointer)
                         + " is "
-                        + is
+                        + actual
                         + ", expected "
                         + expected,
                 reason,

@@ -1,6 +1,6 @@
 package io.patchbay.security.record;
 
-import io.patchbay.json.InvalidJson;
+import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 
 import org.jspecify.annotations.Nullable;
@@ -9,39 +9,40 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Records as JSON. */
+/** Reads and writes the JSON form of records. */
 public final class JsonTree {
     private JsonTree() {}
 
-    public static @Nullable Object read(Path file) throws InvalidRecord {
+    public static @Nullable Object read(Path file) throws InvalidRecordException {
         byte[] json;
         try {
             json = Files.readAllBytes(file);
         } catch (IOException e) {
-            throw new InvalidRecord(file + ": cannot be read: " + e.getMessage());
+            throw new InvalidRecordException(file + ": cannot be read: " + e.getMessage());
         }
         return read(file.toString(), json);
     }
 
-    public static @Nullable Object read(String document, byte[] json) throws InvalidRecord {
+    public static @Nullable Object read(String document, byte[] json)
+            throws InvalidRecordException {
         try {
             return Json.read(json);
-        } catch (InvalidJson e) {
-            throw new InvalidRecord(document + ", " + e.getMessage());
+        } catch (InvalidJsonException e) {
+            throw new InvalidRecordException(document + ", " + e.getMessage());
         }
     }
 
     /** Reads a document received from a peer; see {@link Json#readUntrusted}. */
     public static @Nullable Object readUntrusted(String document, byte[] json)
-            throws InvalidRecord {
+            throws InvalidRecordException {
         try {
             return Json.readUntrusted(json);
-        } catch (InvalidJson e) {
-            throw new InvalidRecord(document + ", " + e.getMessage());
+        } catch (InvalidJsonException e) {
+            throw new InvalidRecordException(document + ", " + e.getMessage());
         }
     }
 
-    /** The same bytes for the same contents. */
+    /** Writes canonical JSON, so that equal values produce equal bytes. */
     public static byte[] write(Object value) {
         return Json.canonical(value);
     }

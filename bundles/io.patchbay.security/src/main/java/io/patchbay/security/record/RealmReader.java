@@ -20,37 +20,41 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads realms with all that is in them. They are held against each other and against what is known
- * already, which they override. For one thread.
+ * Parses realms with their users, groups, sources and grants. They are validated against each other
+ * and against existing records, which they override. Not thread-safe.
  */
 public final class RealmReader {
-    private static final Set<String> CONTENTS = Set.of("users", "groups", "sources", "grants");
-    private static final Set<String> NAMES =
-            Stream.concat(RealmRecord.names().stream(), CONTENTS.stream())
+    private static final Set<String> CONTENT_FIELDS =
+            Set.of("users", "groups", "sources", "grants");
+    private static final Set<String> FIELDS =
+            Stream.concat(RealmRecord.fieldNames().stream(), CONTENT_FIELDS.stream())
                     .collect(Collectors.toUnmodifiableSet());
 
-    private final Known known;
-    private final Consumer<JsonCursor> stranger;
+    private final RecordLookup lookup;
+    private final Consumer<JsonCursor> unknownFieldHandler;
     private final Map<Uri, JsonCursor> cursors = new LinkedHashMap<>();
     private final Map<Uri, RealmRecord> realms = new HashMap<>();
     private final Map<Uri, Map<String, GroupRecord>> groups = new HashMap<>();
     private final Map<Uri, UserList> users = new HashMap<>();
 
     /**
-     * @param stranger is told of each member that nobody knows
+     * @param unknownFieldHandler called for each unknown field
      */
-    public RealmReader(Known known, Consumer<JsonCursor> stranger) {
-        this.known = known;
-        this.stranger = stranger;
+    public RealmReader(RecordLookup lookup, Consumer<JsonCursor> unknownFieldHandler) {
+        this.lookup = lookup;
+        this.unknownFieldHandler = unknownFieldHandler;
     }
 
-    /** Those that others refer to come before those. */
-    public List<RealmTree> read(List<JsonCursor> items) throws InvalidRecord {
+    /**
+     * Parses realms and returns them with prototypes and SSO realms first, as others may reference
+     * those.
+     */
+    public List<RealmTree> read(List<JsonCursor> items) throws InvalidRecordException {
         for (JsonCursor item : items) {
             readRealm(item);
         }
         for (Map.Entry<Uri, JsonCursor> entry : cursors.entrySet()) {
-            checkLinks(entry.getValue(), get(realms, entry.getKey()));
+            checkReferences(entry.getValue(), get(realms, entry.getKey()));
             readGroups(entry.getKey(), entry.getValue().get("groups"));
         }
         var trees = new ArrayList<RealmTree>();
@@ -59,252 +63,264 @@ public final class RealmReader {
             readUsers(entry.getKey(), entry.getValue().get("users"));
             trees.add(tree(entry.getKey(), entry.getValue()));
         }
-        trees.sort((one, other) -> Boolean.compare(refers(one.realm()), refers(other.realm())));
+        trees.sort(
+                (first, second) ->
+                        Boolean.compare(
+                                isRegularRealm(first.realm()), isRegularRealm(second.realm())));
         return trees;
     }
 
-    private static boolean refers(RealmRecord realm) {
+    private static boolean isRegularRealm(RealmRecord realm) {
         return !realm.isPrototype() && !realm.isSso();
     }
 
     private static <V> V get(Map<Uri, V> map, Uri realm) {
         V value = map.get(realm);
         if (value == null) {
-            throw new IllegalStateException(realm.toString()); // it was put there before
+            throw new IllegalStateException(realm.toString()); // added in an earlier pass
         }
         return value;
     }
 
-    private void report(JsonCursor object, Set<String> names) throws InvalidRecord {
-        object.others(names).forEach(stranger);
+    private void reportUnknownFields(JsonCursor object, Set<String> names)
+            throws InvalidRecordException {
+        object.unknownFields(names).forEach(unknownFieldHandler);
     }
 
-    private void readRealm(JsonCursor item) throws InvalidRecord {
+    private void readRealm(JsonCursor item) throws InvalidRecordException {
         RealmRecord realm = RealmRecord.read(item);
         if (realm.uri().equals(RealmRecord.MASTER)
-                && Boolean.FALSE.equals(realm.inheritable().secured())) {
-            throw item.get("security_enabled").bad("true, as this is the master realm");
+                && Boolean.FALSE.equals(realm.inheritable().securityEnabled())) {
+            throw item.get("security_enabled").invalid("true (required for the master realm)");
         }
         checkKeys(item.get("private_keys"));
         if (cursors.putIfAbsent(realm.uri(), item) != null) {
-            throw item.get("uri").bad("a realm that is not there twice");
+            throw item.get("uri").invalid("a unique realm URI");
         }
-        report(item, NAMES);
+        reportUnknownFields(item, FIELDS);
         realms.put(realm.uri(), realm);
     }
 
-    private static void checkKeys(JsonCursor list) throws InvalidRecord {
-        for (JsonCursor item : list.optionalItems("an array of keys in PEM")) {
+    private static void checkKeys(JsonCursor list) throws InvalidRecordException {
+        for (JsonCursor item : list.optionalItems("an array of PEM-encoded keys")) {
             try {
-                SigningKey.of(item.text());
+                SigningKey.of(item.asString());
             } catch (InvalidKeyException e) {
-                throw item.badSecret("a private key of the curve P-256 in PEM");
+                throw item.invalidSecret("a PEM-encoded P-256 private key");
             }
         }
     }
 
     private Optional<RealmRecord> realm(Uri uri) {
-        RealmRecord said = realms.get(uri);
-        return said == null ? known.realm(uri) : Optional.of(said);
+        RealmRecord declared = realms.get(uri);
+        return declared == null ? lookup.realm(uri) : Optional.of(declared);
     }
 
-    private void checkLinks(JsonCursor item, RealmRecord realm) throws InvalidRecord {
+    private void checkReferences(JsonCursor item, RealmRecord realm) throws InvalidRecordException {
         checkPrototype(item.get("prototype_uri"), realm);
         checkSso(item.get("sso_realm_uri"), realm);
-        Optional<RealmRecord> before = known.realm(realm.uri());
-        if (before.isPresent()) {
-            checkChange(item, before.get(), realm);
+        Optional<RealmRecord> previous = lookup.realm(realm.uri());
+        if (previous.isPresent()) {
+            checkImmutableFields(item, previous.get(), realm);
         }
     }
 
-    private void checkPrototype(JsonCursor cursor, RealmRecord realm) throws InvalidRecord {
+    private void checkPrototype(JsonCursor cursor, RealmRecord realm)
+            throws InvalidRecordException {
         Uri uri = realm.prototypeUri();
         if (uri == null) {
             return;
         }
         Optional<RealmRecord> prototype = realm(uri);
         if (!prototype.map(RealmRecord::isPrototype).orElse(false)) {
-            throw cursor.bad("a realm that is a prototype");
+            throw cursor.invalid("a prototype realm");
         }
         if (realm.isSso() && prototype.get().inheritable().ssoRealmUri() != null) {
-            throw cursor.bad("a prototype without sso_realm_uri, as this is an SSO realm itself");
+            throw cursor.invalid("a prototype without sso_realm_uri (this realm is an SSO realm)");
         }
     }
 
-    private void checkSso(JsonCursor cursor, RealmRecord realm) throws InvalidRecord {
+    private void checkSso(JsonCursor cursor, RealmRecord realm) throws InvalidRecordException {
         Uri sso = realm.inheritable().ssoRealmUri();
         if (sso != null && !realm(sso).map(RealmRecord::isSso).orElse(false)) {
-            throw cursor.bad("a realm that is an SSO realm");
+            throw cursor.invalid("an SSO realm");
         }
     }
 
-    private static void checkChange(JsonCursor item, RealmRecord before, RealmRecord realm)
-            throws InvalidRecord {
-        if (before.isPrototype() && !realm.isPrototype()) {
-            throw item.get("is_prototype").bad("true, as the realm is a prototype for good");
+    private static void checkImmutableFields(
+            JsonCursor item, RealmRecord previous, RealmRecord realm)
+            throws InvalidRecordException {
+        if (previous.isPrototype() && !realm.isPrototype()) {
+            throw item.get("is_prototype").invalid("true (cannot be changed once set)");
         }
-        if (before.isSso() && !realm.isSso()) {
-            throw item.get("is_sso_realm").bad("true, as the realm is an SSO realm for good");
+        if (previous.isSso() && !realm.isSso()) {
+            throw item.get("is_sso_realm").invalid("true (cannot be changed once set)");
         }
-        Uri prototype = before.prototypeUri();
+        Uri prototype = previous.prototypeUri();
         if (prototype != null && !Objects.equals(prototype, realm.prototypeUri())) {
-            throw item.get("prototype_uri").bad("\"" + prototype + "\", which it is for good");
+            throw item.get("prototype_uri")
+                    .invalid("\"" + prototype + "\" (cannot be changed once set)");
         }
     }
 
-    private void readGroups(Uri realm, JsonCursor list) throws InvalidRecord {
-        Map<String, GroupRecord> read = new LinkedHashMap<>();
+    private void readGroups(Uri realm, JsonCursor list) throws InvalidRecordException {
+        Map<String, GroupRecord> parsed = new LinkedHashMap<>();
         for (JsonCursor item : list.optionalItems("an array of groups")) {
             GroupRecord group = GroupRecord.read(item);
-            if (read.putIfAbsent(group.name(), group) != null) {
-                throw item.get("name").bad("a group that is not there twice");
+            if (parsed.putIfAbsent(group.name(), group) != null) {
+                throw item.get("name").invalid("a unique group name");
             }
-            report(item, GroupRecord.names());
+            reportUnknownFields(item, GroupRecord.fieldNames());
         }
-        groups.put(realm, read);
+        groups.put(realm, parsed);
     }
 
-    /** The groups that there are in a realm, its prototype's included. */
+    /** Returns the groups of a realm, including those of its prototype. */
     private Map<String, GroupRecord> allGroups(Uri realm) {
         Uri prototype = realm(realm).map(RealmRecord::prototypeUri).orElse(null);
-        var all = new TreeMap<String, GroupRecord>();
+        var allGroups = new TreeMap<String, GroupRecord>();
         if (prototype != null) {
-            all.putAll(known.groups(prototype));
-            all.putAll(groups.getOrDefault(prototype, Map.of()));
+            allGroups.putAll(lookup.groups(prototype));
+            allGroups.putAll(groups.getOrDefault(prototype, Map.of()));
         }
-        all.putAll(known.groups(realm));
-        all.putAll(groups.getOrDefault(realm, Map.of()));
-        return all;
+        allGroups.putAll(lookup.groups(realm));
+        allGroups.putAll(groups.getOrDefault(realm, Map.of()));
+        return allGroups;
     }
 
-    private void checkParents(Uri realm, JsonCursor list) throws InvalidRecord {
-        Map<String, GroupRecord> all = allGroups(realm);
+    private void checkParents(Uri realm, JsonCursor list) throws InvalidRecordException {
+        Map<String, GroupRecord> allGroups = allGroups(realm);
         for (JsonCursor item : list.optionalItems("an array of groups")) {
-            checkParents(item, all);
+            checkParents(item, allGroups);
         }
     }
 
-    private static void checkParents(JsonCursor item, Map<String, GroupRecord> all)
-            throws InvalidRecord {
-        checkGroups(item.get("groups"), all);
-        String name = Names.group(item.get("name"));
-        if (new GroupTree(all).of(parents(all, name)).contains(name)) {
-            throw item.get("groups").bad("groups that \"" + name + "\" is not among, itself");
+    private static void checkParents(JsonCursor item, Map<String, GroupRecord> allGroups)
+            throws InvalidRecordException {
+        checkGroups(item.get("groups"), allGroups);
+        String name = PrincipalNames.readGroup(item.get("name"));
+        if (new GroupTree(allGroups).expand(parents(allGroups, name)).contains(name)) {
+            throw item.get("groups")
+                    .invalid("groups that do not form a cycle with \"" + name + "\"");
         }
     }
 
-    /** One group of a realm that there is. */
-    public GroupRecord group(RealmRecord realm, JsonCursor item) throws InvalidRecord {
+    /** Parses a group for an existing realm. */
+    public GroupRecord group(RealmRecord realm, JsonCursor item) throws InvalidRecordException {
         GroupRecord group = GroupRecord.read(item);
-        report(item, GroupRecord.names());
+        reportUnknownFields(item, GroupRecord.fieldNames());
         realms.put(realm.uri(), realm);
         groups.put(realm.uri(), Map.of(group.name(), group));
         checkParents(item, allGroups(realm.uri()));
         return group;
     }
 
-    /** One user of a realm that there is. */
-    public NewUser user(RealmRecord realm, JsonCursor item) throws InvalidRecord {
+    /** Parses a user for an existing realm. */
+    public UserDefinition user(RealmRecord realm, JsonCursor item) throws InvalidRecordException {
         realms.put(realm.uri(), realm);
-        var read = new UserList(realm.uri());
-        report(item, UserRecord.names());
+        var parsed = new UserList(realm.uri());
+        reportUnknownFields(item, UserRecord.fieldNames());
         checkGroups(item.get("groups"), allGroups(realm.uri()));
-        NewUser user = read.add(item);
-        read.checkAliases(item);
+        UserDefinition user = parsed.add(item);
+        parsed.checkAliases(item);
         return user;
     }
 
-    /** A source, for each of some users, of a realm that there is. */
-    public List<SourceRecord> sources(RealmRecord realm, JsonCursor item) throws InvalidRecord {
+    /** Parses a source definition for an existing realm into one source per user. */
+    public List<SourceRecord> sources(RealmRecord realm, JsonCursor item)
+            throws InvalidRecordException {
         return source(realm.uri(), item);
     }
 
-    /** A grant, for each of some roles, of a realm that there is. */
-    public List<GrantRecord> grants(RealmRecord realm, JsonCursor item) throws InvalidRecord {
+    /** Parses a grant definition for an existing realm into one grant per role and resource. */
+    public List<GrantRecord> grants(RealmRecord realm, JsonCursor item)
+            throws InvalidRecordException {
         realms.put(realm.uri(), realm);
-        return GrantRecord.joined(grant(realm.uri(), item, allGroups(realm.uri())));
+        return GrantRecord.mergeByKey(grant(realm.uri(), item, allGroups(realm.uri())));
     }
 
-    private static List<String> parents(Map<String, GroupRecord> all, String name) {
-        GroupRecord group = all.get(name);
+    private static List<String> parents(Map<String, GroupRecord> allGroups, String name) {
+        GroupRecord group = allGroups.get(name);
         return group == null ? List.of() : group.groups();
     }
 
-    private static void checkGroups(JsonCursor list, Map<String, GroupRecord> all)
-            throws InvalidRecord {
-        for (JsonCursor item : list.optionalItems("an array of names of groups")) {
-            if (!all.containsKey(Names.group(item))) {
-                throw item.bad("a group of this realm", InvalidRecord.Reason.NO_SUCH_GROUP);
+    private static void checkGroups(JsonCursor list, Map<String, GroupRecord> allGroups)
+            throws InvalidRecordException {
+        for (JsonCursor item : list.optionalItems("an array of group names")) {
+            if (!allGroups.containsKey(PrincipalNames.readGroup(item))) {
+                throw item.invalid(
+                        "a group of this realm", InvalidRecordException.Reason.NO_SUCH_GROUP);
             }
         }
     }
 
-    private void readUsers(Uri realm, JsonCursor list) throws InvalidRecord {
-        var read = new UserList(realm);
-        Map<String, GroupRecord> all = allGroups(realm);
+    private void readUsers(Uri realm, JsonCursor list) throws InvalidRecordException {
+        var parsed = new UserList(realm);
+        Map<String, GroupRecord> allGroups = allGroups(realm);
         for (JsonCursor item : list.optionalItems("an array of users")) {
-            report(item, UserRecord.names());
-            checkGroups(item.get("groups"), all);
-            read.add(item);
+            reportUnknownFields(item, UserRecord.fieldNames());
+            checkGroups(item.get("groups"), allGroups);
+            parsed.add(item);
         }
-        users.put(realm, read);
+        users.put(realm, parsed);
         for (JsonCursor item : list.optionalItems("an array of users")) {
-            read.checkAliases(item);
+            parsed.checkAliases(item);
         }
     }
 
-    /** The users of a realm that are being read. */
+    /** The users of one realm parsed so far. */
     private final class UserList {
         final Uri realm;
-        final Map<String, NewUser> byName = new LinkedHashMap<>();
+        final Map<String, UserDefinition> byName = new LinkedHashMap<>();
         final Map<String, String> aliases = new HashMap<>();
 
         UserList(Uri realm) {
             this.realm = realm;
         }
 
-        NewUser add(JsonCursor item) throws InvalidRecord {
-            NewUser user = NewUser.read(item);
+        UserDefinition add(JsonCursor item) throws InvalidRecordException {
+            UserDefinition user = UserDefinition.read(item);
             String name = user.user().username();
             if (byName.putIfAbsent(name, user) != null) {
-                throw item.get("username").bad("a user that is not there twice");
+                throw item.get("username").invalid("a unique username");
             }
             checkSso(item.get("sso_realm_uri"), user.user().ssoRealmUri());
             return user;
         }
 
-        private void checkSso(JsonCursor cursor, @Nullable Uri sso) throws InvalidRecord {
+        private void checkSso(JsonCursor cursor, @Nullable Uri sso) throws InvalidRecordException {
             Uri expected = ssoOf(realm);
             if (sso != null && !Objects.equals(sso, expected)) {
-                throw cursor.bad(
+                throw cursor.invalid(
                         expected == null
-                                ? "nothing, as the realm has none"
-                                : "\"" + expected + "\", as the realm has it");
+                                ? "no value (the realm has no SSO realm)"
+                                : "\"" + expected + "\" (the realm's SSO realm)");
             }
         }
 
-        /** An alias is one user's, and nobody's name. */
-        void checkAliases(JsonCursor item) throws InvalidRecord {
-            String username = Names.user(item.get("username"));
-            String owner = known.alias(realm, username).orElse(username);
+        /** Checks that each alias belongs to one user and differs from all usernames. */
+        void checkAliases(JsonCursor item) throws InvalidRecordException {
+            String username = PrincipalNames.readUsername(item.get("username"));
+            String owner = lookup.alias(realm, username).orElse(username);
             if (!owner.equals(username) && !byName.containsKey(owner)) {
                 throw item.get("username")
-                        .bad(
+                        .invalid(
                                 "a name that is not an alias of another user",
-                                InvalidRecord.Reason.EXISTS);
+                                InvalidRecordException.Reason.EXISTS);
             }
             for (JsonCursor alias : item.get("aliases").optionalItems("an array of aliases")) {
                 checkAlias(alias, username);
             }
         }
 
-        private void checkAlias(JsonCursor cursor, String username) throws InvalidRecord {
-            String alias = Names.user(cursor);
-            String other = aliases.putIfAbsent(alias, username);
-            String before = known.alias(realm, alias).orElse(username);
-            boolean isTaken = !before.equals(username) && !byName.containsKey(before);
-            if (other != null || isTaken || hasUser(realm, alias)) {
-                throw cursor.bad("a name that no other user has", InvalidRecord.Reason.EXISTS);
+        private void checkAlias(JsonCursor cursor, String username) throws InvalidRecordException {
+            String alias = PrincipalNames.readUsername(cursor);
+            String duplicateOwner = aliases.putIfAbsent(alias, username);
+            String storedOwner = lookup.alias(realm, alias).orElse(username);
+            boolean isTaken = !storedOwner.equals(username) && !byName.containsKey(storedOwner);
+            if (duplicateOwner != null || isTaken || hasUser(realm, alias)) {
+                throw cursor.invalid(
+                        "a name that no other user has", InvalidRecordException.Reason.EXISTS);
             }
         }
     }
@@ -321,11 +337,11 @@ public final class RealmReader {
     }
 
     private boolean hasUser(Uri realm, String name) {
-        UserList read = users.get(realm);
-        return (read != null && read.byName.containsKey(name)) || known.hasUser(realm, name);
+        UserList parsed = users.get(realm);
+        return (parsed != null && parsed.byName.containsKey(name)) || lookup.hasUser(realm, name);
     }
 
-    private RealmTree tree(Uri uri, JsonCursor item) throws InvalidRecord {
+    private RealmTree tree(Uri uri, JsonCursor item) throws InvalidRecordException {
         return new RealmTree(
                 get(realms, uri),
                 List.copyOf(get(groups, uri).values()),
@@ -334,7 +350,7 @@ public final class RealmReader {
                 grants(uri, item.get("grants")));
     }
 
-    private List<SourceRecord> sources(Uri realm, JsonCursor list) throws InvalidRecord {
+    private List<SourceRecord> sources(Uri realm, JsonCursor list) throws InvalidRecordException {
         var sources = new ArrayList<SourceRecord>();
         for (JsonCursor item : list.optionalItems("an array of sources")) {
             sources.addAll(source(realm, item));
@@ -342,61 +358,65 @@ public final class RealmReader {
         return sources;
     }
 
-    private List<SourceRecord> source(Uri realm, JsonCursor item) throws InvalidRecord {
-        report(item, SourceRecord.names());
-        List<SourceRecord> read = SourceRecord.read(item);
-        for (int i = 0; i < read.size(); i++) {
-            String name = read.get(i).username();
-            if (!name.equals(Names.ALL) && !name.equals(Names.ANONYMOUS) && !hasUser(realm, name)) {
+    private List<SourceRecord> source(Uri realm, JsonCursor item) throws InvalidRecordException {
+        reportUnknownFields(item, SourceRecord.fieldNames());
+        List<SourceRecord> parsed = SourceRecord.read(item);
+        for (int i = 0; i < parsed.size(); i++) {
+            String name = parsed.get(i).username();
+            if (!name.equals(PrincipalNames.ALL)
+                    && !name.equals(PrincipalNames.ANONYMOUS)
+                    && !hasUser(realm, name)) {
                 throw item.get("usernames")
                         .oneOrMore()
                         .get(i)
-                        .bad("a user of this realm", InvalidRecord.Reason.NO_SUCH_USER);
+                        .invalid(
+                                "a user of this realm", InvalidRecordException.Reason.NO_SUCH_USER);
             }
         }
-        return read;
+        return parsed;
     }
 
-    private List<GrantRecord> grants(Uri realm, JsonCursor list) throws InvalidRecord {
-        Map<String, GroupRecord> all = allGroups(realm);
+    private List<GrantRecord> grants(Uri realm, JsonCursor list) throws InvalidRecordException {
+        Map<String, GroupRecord> allGroups = allGroups(realm);
         var grants = new ArrayList<GrantRecord>();
         for (JsonCursor item : list.optionalItems("an array of grants")) {
-            grants.addAll(grant(realm, item, all));
+            grants.addAll(grant(realm, item, allGroups));
         }
-        return GrantRecord.joined(grants);
+        return GrantRecord.mergeByKey(grants);
     }
 
-    private List<GrantRecord> grant(Uri realm, JsonCursor item, Map<String, GroupRecord> all)
-            throws InvalidRecord {
-        report(item, GrantRecord.names());
+    private List<GrantRecord> grant(Uri realm, JsonCursor item, Map<String, GroupRecord> allGroups)
+            throws InvalidRecordException {
+        reportUnknownFields(item, GrantRecord.fieldNames());
         if (item.has("resource") || item.has("resources")) {
             for (JsonCursor resource : GrantRecord.resources(item)) {
-                report(resource, GrantRecord.resourceNames());
+                reportUnknownFields(resource, GrantRecord.resourceFieldNames());
             }
         }
-        return GrantRecord.read(item, name -> role(realm, name, all));
+        return GrantRecord.read(item, name -> role(realm, name, allGroups));
     }
 
-    private String role(Uri realm, JsonCursor cursor, Map<String, GroupRecord> all)
-            throws InvalidRecord {
-        String name = Names.fold(cursor.text());
-        if (name.equals(Names.ALL) || name.equals(Names.ANONYMOUS)) {
+    private String role(Uri realm, JsonCursor cursor, Map<String, GroupRecord> allGroups)
+            throws InvalidRecordException {
+        String name = PrincipalNames.normalize(cursor.asString());
+        if (name.equals(PrincipalNames.ALL) || name.equals(PrincipalNames.ANONYMOUS)) {
             return name;
         }
-        boolean namesUser = name.startsWith(Role.USER);
-        boolean namesGroup = name.startsWith(Role.GROUP);
-        String bare = namesUser || namesGroup ? name.substring(name.indexOf('/') + 1) : name;
-        boolean isUser = !namesGroup && hasUser(realm, bare);
-        boolean isGroup = !namesUser && all.containsKey(bare);
+        boolean namesUser = name.startsWith(Role.USER_PREFIX);
+        boolean namesGroup = name.startsWith(Role.GROUP_PREFIX);
+        String unqualified = namesUser || namesGroup ? name.substring(name.indexOf('/') + 1) : name;
+        boolean isUser = !namesGroup && hasUser(realm, unqualified);
+        boolean isGroup = !namesUser && allGroups.containsKey(unqualified);
         if (isUser && isGroup) {
-            throw cursor.bad(
-                    "\"user/%s\" or \"group/%s\", as there are both".formatted(bare, bare));
+            throw cursor.invalid(
+                    "\"user/%s\" or \"group/%s\" (the name is ambiguous)"
+                            .formatted(unqualified, unqualified));
         }
         if (!isUser && !isGroup) {
-            throw cursor.bad(
+            throw cursor.invalid(
                     "\"all\", \"anonymous\", or a user or a group of this realm",
-                    InvalidRecord.Reason.NO_SUCH_ROLE);
+                    InvalidRecordException.Reason.NO_SUCH_ROLE);
         }
-        return isUser ? Role.user(bare) : Role.group(bare);
+        return isUser ? Role.user(unqualified) : Role.group(unqualified);
     }
 }

@@ -15,18 +15,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A realm, without who and what is in it.
+ * The settings of a realm, without its users, groups, sources and grants.
  *
- * @param isPrototype whether it is there for others to be like it, and takes no connections
- * @param prototypeUri the realm that it is like
- * @param isSso whether it keeps the credentials of users of other realms
- * @param inheritable what it has of its prototype, unless it is said here
- * @param rules how it routes
- * @param trust how far it trusts those who call and publish; of these rules the first counts
- * @param passwordOpts how passwords are hashed
- * @param info whatever else
- * @param delegation what procedures decide for it
- * @param keys what it signs and encrypts with, as PEM
+ * @param isPrototype whether it is a template for other realms, which accepts no connections
+ * @param prototypeUri the prototype it inherits from, or {@code null}
+ * @param isSso whether it stores the credentials of other realms' users
+ * @param inheritable the settings that fall back to the prototype if unset
+ * @param rules the routing rules
+ * @param trustRules the trust level rules for callers and publishers; the first match applies
+ * @param passwordOpts the password hashing options
+ * @param info free-form additional data
+ * @param dynamicAuth the dynamic authenticators and authorizer
+ * @param keys the PEM-encoded signing and encryption keys
  */
 public record RealmRecord(
         Uri uri,
@@ -34,19 +34,19 @@ public record RealmRecord(
         boolean isPrototype,
         @Nullable Uri prototypeUri,
         boolean isSso,
-        Inheritable inheritable,
+        InheritableSettings inheritable,
         RealmRules rules,
-        List<TrustRule> trust,
+        List<TrustRule> trustRules,
         Map<String, Object> passwordOpts,
         Map<String, Object> info,
-        Delegation delegation,
+        DynamicAuthConfig dynamicAuth,
         Keys keys) {
     /** The realm from which others are managed. */
     public static final Uri MASTER = RealmDirectory.MASTER;
 
-    private static final int LONGEST_URI = 255;
-    private static final int LONGEST_DESCRIPTION = 512;
-    private static final Set<String> NAMES =
+    private static final int MAX_URI_LENGTH = 255;
+    private static final int MAX_DESCRIPTION_BYTES = 512;
+    private static final Set<String> FIELDS =
             Set.of(
                     "uri",
                     "description",
@@ -69,12 +69,12 @@ public record RealmRecord(
                     "publisher_disclosure",
                     "retention",
                     "history",
-                    TrustRule.MEMBER);
+                    TrustRule.FIELD);
 
     /**
-     * What a realm signs and encrypts with. Not shown to anybody.
+     * The private keys of a realm. Never exposed.
      *
-     * @param signing for tokens
+     * @param signing the keys that sign tickets and tokens
      */
     public record Keys(List<String> signing, List<String> encryption) {
         @Override
@@ -83,93 +83,95 @@ public record RealmRecord(
         }
     }
 
-    /** The members of the JSON of a realm that this is read from. */
-    public static Set<String> names() {
-        return NAMES;
+    /** Returns the names of the JSON fields that this record reads. */
+    public static Set<String> fieldNames() {
+        return FIELDS;
     }
 
-    /** Reads what {@link #json} or an operator wrote. */
-    public static RealmRecord read(JsonCursor realm) throws InvalidRecord {
+    /** Parses a realm definition or the output of {@link #toJson}. */
+    public static RealmRecord read(JsonCursor realm) throws InvalidRecordException {
         JsonCursor prototype = realm.get("prototype_uri");
-        var read =
+        var parsed =
                 new RealmRecord(
-                        uri(realm.get("uri")),
+                        readUri(realm.get("uri")),
                         description(realm.get("description")),
-                        realm.get("is_prototype").bool(false),
-                        prototype.value() == null ? null : uri(prototype),
-                        realm.get("is_sso_realm").bool(false),
-                        Inheritable.read(realm),
-                        RoutingRules.read(realm),
-                        TrustRule.read(realm.get(TrustRule.MEMBER)),
-                        realm.get("password_opts").members(),
-                        realm.get("info").members(),
-                        Delegation.read(realm),
+                        realm.get("is_prototype").asBoolean(false),
+                        prototype.value() == null ? null : readUri(prototype),
+                        realm.get("is_sso_realm").asBoolean(false),
+                        InheritableSettings.read(realm),
+                        RealmRulesCodec.read(realm),
+                        TrustRule.read(realm.get(TrustRule.FIELD)),
+                        realm.get("password_opts").asMap(),
+                        realm.get("info").asMap(),
+                        DynamicAuthConfig.read(realm),
                         new Keys(
                                 pems(realm.get("private_keys")),
                                 pems(realm.get("encryption_keys"))));
-        read.check(realm);
-        PasswordOpts.read(realm.get("password_opts"));
-        return read;
+        parsed.validate(realm);
+        PasswordOptionsReader.read(realm.get("password_opts"));
+        return parsed;
     }
 
-    private void check(JsonCursor realm) throws InvalidRecord {
+    private void validate(JsonCursor realm) throws InvalidRecordException {
         if (isPrototype && prototypeUri != null) {
-            throw realm.get("prototype_uri").bad("nothing, as the realm is a prototype itself");
+            throw realm.get("prototype_uri")
+                    .invalid("no value (a prototype cannot have a prototype)");
         }
         if (isSso && inheritable.ssoRealmUri() != null) {
-            throw realm.get("sso_realm_uri").bad("nothing, as the realm is an SSO realm itself");
+            throw realm.get("sso_realm_uri")
+                    .invalid("no value (an SSO realm cannot have an SSO realm)");
         }
     }
 
-    /** The name of a realm. */
-    public static Uri uri(JsonCursor cursor) throws InvalidRecord {
-        Uri uri = Uri.of(Names.fold(cursor.text()));
+    /** Parses and normalizes a realm URI. */
+    public static Uri readUri(JsonCursor cursor) throws InvalidRecordException {
+        Uri uri = Uri.of(PrincipalNames.normalize(cursor.asString()));
         if (!uri.isValid(UriRule.LOOSE)
-                || uri.toString().length() > LONGEST_URI
+                || uri.toString().length() > MAX_URI_LENGTH
                 || uri.toString().chars().anyMatch(Character::isISOControl)) {
-            throw cursor.bad(
-                    "a URI of up to %d characters, say \"com.example.realm\""
-                            .formatted(LONGEST_URI));
+            throw cursor.invalid(
+                    "a URI of up to %d characters, such as \"com.example.realm\""
+                            .formatted(MAX_URI_LENGTH));
         }
         if (uri.toString().startsWith(MASTER + ".")) {
-            throw cursor.bad("a URI that does not begin with that of the master realm");
+            throw cursor.invalid("a URI that does not begin with the master realm's URI");
         }
         return uri;
     }
 
     /**
-     * How passwords of its users are kept.
+     * Returns the realm's password hashing parameters.
      *
-     * @param authmethods the methods that it accepts, be it as its prototype does
+     * @param authmethods the effective authentication methods, which may be inherited
      */
     public PasswordOptions passwordOptions(List<String> authmethods) {
         try {
-            PasswordOptions options = PasswordOpts.read(JsonCursor.root("", passwordOpts));
+            PasswordOptions options = PasswordOptionsReader.read(JsonCursor.root("", passwordOpts));
             return authmethods.contains("wampcra") ? options : options.withCra(0);
-        } catch (InvalidRecord e) {
-            throw new IllegalStateException(e); // it was read before
+        } catch (InvalidRecordException e) {
+            throw new IllegalStateException(e); // already validated
         }
     }
 
-    private static String description(JsonCursor cursor) throws InvalidRecord {
-        String text = cursor.text("");
-        if (text.getBytes(StandardCharsets.UTF_8).length > LONGEST_DESCRIPTION) {
-            throw cursor.bad("up to " + LONGEST_DESCRIPTION + " bytes");
+    private static String description(JsonCursor cursor) throws InvalidRecordException {
+        String text = cursor.asString("");
+        if (text.getBytes(StandardCharsets.UTF_8).length > MAX_DESCRIPTION_BYTES) {
+            throw cursor.invalid("up to " + MAX_DESCRIPTION_BYTES + " bytes");
         }
         return text;
     }
 
-    private static List<String> pems(JsonCursor list) throws InvalidRecord {
-        for (JsonCursor item : list.optionalItems("an array of keys in PEM")) {
+    private static List<String> pems(JsonCursor list) throws InvalidRecordException {
+        for (JsonCursor item : list.optionalItems("an array of PEM-encoded keys")) {
             if (!(item.value() instanceof String text) || !text.startsWith("-----BEGIN ")) {
-                throw item.badSecret("a key in PEM");
+                throw item.invalidSecret("a PEM-encoded key");
             }
         }
-        List<String> keys = list.optionalTexts();
+        List<String> keys = list.optionalStrings();
         return keys == null ? List.of() : keys;
     }
 
-    /** The same realm, but nobody may come in. */
+    /** Returns a copy that accepts no connections. */
     public RealmRecord closed() {
         return new RealmRecord(
                 uri,
@@ -177,16 +179,16 @@ public record RealmRecord(
                 isPrototype,
                 null,
                 isSso,
-                new Inheritable(List.of(), false, true, null),
+                new InheritableSettings(List.of(), false, true, null),
                 rules,
-                trust,
+                trustRules,
                 passwordOpts,
                 info,
-                delegation,
+                dynamicAuth,
                 keys);
     }
 
-    public RealmRecord withKeys(Keys changed) {
+    public RealmRecord withKeys(Keys newKeys) {
         return new RealmRecord(
                 uri,
                 description,
@@ -195,14 +197,14 @@ public record RealmRecord(
                 isSso,
                 inheritable,
                 rules,
-                trust,
+                trustRules,
                 passwordOpts,
                 info,
-                delegation,
-                changed);
+                dynamicAuth,
+                newKeys);
     }
 
-    public Map<String, Object> json() {
+    public Map<String, Object> toJson() {
         var json = new LinkedHashMap<String, Object>();
         json.put("uri", uri.toString());
         json.put("description", description);
@@ -212,13 +214,13 @@ public record RealmRecord(
         }
         json.put("is_sso_realm", isSso);
         inheritable.write(json);
-        RoutingRules.write(rules, json);
-        if (!trust.isEmpty()) {
-            json.put(TrustRule.MEMBER, trust.stream().map(TrustRule::json).toList());
+        RealmRulesCodec.write(rules, json);
+        if (!trustRules.isEmpty()) {
+            json.put(TrustRule.FIELD, trustRules.stream().map(TrustRule::toJson).toList());
         }
         json.put("password_opts", passwordOpts);
         json.put("info", info);
-        delegation.write(json);
+        dynamicAuth.write(json);
         json.put("private_keys", keys.signing);
         json.put("encryption_keys", keys.encryption);
         return json;

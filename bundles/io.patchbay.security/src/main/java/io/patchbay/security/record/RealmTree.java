@@ -2,10 +2,10 @@ package io.patchbay.security.record;
 
 import java.util.List;
 
-/** A realm with who and what is in it. */
+/** A realm with its groups, users, sources and grants. */
 public record RealmTree(
         RealmRecord realm,
         List<GroupRecord> groups,
-        List<NewUser> users,
+        List<UserDefinition> users,
         List<SourceRecord> sources,
         List<GrantRecord> grants) {}

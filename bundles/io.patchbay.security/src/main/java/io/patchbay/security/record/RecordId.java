@@ -6,8 +6,8 @@ import io.patchbay.wamp.Uri;
 import java.util.List;
 
 /**
- * Where a record is in the store. A key is the name of the realm and what tells the record from
- * others of it.
+ * The map name and key of a record in the store. A key consists of the realm URI and the components
+ * that identify the record within the realm, separated by NUL.
  */
 public record RecordId(String map, String key) {
     public static final String REALMS = "security.realms";
@@ -17,24 +17,24 @@ public record RecordId(String map, String key) {
     public static final String SOURCES = "security.sources";
     public static final String GRANTS = "security.grants";
 
-    /** What the router keeps for itself. */
-    public static final String OWN = "security.own";
+    /** The map of the security bundle's internal state. */
+    public static final String INTERNAL = "security.own";
 
-    /** What was issued to users, each under the realm that issued it. */
+    /** The map of issued tickets, keyed by the issuing realm. */
     public static final String TICKETS = "security.tickets";
 
-    /** What tokens of OAuth 2 were issued for. */
+    /** The map of OAuth 2 grants. */
     public static final String TOKENS = "security.tokens";
 
-    /** Who was given other credentials, and where. */
-    public static final String RENEWED = "security.renewed";
+    /** The map of markers that record on which node a user's credentials were changed. */
+    public static final String CREDENTIAL_CHANGES = "security.renewed";
 
-    /** What the static realm file of this node said the last time. */
-    public static final String FILE = "local.security.file";
+    /** The node-local map that marks the records last loaded from the static realm file. */
+    public static final String FILE_MARKERS = "local.security.file";
 
-    /** The maps of what is in a realm, each under its own key. */
-    public static final List<String> CONTENTS =
-            List.of(GROUPS, USERS, ALIASES, SOURCES, GRANTS, TICKETS, TOKENS, RENEWED);
+    /** The maps that hold a realm's contents, with one key per record. */
+    public static final List<String> REALM_CONTENT_MAPS =
+            List.of(GROUPS, USERS, ALIASES, SOURCES, GRANTS, TICKETS, TOKENS, CREDENTIAL_CHANGES);
 
     private static final char SEPARATOR = '\0';
     private static final String DENY = "deny";
@@ -43,35 +43,36 @@ public record RecordId(String map, String key) {
         return new RecordId(REALMS, realm.toString());
     }
 
-    public static RecordId own(String name) {
-        return new RecordId(OWN, name);
+    public static RecordId internal(String name) {
+        return new RecordId(INTERNAL, name);
     }
 
     public static RecordId group(Uri realm, String name) {
-        return in(GROUPS, realm, name);
+        return inRealm(GROUPS, realm, name);
     }
 
     public static RecordId user(Uri realm, String username) {
-        return in(USERS, realm, username);
+        return inRealm(USERS, realm, username);
     }
 
-    public static RecordId renewed(Uri realm, String username) {
-        return in(RENEWED, realm, username);
+    public static RecordId credentialChange(Uri realm, String username) {
+        return inRealm(CREDENTIAL_CHANGES, realm, username);
     }
 
     public static RecordId alias(Uri realm, String alias) {
-        return in(ALIASES, realm, alias);
+        return inRealm(ALIASES, realm, alias);
     }
 
     public static RecordId source(Uri realm, SourceRecord source) {
-        return in(SOURCES, realm, source.username(), source.cidr().toString(), source.authmethod());
+        return inRealm(
+                SOURCES, realm, source.username(), source.cidr().toString(), source.authmethod());
     }
 
     /**
-     * @param grant one of {@link GrantRecord#single}
+     * @param grant a grant returned by {@link GrantRecord#splitByPermission}
      */
     public static RecordId grant(Uri realm, GrantRecord grant) {
-        return in(
+        return inRealm(
                 GRANTS,
                 realm,
                 grant.role(),
@@ -82,30 +83,30 @@ public record RecordId(String map, String key) {
     }
 
     /**
-     * @param slot of which the user has one at most
+     * @param scope the scope components; a user has at most one ticket per scope
      */
-    public static RecordId ticket(Uri realm, String username, String... slot) {
-        return new RecordId(TICKETS, userPrefix(realm, username) + joined(slot));
+    public static RecordId ticket(Uri realm, String username, String... scope) {
+        return new RecordId(TICKETS, userPrefix(realm, username) + join(scope));
     }
 
-    public static RecordId grantOfToken(Uri realm, String username, String client, String device) {
-        return new RecordId(TOKENS, userPrefix(realm, username) + joined(client, device));
+    public static RecordId oauthGrant(Uri realm, String username, String client, String device) {
+        return new RecordId(TOKENS, userPrefix(realm, username) + join(client, device));
     }
 
-    /** What the keys of what a user has several of begin with. */
+    /** Returns the key prefix of a user's tickets and OAuth 2 grants. */
     public static String userPrefix(Uri realm, String username) {
         return prefix(realm) + username + SEPARATOR;
     }
 
-    private static RecordId in(String map, Uri realm, String... names) {
-        return new RecordId(map, prefix(realm) + joined(names));
+    private static RecordId inRealm(String map, Uri realm, String... names) {
+        return new RecordId(map, prefix(realm) + join(names));
     }
 
-    private static String joined(String... names) {
+    private static String join(String... names) {
         return String.join(String.valueOf(SEPARATOR), names);
     }
 
-    /** What the keys of a realm's contents begin with. */
+    /** Returns the key prefix of a realm's contents. */
     public static String prefix(Uri realm) {
         return realm.toString() + SEPARATOR;
     }
@@ -115,9 +116,12 @@ public record RecordId(String map, String key) {
         return new RecordId(key.substring(0, end), key.substring(end + 1));
     }
 
-    /** The record that says that this one comes from the static realm file. */
-    RecordId inFile() {
-        return new RecordId(FILE, map + SEPARATOR + key);
+    /**
+     * Returns the ID of the marker that identifies this record as loaded from the static realm
+     * file.
+     */
+    RecordId fileMarker() {
+        return new RecordId(FILE_MARKERS, map + SEPARATOR + key);
     }
 
     public Uri realm() {
@@ -125,18 +129,18 @@ public record RecordId(String map, String key) {
         return Uri.of(end < 0 ? key : key.substring(0, end));
     }
 
-    /** What tells it from others of the realm. */
+    /** Returns the key without the realm prefix. */
     public String name() {
         return key.substring(key.indexOf(SEPARATOR) + 1);
     }
 
-    /** Whether it is of a grant that takes permissions. */
-    boolean isDenial() {
+    /** Returns whether this grant ID has the effect {@code deny}. */
+    boolean isDenyGrant() {
         String[] names = key.split(String.valueOf(SEPARATOR), 4);
         return names.length == 4 && names[2].equals(DENY);
     }
 
-    /** For whoever reads the log. */
+    /** Returns a readable form for log messages. */
     @Override
     public String toString() {
         return map + " " + key.replace(SEPARATOR, ' ');

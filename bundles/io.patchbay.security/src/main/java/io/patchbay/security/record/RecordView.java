@@ -11,40 +11,37 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * Records, read from the bytes that are kept of them. What is damaged or cannot be read is not
- * there for those who ask for single ones.
- */
-public interface RecordView extends Users, Known {
-    /** What is kept, if it can be told. */
+/** Read access to security records. Lookups treat corrupt or unparsable records as absent. */
+public interface RecordView extends UserLookup, RecordLookup {
+    /** Returns the stored value, or empty if it is absent or corrupt. */
     Optional<byte[]> bytes(RecordId id);
 
-    /** Shows all records of a map whose keys begin so. */
+    /** Visits all records of a map whose keys start with the prefix. */
     void forEach(String map, String prefix, Visitor visitor);
 
-    /** Is shown records. */
+    /** A callback for iterating over records. */
     @FunctionalInterface
     interface Visitor {
         void visit(RecordId id, byte[] value);
     }
 
-    /** Reads one kind of record. */
+    /** A parser for one record type. */
     @FunctionalInterface
-    interface Reading<R> {
-        R read(JsonCursor json) throws InvalidRecord;
+    interface Parser<R> {
+        R read(JsonCursor json) throws InvalidRecordException;
     }
 
-    static <R> R parse(RecordId id, byte[] value, Reading<R> reading) throws InvalidRecord {
+    static <R> R parse(RecordId id, byte[] value, Parser<R> parser) throws InvalidRecordException {
         String document = id.toString();
-        return reading.read(JsonCursor.root(document, JsonTree.read(document, value)));
+        return parser.read(JsonCursor.root(document, JsonTree.read(document, value)));
     }
 
-    /** The record that the bytes are of; empty if they are of none. */
-    static <R> Optional<R> read(RecordId id, byte[] value, Reading<R> reading) {
+    /** Parses a record, or logs the error and returns empty if it is invalid. */
+    static <R> Optional<R> read(RecordId id, byte[] value, Parser<R> parser) {
         try {
-            return Optional.of(parse(id, value, reading));
-        } catch (InvalidRecord e) {
-            log().error("{}", e.getMessage());
+            return Optional.of(parse(id, value, parser));
+        } catch (InvalidRecordException e) {
+            log().error("Ignoring invalid security record: {}", e.getMessage());
             return Optional.empty();
         }
     }
@@ -53,8 +50,8 @@ public interface RecordView extends Users, Known {
         return LoggerFactory.getLogger(RecordView.class);
     }
 
-    private <R> Optional<R> record(RecordId id, Reading<R> reading) {
-        return bytes(id).flatMap(value -> read(id, value, reading));
+    private <R> Optional<R> record(RecordId id, Parser<R> parser) {
+        return bytes(id).flatMap(value -> read(id, value, parser));
     }
 
     @Override
@@ -75,7 +72,7 @@ public interface RecordView extends Users, Known {
     }
 
     @Override
-    default Optional<UserRecord> find(Uri realm, String username) {
+    default Optional<UserRecord> findUser(Uri realm, String username) {
         return record(RecordId.user(realm, username), UserRecord::readStored);
     }
 
@@ -90,8 +87,8 @@ public interface RecordView extends Users, Known {
                 .map(value -> new String(value, StandardCharsets.UTF_8));
     }
 
-    /** Whether that is what is kept. */
-    default boolean has(RecordId id, byte[] value) {
-        return bytes(id).filter(kept -> Arrays.equals(kept, value)).isPresent();
+    /** Returns whether the stored value equals the given one. */
+    default boolean hasValue(RecordId id, byte[] value) {
+        return bytes(id).filter(stored -> Arrays.equals(stored, value)).isPresent();
     }
 }

@@ -1,20 +1,20 @@
 package io.patchbay.security.record;
 
 /**
- * Whom a grant is for: {@code all}, who are all but anonymous clients; {@code anonymous}; a user,
- * as {@code user/name}; or a group, as {@code group/name}.
+ * The format of role names in grants: {@code all} (every non-anonymous client), {@code anonymous},
+ * {@code user/name} or {@code group/name}.
  */
 public final class Role {
-    public static final String USER = "user/";
-    public static final String GROUP = "group/";
+    public static final String USER_PREFIX = "user/";
+    public static final String GROUP_PREFIX = "group/";
 
     private Role() {}
 
     public static String user(String username) {
-        return USER + username;
+        return USER_PREFIX + username;
     }
 
     public static String group(String name) {
-        return GROUP + name;
+        return GROUP_PREFIX + name;
     }
 }

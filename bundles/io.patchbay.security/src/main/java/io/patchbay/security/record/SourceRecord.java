@@ -6,21 +6,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * From where and how a user may come.
+ * A source: a rule that allows a user to authenticate with a method from an address range.
  *
- * @param username who, {@code all} for all but anonymous clients, or {@code anonymous}
+ * @param username a username, {@code all} for every non-anonymous client, or {@code anonymous}
  */
 public record SourceRecord(
         String username, String authmethod, Cidr cidr, Map<String, Object> meta) {
-    private static final Set<String> NAMES = Set.of("usernames", "authmethod", "cidr", "meta");
-    private static final int LONGEST_METHOD = 64;
+    private static final Set<String> FIELDS = Set.of("usernames", "authmethod", "cidr", "meta");
+    private static final int MAX_METHOD_LENGTH = 64;
 
-    public static Set<String> names() {
-        return NAMES;
+    public static Set<String> fieldNames() {
+        return FIELDS;
     }
 
-    /** Reads what an operator wrote: a source for each of some users. */
-    public static List<SourceRecord> read(JsonCursor source) throws InvalidRecord {
+    /** Parses a source definition into one source per user. */
+    public static List<SourceRecord> read(JsonCursor source) throws InvalidRecordException {
         var sources = new ArrayList<SourceRecord>();
         for (JsonCursor name : source.get("usernames").oneOrMore()) {
             sources.add(
@@ -28,43 +28,43 @@ public record SourceRecord(
                             username(name),
                             authmethod(source.get("authmethod")),
                             cidr(source.get("cidr")),
-                            source.get("meta").members()));
+                            source.get("meta").asMap()));
         }
         return sources;
     }
 
-    /** Reads what {@link #json} wrote. */
-    public static SourceRecord readStored(JsonCursor source) throws InvalidRecord {
+    /** Parses the output of {@link #toJson}. */
+    public static SourceRecord readStored(JsonCursor source) throws InvalidRecordException {
         return read(source).get(0);
     }
 
-    private static String username(JsonCursor cursor) throws InvalidRecord {
-        return switch (Names.fold(cursor.text())) {
-            case Names.ALL -> Names.ALL;
-            case Names.ANONYMOUS -> Names.ANONYMOUS;
-            default -> Names.user(cursor);
+    private static String username(JsonCursor cursor) throws InvalidRecordException {
+        return switch (PrincipalNames.normalize(cursor.asString())) {
+            case PrincipalNames.ALL -> PrincipalNames.ALL;
+            case PrincipalNames.ANONYMOUS -> PrincipalNames.ANONYMOUS;
+            default -> PrincipalNames.readUsername(cursor);
         };
     }
 
-    private static String authmethod(JsonCursor cursor) throws InvalidRecord {
-        String method = cursor.text();
+    private static String authmethod(JsonCursor cursor) throws InvalidRecordException {
+        String method = cursor.asString();
         if (method.isEmpty()
-                || method.length() > LONGEST_METHOD
+                || method.length() > MAX_METHOD_LENGTH
                 || method.chars().anyMatch(Character::isISOControl)) {
-            throw cursor.bad("the name of an authentication method");
+            throw cursor.invalid("the name of an authentication method");
         }
         return method;
     }
 
-    private static Cidr cidr(JsonCursor cursor) throws InvalidRecord {
+    private static Cidr cidr(JsonCursor cursor) throws InvalidRecordException {
         try {
-            return Cidr.parse(cursor.text());
+            return Cidr.parse(cursor.asString());
         } catch (IllegalArgumentException e) {
-            throw cursor.bad("an address range, say \"127.0.0.0/8\" or \"::1/128\"");
+            throw cursor.invalid("an address range, such as \"127.0.0.0/8\" or \"::1/128\"");
         }
     }
 
-    public Map<String, Object> json() {
+    public Map<String, Object> toJson() {
         return Map.of(
                 "usernames",
                 List.of(username),

@@ -11,37 +11,39 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * How far a realm trusts those who call or publish under some URIs. Of several rules the first
- * counts. Specification: Advanced Profile, "Call Trust Levels" and "Publication Trust Levels".
+ * A rule that assigns a trust level to calls and publications on a URI pattern. The first matching
+ * rule applies. Specification: Advanced Profile, "Call Trust Levels" and "Publication Trust
+ * Levels".
  *
- * @param roles whose calls and events, as {@link Role} has it; empty for everybody's
- * @param level from 0 for the least
+ * @param roles the roles of callers and publishers, in {@link Role} format; empty for all
+ * @param level the trust level; 0 is the lowest
  */
 public record TrustRule(Set<String> roles, Uri uri, MatchPolicy match, int level) {
-    static final String MEMBER = "trust_levels";
+    static final String FIELD = "trust_levels";
 
-    private static final int MOST = 100;
-    private static final Set<String> NAMES = Set.of("roles", "uri", "match", "level");
+    private static final int MAX_RULES = 100;
+    private static final Set<String> RULE_FIELDS = Set.of("roles", "uri", "match", "level");
 
     public TrustRule {
         roles = Set.copyOf(roles);
     }
 
-    static List<TrustRule> read(JsonCursor list) throws InvalidRecord {
+    static List<TrustRule> read(JsonCursor list) throws InvalidRecordException {
         var rules = new ArrayList<TrustRule>();
         for (JsonCursor rule : list.optionalItems("an array of {roles, uri, match, level}")) {
-            if (rules.size() == MOST) {
-                throw rule.bad("nothing, as there may be " + MOST + " rules");
+            if (rules.size() == MAX_RULES) {
+                throw rule.invalid("at most " + MAX_RULES + " rules");
             }
-            for (JsonCursor other : rule.others(NAMES)) {
-                throw other.bad("nothing, as a rule has " + new TreeSet<>(NAMES));
+            for (JsonCursor unknown : rule.unknownFields(RULE_FIELDS)) {
+                throw unknown.invalid(
+                        "no value (the allowed fields are " + new TreeSet<>(RULE_FIELDS) + ")");
             }
             rules.add(readRule(rule));
         }
         return List.copyOf(rules);
     }
 
-    private static TrustRule readRule(JsonCursor rule) throws InvalidRecord {
+    private static TrustRule readRule(JsonCursor rule) throws InvalidRecordException {
         var roles = new TreeSet<String>();
         if (rule.has("roles")) {
             for (JsonCursor name : rule.get("roles").oneOrMore()) {
@@ -49,28 +51,28 @@ public record TrustRule(Set<String> roles, Uri uri, MatchPolicy match, int level
             }
         }
         if (!rule.has("level")) {
-            throw rule.get("level").bad("a whole number from 0");
+            throw rule.get("level").invalid("a non-negative integer");
         }
         Uri uri = GrantRecord.uri(rule.get("uri"));
         MatchPolicy match = GrantRecord.match(rule.get("match"), uri);
-        return new TrustRule(roles, uri, match, rule.get("level").number(0));
+        return new TrustRule(roles, uri, match, rule.get("level").asInt(0));
     }
 
-    /** A name alone is that of a group. */
-    private static String role(JsonCursor name) throws InvalidRecord {
-        String text = Names.fold(name.text());
+    /** Parses a role. An unqualified name denotes a group. */
+    private static String role(JsonCursor name) throws InvalidRecordException {
+        String text = PrincipalNames.normalize(name.asString());
         return switch (text) {
-            case Names.ALL, Names.ANONYMOUS -> text;
-            case "", Role.USER, Role.GROUP ->
-                    throw name.bad("\"all\", \"anonymous\", a group, or \"user/\" and a name");
+            case PrincipalNames.ALL, PrincipalNames.ANONYMOUS -> text;
+            case "", Role.USER_PREFIX, Role.GROUP_PREFIX ->
+                    throw name.invalid("\"all\", \"anonymous\", a group, or \"user/\" and a name");
             default ->
-                    text.startsWith(Role.USER) || text.startsWith(Role.GROUP)
+                    text.startsWith(Role.USER_PREFIX) || text.startsWith(Role.GROUP_PREFIX)
                             ? text
                             : Role.group(text);
         };
     }
 
-    Map<String, Object> json() {
+    Map<String, Object> toJson() {
         var json = new LinkedHashMap<String, Object>();
         json.put("uri", uri.toString());
         json.put("match", match.wireName());

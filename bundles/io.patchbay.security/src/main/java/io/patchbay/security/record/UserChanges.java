@@ -11,97 +11,103 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What is stored for a user: its record, its aliases, and where an SSO realm keeps its credentials
- * the record there.
+ * Builds the records to store for a user: the user, its aliases and, with SSO, the user in the SSO
+ * realm.
  */
 public final class UserChanges {
-    private final Users users;
-    private final PasswordKeeper passwords;
+    private final UserLookup users;
+    private final BlockingPasswordHasher hasher;
     private final String newId;
     private final long session;
 
-    public UserChanges(Users users, PasswordKeeper passwords) {
-        this(users, passwords, "", 0);
+    public UserChanges(UserLookup users, BlockingPasswordHasher hasher) {
+        this(users, hasher, "", 0);
     }
 
     /**
      * @param newId the account ID for a user that does not exist yet
      * @param session the ID of the session that requests the change, or 0
      */
-    public UserChanges(Users users, PasswordKeeper passwords, String newId, long session) {
+    public UserChanges(
+            UserLookup users, BlockingPasswordHasher hasher, String newId, long session) {
         this.newId = newId;
         this.session = session;
         this.users = users;
-        this.passwords = passwords;
+        this.hasher = hasher;
     }
 
     /**
-     * The records of a user. Takes as long as its password does.
+     * Returns the serialized records of a user. Blocks while hashing the password.
      *
-     * @param sso the realm that keeps its credentials; null if it is the same
+     * @param sso the SSO realm that stores the credentials, or {@code null} without SSO
      */
-    public Map<RecordId, byte[]> of(RealmRecord realm, NewUser user, @Nullable RealmRecord sso) {
+    public Map<RecordId, byte[]> build(
+            RealmRecord realm, UserDefinition user, @Nullable RealmRecord sso) {
         var changes = new LinkedHashMap<RecordId, byte[]>();
         UserRecord record = user.user();
         if (sso == null) {
             put(changes, realm.uri(), withPassword(realm, user));
         } else {
             put(changes, realm.uri(), record.withCredentials(List.of(), Map.of()));
-            Optional<UserRecord> there = users.find(sso.uri(), record.username());
-            if (there.isEmpty() || user.hasCredentials()) {
-                put(changes, sso.uri(), keeper(sso, user, there));
+            Optional<UserRecord> existing = users.findUser(sso.uri(), record.username());
+            if (existing.isEmpty() || user.hasCredentials()) {
+                put(changes, sso.uri(), ssoUser(sso, user, existing));
             }
         }
         return changes;
     }
 
-    private UserRecord keeper(RealmRecord sso, NewUser user, Optional<UserRecord> there) {
+    private UserRecord ssoUser(
+            RealmRecord sso, UserDefinition user, Optional<UserRecord> existing) {
         String username = user.user().username();
-        UserRecord before =
-                there.orElseGet(
+        UserRecord previous =
+                existing.orElseGet(
                         () ->
                                 new UserRecord(
                                         username, true, List.of(), List.of(), List.of(), Map.of(),
                                         null, Map.of()));
         List<String> keys = user.user().authorizedKeys();
-        return before.withCredentials(
-                keys.isEmpty() ? before.authorizedKeys() : keys,
-                password(sso, username, user.password(), before.password()));
+        return previous.withCredentials(
+                keys.isEmpty() ? previous.authorizedKeys() : keys,
+                passwordHash(sso, username, user.password(), previous.passwordHash()));
     }
 
-    private UserRecord withPassword(RealmRecord realm, NewUser user) {
-        Map<String, Object> before =
-                users.find(realm.uri(), user.user().username())
-                        .map(UserRecord::password)
+    private UserRecord withPassword(RealmRecord realm, UserDefinition user) {
+        Map<String, Object> previous =
+                users.findUser(realm.uri(), user.user().username())
+                        .map(UserRecord::passwordHash)
                         .orElse(Map.of());
         return user.user()
-                .withPassword(password(realm, user.user().username(), user.password(), before));
+                .withPassword(
+                        passwordHash(realm, user.user().username(), user.password(), previous));
     }
 
-    private Map<String, Object> password(
+    private Map<String, Object> passwordHash(
             RealmRecord realm,
             String username,
             @Nullable String password,
-            Map<String, Object> before) {
-        return password == null ? before : passwords.keep(username, password, realm, before);
+            Map<String, Object> previous) {
+        return password == null
+                ? previous
+                : hasher.hashBlocking(username, password, realm, previous);
     }
 
     private UserRevision revision(Uri realm, UserRecord user) {
-        UserRecord before = users.find(realm, user.username()).orElse(null);
-        if (before == null) {
+        UserRecord previous = users.findUser(realm, user.username()).orElse(null);
+        if (previous == null) {
             return UserRevision.of(newId);
         }
         boolean hasSameCredentials =
-                before.password().equals(user.password())
-                        && before.authorizedKeys().equals(user.authorizedKeys());
+                previous.passwordHash().equals(user.passwordHash())
+                        && previous.authorizedKeys().equals(user.authorizedKeys());
         return hasSameCredentials
-                ? before.revision()
-                : new UserRevision(before.revision().id(), "", session);
+                ? previous.revision()
+                : new UserRevision(previous.revision().id(), "", session);
     }
 
     private void put(Map<RecordId, byte[]> changes, Uri realm, UserRecord user) {
         UserRecord stored = user.withRevision(revision(realm, user));
-        changes.put(RecordId.user(realm, user.username()), JsonTree.write(stored.json()));
+        changes.put(RecordId.user(realm, user.username()), JsonTree.write(stored.toJson()));
         for (String alias : user.aliases()) {
             changes.put(
                     RecordId.alias(realm, alias), user.username().getBytes(StandardCharsets.UTF_8));

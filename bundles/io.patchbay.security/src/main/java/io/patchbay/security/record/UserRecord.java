@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
  * @param authorizedKeys Ed25519 public keys, in hexadecimal
  * @param meta what its sessions are told
  * @param ssoRealmUri the realm that keeps its credentials, if not this one
- * @param password what its password is checked against; empty if it has none. Not shown to anybody
+ * @param passwordHash what its password is checked against; empty if it has none. Not shown to
+ *     anybody
  * @param revision identifies the account and the version of its credentials
  */
 public record UserRecord(
@@ -34,12 +35,12 @@ public record UserRecord(
         List<String> authorizedKeys,
         Map<String, Object> meta,
         @Nullable Uri ssoRealmUri,
-        Map<String, Object> password,
+        Map<String, Object> passwordHash,
         UserRevision revision) {
-    /** What the stored form has, and nobody may send or see. */
-    private static final String PASSWORD = "password_record";
+    /** A field of the persisted form only, which callers can neither set nor read. */
+    private static final String PASSWORD_FIELD = "password_record";
 
-    private static final Set<String> NAMES =
+    private static final Set<String> FIELDS =
             Set.of(
                     "username",
                     "password",
@@ -49,10 +50,10 @@ public record UserRecord(
                     "authorized_keys",
                     "meta",
                     "sso_realm_uri");
-    private static final int CREDENTIALS_BYTES = 16;
-    private static final int MOST_ALIASES = 5;
-    private static final int MOST_KEYS = 100;
-    private static final Pattern KEY = Pattern.compile("[0-9a-f]{64}");
+    private static final int DIGEST_BYTES = 16;
+    private static final int MAX_ALIASES = 5;
+    private static final int MAX_KEYS = 100;
+    private static final Pattern KEY_PATTERN = Pattern.compile("[0-9a-f]{64}");
 
     public UserRecord {
         groups = List.copyOf(groups);
@@ -68,7 +69,7 @@ public record UserRecord(
             List<String> authorizedKeys,
             Map<String, Object> meta,
             @Nullable Uri ssoRealmUri,
-            Map<String, Object> password) {
+            Map<String, Object> passwordHash) {
         this(
                 username,
                 isEnabled,
@@ -77,122 +78,125 @@ public record UserRecord(
                 authorizedKeys,
                 meta,
                 ssoRealmUri,
-                password,
+                passwordHash,
                 UserRevision.of(""));
     }
 
-    public static Set<String> names() {
-        return NAMES;
+    public static Set<String> fieldNames() {
+        return FIELDS;
     }
 
-    /** Reads what somebody wrote, but for the password, which comes in clear. */
-    public static UserRecord read(JsonCursor user) throws InvalidRecord {
+    /** Parses a user definition, ignoring its clear-text password. */
+    public static UserRecord read(JsonCursor user) throws InvalidRecordException {
         return read(user, Map.of());
     }
 
-    /** Reads what {@link #json} wrote. */
-    public static UserRecord readStored(JsonCursor user) throws InvalidRecord {
-        return read(user, user.get(PASSWORD).members()).withRevision(UserRevision.read(user));
+    /** Parses the output of {@link #toJson}. */
+    public static UserRecord readStored(JsonCursor user) throws InvalidRecordException {
+        return read(user, user.get(PASSWORD_FIELD).asMap()).withRevision(UserRevision.read(user));
     }
 
-    private static UserRecord read(JsonCursor user, Map<String, Object> password)
-            throws InvalidRecord {
+    private static UserRecord read(JsonCursor user, Map<String, Object> passwordHash)
+            throws InvalidRecordException {
         JsonCursor sso = user.get("sso_realm_uri");
-        String username = Names.user(user.get("username"));
+        String username = PrincipalNames.readUsername(user.get("username"));
         return new UserRecord(
                 username,
-                user.get("enabled").bool(true),
-                Names.groups(user.get("groups")),
+                user.get("enabled").asBoolean(true),
+                PrincipalNames.readGroups(user.get("groups")),
                 aliases(user.get("aliases"), username),
                 keys(user.get("authorized_keys")),
-                user.get("meta").members(),
-                sso.value() == null ? null : RealmRecord.uri(sso),
-                password);
+                user.get("meta").asMap(),
+                sso.value() == null ? null : RealmRecord.readUri(sso),
+                passwordHash);
     }
 
-    private static List<String> aliases(JsonCursor list, String username) throws InvalidRecord {
+    private static List<String> aliases(JsonCursor list, String username)
+            throws InvalidRecordException {
         var aliases = new ArrayList<String>();
         for (JsonCursor item : list.optionalItems("an array of aliases")) {
-            String alias = Names.user(item);
+            String alias = PrincipalNames.readUsername(item);
             if (alias.equals(username) || aliases.contains(alias)) {
-                throw item.bad("a name that the user does not have already");
+                throw item.invalid("an alias that differs from the username and the other aliases");
             }
-            if (aliases.size() == MOST_ALIASES) {
-                throw list.bad("up to " + MOST_ALIASES + " aliases");
+            if (aliases.size() == MAX_ALIASES) {
+                throw list.invalid("up to " + MAX_ALIASES + " aliases");
             }
             aliases.add(alias);
         }
         return aliases;
     }
 
-    private static List<String> keys(JsonCursor list) throws InvalidRecord {
+    private static List<String> keys(JsonCursor list) throws InvalidRecordException {
         var keys = new ArrayList<String>();
         for (JsonCursor item : list.optionalItems("an array of public keys")) {
-            if (keys.size() == MOST_KEYS) {
-                throw list.bad("up to " + MOST_KEYS + " keys");
+            if (keys.size() == MAX_KEYS) {
+                throw list.invalid("up to " + MAX_KEYS + " keys");
             }
             keys.add(key(item));
         }
         return keys;
     }
 
-    private static String key(JsonCursor cursor) throws InvalidRecord {
-        String key = Names.fold(cursor.text());
-        if (!KEY.matcher(key).matches()) {
-            throw cursor.bad("an Ed25519 public key of 64 hexadecimal digits");
+    private static String key(JsonCursor cursor) throws InvalidRecordException {
+        String key = PrincipalNames.normalize(cursor.asString());
+        if (!KEY_PATTERN.matcher(key).matches()) {
+            throw cursor.invalid("an Ed25519 public key of 64 hexadecimal digits");
         }
         return key;
     }
 
-    /** What the store keeps. */
-    public Map<String, Object> json() {
+    /** Returns the persisted form. */
+    public Map<String, Object> toJson() {
         var json = new LinkedHashMap<String, Object>();
         json.put("username", username);
         if (!isEnabled) {
             json.put("enabled", false);
         }
-        put(json, "groups", groups);
-        put(json, "aliases", aliases);
-        put(json, "authorized_keys", authorizedKeys);
+        putIfNotEmpty(json, "groups", groups);
+        putIfNotEmpty(json, "aliases", aliases);
+        putIfNotEmpty(json, "authorized_keys", authorizedKeys);
         if (!meta.isEmpty()) {
             json.put("meta", meta);
         }
         if (ssoRealmUri != null) {
             json.put("sso_realm_uri", ssoRealmUri.toString());
         }
-        if (!password.isEmpty()) {
-            json.put(PASSWORD, password);
+        if (!passwordHash.isEmpty()) {
+            json.put(PASSWORD_FIELD, passwordHash);
         }
         revision.write(json);
         return json;
     }
 
-    private static void put(Map<String, Object> json, String key, List<String> list) {
+    private static void putIfNotEmpty(Map<String, Object> json, String key, List<String> list) {
         if (!list.isEmpty()) {
             json.put(key, list);
         }
     }
 
-    /** Another text whenever the credentials are others. It tells nothing of them. */
-    public String credentials() {
+    /**
+     * Returns a truncated SHA-256 digest that changes with the credentials without revealing them.
+     */
+    public String credentialsDigest() {
         if (!revision.credentials().isEmpty()) {
             return revision.credentials();
         }
         var json = new LinkedHashMap<String, Object>();
-        json.put("password", password);
+        json.put("password", passwordHash);
         json.put("keys", authorizedKeys);
         if (!revision.id().isEmpty()) {
             json.put("id", revision.id());
         }
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(JsonTree.write(json));
-            return HexFormat.of().formatHex(digest, 0, CREDENTIALS_BYTES);
+            return HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every Java has it
+            throw new IllegalStateException(e); // available in every JDK
         }
     }
 
-    public UserRecord withPassword(Map<String, Object> changed) {
+    public UserRecord withPassword(Map<String, Object> newHash) {
         return new UserRecord(
                 username,
                 isEnabled,
@@ -201,12 +205,12 @@ public record UserRecord(
                 authorizedKeys,
                 meta,
                 ssoRealmUri,
-                changed,
+                newHash,
                 UserRevision.of(revision.id()));
     }
 
-    /** The same, but for credentials. */
-    public UserRecord withCredentials(List<String> keys, Map<String, Object> changed) {
+    /** Returns a copy with the given credentials. */
+    public UserRecord withCredentials(List<String> keys, Map<String, Object> newHash) {
         return new UserRecord(
                 username,
                 isEnabled,
@@ -215,17 +219,20 @@ public record UserRecord(
                 keys,
                 meta,
                 ssoRealmUri,
-                changed,
+                newHash,
                 UserRevision.of(revision.id()));
     }
 
-    /** Returns a copy with a new hash of the same password and unchanged {@link #credentials}. */
+    /**
+     * Returns a copy with a new hash of the same password and unchanged {@link #credentialsDigest}.
+     */
     public UserRecord withRehashedPassword(Map<String, Object> hash) {
         return withPassword(hash)
-                .withRevision(new UserRevision(revision.id(), credentials(), revision.changedBy()));
+                .withRevision(
+                        new UserRevision(revision.id(), credentialsDigest(), revision.changedBy()));
     }
 
-    UserRecord withRevision(UserRevision changed) {
+    UserRecord withRevision(UserRevision newHash) {
         return new UserRecord(
                 username,
                 isEnabled,
@@ -234,11 +241,11 @@ public record UserRecord(
                 authorizedKeys,
                 meta,
                 ssoRealmUri,
-                password,
-                changed);
+                passwordHash,
+                newHash);
     }
 
-    /** Without what nobody may see. */
+    /** Omits the credentials. */
     @Override
     public String toString() {
         return "UserRecord[" + username + "]";

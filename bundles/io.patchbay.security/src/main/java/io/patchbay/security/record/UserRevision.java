@@ -19,11 +19,11 @@ public record UserRevision(String id, String credentials, long changedBy) {
         return new UserRevision(id, "", 0);
     }
 
-    static UserRevision read(JsonCursor user) throws InvalidRecord {
+    static UserRevision read(JsonCursor user) throws InvalidRecordException {
         return new UserRevision(
-                user.has(ID) ? user.get(ID).text() : "",
-                user.has(CREDENTIALS) ? user.get(CREDENTIALS).text() : "",
-                user.has(CHANGED_BY) ? user.get(CHANGED_BY).large() : 0);
+                user.has(ID) ? user.get(ID).asString() : "",
+                user.has(CREDENTIALS) ? user.get(CREDENTIALS).asString() : "",
+                user.has(CHANGED_BY) ? user.get(CHANGED_BY).asLong() : 0);
     }
 
     void write(Map<String, Object> user) {

@@ -1,4 +1,4 @@
-/** What is known of realms, as records that can be read and written. Private to the bundle. */
+/** The security records, with their parsing, validation and storage. Private to the bundle. */
 @NullMarked
 package io.patchbay.security.record;
 

@@ -1,6 +1,6 @@
 package io.patchbay.security.ticket;
 
-import io.patchbay.security.record.InvalidRecord;
+import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
@@ -12,16 +12,15 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What a ticket says. Bondy's clients know the claims by these names.
+ * The claims of a ticket. Their names are compatible with Bondy clients.
  *
- * @param authrealm the realm that signs it: the one that keeps the user's credentials, if it is
- *     good wherever that is so
+ * @param authrealm the signing realm, which is the SSO realm for an SSO ticket
  * @param authid the user
- * @param authmethod how the user had come in when it was issued
- * @param issuedBy the session's authid at that
- * @param issuedAt when, in seconds since 1970
- * @param expiresAt until when it is good
- * @param roles in which it lets somebody act for whom another provider vouches; empty for a user
+ * @param authmethod the authentication method of the requesting session
+ * @param issuedBy the authid of the requesting session
+ * @param issuedAt the issue time, in epoch seconds
+ * @param expiresAt the expiry time, in epoch seconds
+ * @param roles the roles of a federated user; empty for a user of the realm
  */
 public record Ticket(
         String id,
@@ -31,31 +30,31 @@ public record Ticket(
         String issuedBy,
         long issuedAt,
         long expiresAt,
-        Scope scope,
+        TicketScope scope,
         String kid,
         List<String> roles) {
     private static final String ROLES = "roles";
 
-    static Ticket read(JsonCursor claims) throws InvalidRecord {
+    static Ticket read(JsonCursor claims) throws InvalidRecordException {
         return new Ticket(
-                claims.get("id").text(),
-                RealmRecord.uri(claims.get("authrealm")),
-                claims.get("authid").text(),
-                claims.get("authmethod").text(),
-                claims.get("issued_by").text(),
-                claims.get("issued_at").large(),
-                claims.get("expires_at").large(),
-                Scope.read(claims.get("scope")),
-                claims.get("kid").text(),
+                claims.get("id").asString(),
+                RealmRecord.readUri(claims.get("authrealm")),
+                claims.get("authid").asString(),
+                claims.get("authmethod").asString(),
+                claims.get("issued_by").asString(),
+                claims.get("issued_at").asLong(),
+                claims.get("expires_at").asLong(),
+                TicketScope.read(claims.get("scope")),
+                claims.get("kid").asString(),
                 roles(claims.get(ROLES)));
     }
 
-    private static List<String> roles(JsonCursor claim) throws InvalidRecord {
-        List<String> roles = claim.optionalTexts();
+    private static List<String> roles(JsonCursor claim) throws InvalidRecordException {
+        List<String> roles = claim.optionalStrings();
         return roles == null ? List.of() : List.copyOf(roles);
     }
 
-    /** What is signed. */
+    /** Returns the claims to sign. */
     public Map<String, Object> claims() {
         var claims = new LinkedHashMap<String, Object>();
         claims.put("id", id);
@@ -65,7 +64,7 @@ public record Ticket(
         claims.put("issued_by", issuedBy);
         claims.put("issued_at", issuedAt);
         claims.put("expires_at", expiresAt);
-        claims.put("scope", scope.json());
+        claims.put("scope", scope.toJson());
         claims.put("kid", kid);
         if (!roles.isEmpty()) {
             claims.put(ROLES, roles);

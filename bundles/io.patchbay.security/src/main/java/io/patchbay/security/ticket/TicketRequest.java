@@ -3,13 +3,14 @@ package io.patchbay.security.ticket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody asks for.
+ * A request to issue a ticket.
  *
- * @param lifetimeS how long it is to be good, in seconds; 0 for as long as there is
- * @param allowSso whether it is to be good wherever the user's credentials are
- * @param clientTicket of the program that it is for; null if none is shown
- * @param clientId that program; null for any
- * @param deviceId the device that it is for; null for any
+ * @param lifetimeS the lifetime in seconds; 0 for the maximum
+ * @param allowSso whether the ticket should be valid in all realms that share the user's
+ *     credentials
+ * @param clientTicket the client application's own ticket, or {@code null}
+ * @param clientId the client application, or {@code null} for any
+ * @param deviceId the device, or {@code null} for any
  */
 public record TicketRequest(
         long lifetimeS,

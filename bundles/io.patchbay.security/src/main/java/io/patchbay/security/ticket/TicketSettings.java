@@ -3,15 +3,17 @@ package io.patchbay.security.ticket;
 import java.util.Set;
 
 /**
- * How tickets are issued.
+ * The settings for issuing tickets.
  *
- * @param authmethods how one has come in to whom they are issued
- * @param lifetimeS how long they are good, in seconds, unless less is asked for
- * @param perUser how many a user may have
+ * @param authmethods the authentication methods whose sessions may request tickets
+ * @param lifetimeS the default and maximum lifetime, in seconds
+ * @param maxPerUser the maximum number of tickets per user
  */
-public record TicketSettings(Set<String> authmethods, int lifetimeS, int perUser) {
-    /** By those one comes in without a credential of one's own. */
-    public static final Set<String> NEVER = Set.of("anonymous", "oauth2", "cookie");
+public record TicketSettings(Set<String> authmethods, int lifetimeS, int maxPerUser) {
+    /**
+     * Methods that never qualify for tickets, because they do not use the user's own credentials.
+     */
+    public static final Set<String> FORBIDDEN_METHODS = Set.of("anonymous", "oauth2", "cookie");
 
     public TicketSettings {
         authmethods = Set.copyOf(authmethods);

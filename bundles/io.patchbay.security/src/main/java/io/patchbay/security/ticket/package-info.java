@@ -1,4 +1,4 @@
-/** Tickets: who has one comes in by it alone, in one realm or in all that share users. */
+/** Authentication tickets, valid in one realm or in all realms that share an SSO user. */
 @NullMarked
 package io.patchbay.security.ticket;
 

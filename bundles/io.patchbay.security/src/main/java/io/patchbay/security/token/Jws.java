@@ -1,7 +1,7 @@
 package io.patchbay.security.token;
 
 import io.patchbay.security.key.SigningKey;
-import io.patchbay.security.record.InvalidRecord;
+import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.JsonTree;
 
@@ -12,43 +12,48 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Claims that were signed by a key of a realm: the compact form of RFC 7515. What it says, and by
- * whom, is not proven until {@link #isBy} is. Immutable.
+ * A JSON Web Signature in compact serialization (RFC 7515). Its claims and key ID are untrusted
+ * until verified with {@link #isSignedBy}. Immutable.
  */
 public final class Jws {
-    private static final int LONGEST = 16 << 10;
+    private static final int MAX_TOKEN_LENGTH = 16 << 10;
     private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
     private static final Base64.Decoder DECODER = Base64.getUrlDecoder();
 
     private final String kid;
     private final JsonCursor claims;
-    private final byte[] signed;
+    private final byte[] signingInput;
     private final byte[] signature;
 
-    private Jws(String kid, JsonCursor claims, byte[] signed, byte[] signature) {
+    private Jws(String kid, JsonCursor claims, byte[] signingInput, byte[] signature) {
         this.kid = kid;
         this.claims = claims;
-        this.signed = signed;
+        this.signingInput = signingInput;
         this.signature = signature;
     }
 
-    /** Signs. Takes some tenths of a millisecond. */
+    /** Signs the claims. Takes a few hundred microseconds. */
     public static String sign(SigningKey key, Map<String, Object> claims) {
         var header = new LinkedHashMap<String, Object>();
         header.put("alg", SigningKey.ALGORITHM);
         header.put("typ", "JWT");
         header.put("kid", key.kid());
-        String signed = encode(JsonTree.write(header)) + "." + encode(JsonTree.write(claims));
-        return signed + "." + encode(key.sign(signed.getBytes(StandardCharsets.US_ASCII)));
+        String signingInput = encode(JsonTree.write(header)) + "." + encode(JsonTree.write(claims));
+        return signingInput
+                + "."
+                + encode(key.sign(signingInput.getBytes(StandardCharsets.US_ASCII)));
     }
 
     private static String encode(byte[] bytes) {
         return ENCODER.encodeToString(bytes);
     }
 
-    /** Reads what a client sent, which may be anything. */
-    public static Optional<Jws> read(String token) {
-        if (token.length() > LONGEST) {
+    /**
+     * Parses an untrusted token without verifying it. Returns empty if it is malformed, too long or
+     * not ES256.
+     */
+    public static Optional<Jws> parse(String token) {
+        if (token.length() > MAX_TOKEN_LENGTH) {
             return Optional.empty();
         }
         String[] parts = token.split("\\.", -1);
@@ -56,27 +61,27 @@ public final class Jws {
             return Optional.empty();
         }
         try {
-            JsonCursor header = json("header", parts[0]);
-            if (!header.get("alg").text().equals(SigningKey.ALGORITHM)) {
+            JsonCursor header = decodeJson("header", parts[0]);
+            if (!header.get("alg").asString().equals(SigningKey.ALGORITHM)) {
                 return Optional.empty();
             }
-            String signed = parts[0] + "." + parts[1];
+            String signingInput = parts[0] + "." + parts[1];
             return Optional.of(
                     new Jws(
-                            header.get("kid").text(),
-                            json("claims", parts[1]),
-                            signed.getBytes(StandardCharsets.US_ASCII),
+                            header.get("kid").asString(),
+                            decodeJson("claims", parts[1]),
+                            signingInput.getBytes(StandardCharsets.US_ASCII),
                             DECODER.decode(parts[2])));
-        } catch (InvalidRecord | IllegalArgumentException e) {
+        } catch (InvalidRecordException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
-    private static JsonCursor json(String name, String part) throws InvalidRecord {
+    private static JsonCursor decodeJson(String name, String part) throws InvalidRecordException {
         return JsonCursor.root(name, JsonTree.readUntrusted(name, DECODER.decode(part)));
     }
 
-    /** The key that it names. */
+    /** Returns the key ID from the header. */
     public String kid() {
         return kid;
     }
@@ -85,8 +90,8 @@ public final class Jws {
         return claims;
     }
 
-    /** Takes some tenths of a millisecond. */
-    public boolean isBy(SigningKey key) {
-        return key.hasSigned(signed, signature);
+    /** Verifies the signature. Takes a few hundred microseconds. */
+    public boolean isSignedBy(SigningKey key) {
+        return key.verify(signingInput, signature);
     }
 }

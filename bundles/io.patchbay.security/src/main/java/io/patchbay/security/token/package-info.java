@@ -1,4 +1,4 @@
-/** What realms sign, and whom they know by it. Private to the bundle. */
+/** JSON Web Signatures for tickets and OAuth 2 tokens. Private to the bundle. */
 @NullMarked
 package io.patchbay.security.token;
 

@@ -8,15 +8,15 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
 import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.api.realm.RealmGuard;
-import io.patchbay.security.dynamic.Arbiter;
-import io.patchbay.security.dynamic.Procedures;
-import io.patchbay.security.realm.Directory;
-import io.patchbay.security.realm.Logins;
-import io.patchbay.security.record.InvalidRecord;
-import io.patchbay.security.record.Known;
+import io.patchbay.api.realm.RealmSecurity;
+import io.patchbay.security.dynamic.AuthProcedureClient;
+import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.realm.LoginAttemptFactory;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.RealmTree;
-import io.patchbay.security.record.Records;
+import io.patchbay.security.record.RecordLookup;
+import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.testkit.MemoryStore;
 
 import org.junit.jupiter.api.Test;
@@ -33,21 +33,21 @@ import java.util.List;
 import java.util.Map;
 
 class RealmFileTest {
-    @TempDir Path folder;
+    @TempDir Path tempDir;
 
-    private static final Logins NOBODY =
-            (guard, authid, connection) -> {
+    private static final LoginAttemptFactory NO_LOGINS =
+            (security, authid, connection) -> {
                 throw new AssertionError();
             };
 
-    private final Records records = new Records(new MemoryStore());
-    private final Directory directory =
-            new Directory(
-                    records,
-                    NOBODY,
-                    new Arbiter(
-                            new Procedures(Procedures.Bounds.USUAL),
-                            Arbiter.Memory.USUAL,
+    private final SecurityRepository repository = new SecurityRepository(new MemoryStore());
+    private final StoredRealmDirectory directory =
+            new StoredRealmDirectory(
+                    repository,
+                    NO_LOGINS,
+                    new DynamicAuthorizer(
+                            new AuthProcedureClient(AuthProcedureClient.Limits.DEFAULT),
+                            DynamicAuthorizer.CacheSettings.DEFAULT,
                             System::nanoTime));
 
     @ParameterizedTest(name = "{1}")
@@ -61,7 +61,7 @@ class RealmFileTest {
                 "[{}]| /0/uri is missing, expected a string",
                 "[{'uri': 7}]| /0/uri is 7, expected a string",
                 "[{'uri': 'a..b'}]| /0/uri is \"a..b\", expected a URI",
-                "[{'uri': 'a'}, {'uri': 'a'}]| /1/uri is \"a\", expected a realm that is not",
+                "[{'uri': 'a'}, {'uri': 'a'}]| /1/uri is \"a\", expected a unique realm URI",
                 "[{'uri': 'a', 'authmethods': 'x'}]| /0/authmethods is \"x\", expected an array of",
                 "[{'uri': 'a', 'authmethods': [1]}]| /0/authmethods/0 is 1, expected a string",
                 "[{'uri': 'a', 'allow_connections': 1}]| /0/allow_connections is 1, expected true",
@@ -71,7 +71,7 @@ class RealmFileTest {
                 "[{'uri': 'a', 'dynamic_authenticators': 'x'}]"
                         + "| /0/dynamic_authenticators is \"x\", expected an object",
                 "[{'uri': 'a', 'dynamic_authenticators': {'scram': 'com.example'}}]"
-                        + "| /0/dynamic_authenticators/scram is \"com.example\", expected nothing",
+                        + "| /0/dynamic_authenticators/scram is \"com.example\", expected no value",
                 "[{'uri': 'a', 'dynamic_authenticators': {'ticket': 'a b'}}]"
                         + "| /0/dynamic_authenticators/ticket is \"a b\", expected the URI of a",
                 "[{'uri': 'a', 'dynamic_authenticators': {'ticket': 'wamp.a'}}]"
@@ -89,27 +89,28 @@ class RealmFileTest {
                 "[{'uri': 'a', 'password_opts': {'params': {'kdf': 'bcrypt'}}}]"
                         + "| /0/password_opts/params/kdf is \"bcrypt\", expected \"argon2id13\"",
                 "[{'uri': 'a', 'password_opts': {'params': {'memory': 7}}}]"
-                        + "| /0/password_opts/params/memory is 7, expected a whole number from 8",
+                        + "| /0/password_opts/params/memory is 7, expected an integer from 8",
                 "[{'uri': 'a', 'password_opts': {'params': {'kdf': 'pbkdf2', 'iterations': 1}}}]"
-                        + "| /0/password_opts/params/iterations is 1, expected a whole number from",
+                        + "| /0/password_opts/params/iterations is 1, expected an integer from",
                 "[{'uri': 'a', 'password_opts': {'protocol': 'cra',"
                         + " 'params': {'kdf': 'argon2id13'}}}]"
                         + "| /0/password_opts/params/kdf is \"argon2id13\", expected \"pbkdf2\"",
-                "[{'uri': 'a', 'password_opts': {'protocol': 'cra', 'params': {'iterations': 1}}}]"
-                        + "| /0/password_opts/params/iterations is 1, expected a whole number from",
+                "[{'uri': 'a', 'password_opts': {'protocol': 'cra', 'params':"
+                        + " {'iterations': 1}}}]"
+                        + "| /0/password_opts/params/iterations is 1, expected an integer from",
                 "[{'uri': 'a', 'retention': {'events_max': -1}}]"
-                        + "| /0/retention/events_max is -1, expected a whole number from 0",
+                        + "| /0/retention/events_max is -1, expected an integer from 0",
                 "[{'uri': 'a', 'retention': {'bytes_max': 3000000000}}]"
-                        + "| /0/retention/bytes_max is 3000000000, expected a whole number",
+                        + "| /0/retention/bytes_max is 3000000000, expected an integer",
                 "[{'uri': 'a', 'retention': {'event_bytes_max': '1k'}}]"
-                        + "| /0/retention/event_bytes_max is \"1k\", expected a whole number",
+                        + "| /0/retention/event_bytes_max is \"1k\", expected an integer",
                 "[{'uri': 'a', 'trust_levels': {}}]| /0/trust_levels is {}, expected an array of",
                 "[{'uri': 'a', 'trust_levels': [{'uri': 'b'}]}]"
-                        + "| /0/trust_levels/0/level is missing, expected a whole number from 0",
+                        + "| /0/trust_levels/0/level is missing, expected a non-negative integer",
                 "[{'uri': 'a', 'trust_levels': [{'uri': 'b', 'level': -1}]}]"
-                        + "| /0/trust_levels/0/level is -1, expected a whole number from 0",
+                        + "| /0/trust_levels/0/level is -1, expected an integer from 0",
                 "[{'uri': 'a', 'trust_levels': [{'uri': 'b', 'level': 1, 'role': 'x'}]}]"
-                        + "| /0/trust_levels/0/role is \"x\", expected nothing, as a rule has",
+                        + "| /0/trust_levels/0/role is \"x\", expected no value (the allowed fields",
                 "[{'uri': 'a', 'trust_levels': [{'uri': 'b', 'level': 1, 'roles': ['user/']}]}]"
                         + "| /0/trust_levels/0/roles/0 is \"user/\", expected \"all\"",
                 "[{'uri': 'a', 'sources': {}}]| /0/sources is {}, expected an array of sources",
@@ -127,39 +128,40 @@ class RealmFileTest {
                         + " 'match': 'y'}]}]| /0/grants/0/match is \"y\", expected \"exact\"",
                 "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': [], 'resources': [1]}]}]"
                         + "| /0/grants/0/resources/0 is 1, expected an object",
-                "[{'uri': 'com.leapsight.bondy', 'security_enabled': false}]| /0/security_enabled"
-                        + " is false, expected true, as this is the master realm",
+                "[{'uri': 'com.leapsight.bondy', 'security_enabled': false}]|"
+                        + " /0/security_enabled"
+                        + " is false, expected true (required for the master realm)",
                 "[{'uri': 'com.leapsight.bondy.x'}]| /0/uri is \"com.leapsight.bondy.x\", expected"
                         + " a",
                 "[{'uri': 'a', 'is_prototype': 1}]| /0/is_prototype is 1, expected true or false",
                 "[{'uri': 'a', 'prototype_uri': 'b'}]"
-                        + "| /0/prototype_uri is \"b\", expected a realm that is a prototype",
+                        + "| /0/prototype_uri is \"b\", expected a prototype realm",
                 "[{'uri': 'a', 'prototype_uri': 'b'}, {'uri': 'b'}]"
-                        + "| /0/prototype_uri is \"b\", expected a realm that is a prototype",
+                        + "| /0/prototype_uri is \"b\", expected a prototype realm",
                 "[{'uri': 'a', 'is_prototype': true, 'prototype_uri': 'a'}]"
-                        + "| /0/prototype_uri is \"a\", expected nothing, as the realm is a",
+                        + "| /0/prototype_uri is \"a\", expected no value (a prototype cannot",
                 "[{'uri': 'a', 'sso_realm_uri': 'b'}, {'uri': 'b'}]"
-                        + "| /0/sso_realm_uri is \"b\", expected a realm that is an SSO realm",
+                        + "| /0/sso_realm_uri is \"b\", expected an SSO realm",
                 "[{'uri': 'a', 'is_sso_realm': true, 'sso_realm_uri': 'a'}]"
-                        + "| /0/sso_realm_uri is \"a\", expected nothing, as the realm is an SSO",
+                        + "| /0/sso_realm_uri is \"a\", expected no value (an SSO realm cannot",
                 "[{'uri': 's', 'is_sso_realm': true, 'prototype_uri': 'p'},"
                         + " {'uri': 'p', 'is_prototype': true, 'sso_realm_uri': 's'}]"
                         + "| /0/prototype_uri is \"p\", expected a prototype without",
-                "[{'uri': 'a', 'private_keys': ['secret']}]| /0/private_keys/0 is not in order",
+                "[{'uri': 'a', 'private_keys': ['secret']}]| /0/private_keys/0 is invalid",
                 "[{'uri': 'a', 'private_keys': ['-----BEGIN PRIVATE KEY-----x']}]|"
-                        + " /0/private_keys/0 is not in order, expected a private key of the curve",
+                        + " /0/private_keys/0 is invalid, expected a PEM-encoded P-256 private key",
                 "[{'uri': 'a', 'groups': [{}]}]| /0/groups/0/name is missing, expected a string",
                 "[{'uri': 'a', 'groups': [{'name': 'All'}]}]"
                         + "| /0/groups/0/name is \"All\", expected the name of a group other than",
                 "[{'uri': 'a', 'groups': [{'name': 'patchbay.trusted'}]}]"
                         + "| /0/groups/0/name is \"patchbay.trusted\", expected the name of a",
                 "[{'uri': 'a', 'groups': [{'name': 'x'}, {'name': 'X'}]}]"
-                        + "| /0/groups/1/name is \"X\", expected a group that is not there twice",
+                        + "| /0/groups/1/name is \"X\", expected a unique group name",
                 "[{'uri': 'a', 'groups': [{'name': 'x', 'groups': ['y']}]}]"
                         + "| /0/groups/0/groups/0 is \"y\", expected a group of this realm",
                 "[{'uri': 'a', 'groups': [{'name': 'x', 'groups': ['y']},"
                         + " {'name': 'y', 'groups': ['x']}]}]"
-                        + "| /0/groups/0/groups is [y], expected groups that \"x\" is not among",
+                        + "| /0/groups/0/groups is [y], expected groups that do not form a cycle",
                 "[{'uri': 'a', 'users': [{'username': 'ab'}]}]"
                         + "| /0/users/0/username is \"ab\", expected a username of 3 to 254 bytes",
                 "[{'uri': 'a', 'users': [{'username': 'anonymous'}]}]"
@@ -167,9 +169,9 @@ class RealmFileTest {
                 "[{'uri': 'a', 'users': [{'username': 'group/x'}]}]"
                         + "| /0/users/0/username is \"group/x\", expected a username without",
                 "[{'uri': 'a', 'users': [{'username': 'joe'}, {'username': 'JOE'}]}]"
-                        + "| /0/users/1/username is \"JOE\", expected a user that is not there",
+                        + "| /0/users/1/username is \"JOE\", expected a unique username",
                 "[{'uri': 'a', 'users': [{'username': 'joe', 'password': 'abc'}]}]"
-                        + "| /0/users/0/password is not in order, expected a string of 6 to 254",
+                        + "| /0/users/0/password is invalid, expected a string of 6 to 254",
                 "[{'uri': 'a', 'users': [{'username': 'joe', 'authorized_keys': ['00']}]}]"
                         + "| /0/users/0/authorized_keys/0 is \"00\", expected an Ed25519 public",
                 "[{'uri': 'a', 'users': [{'username': 'joe', 'groups': ['x']}]}]"
@@ -177,7 +179,7 @@ class RealmFileTest {
                 "[{'uri': 'a', 'users': [{'username': 'joe', 'meta': 1}]}]"
                         + "| /0/users/0/meta is 1, expected an object",
                 "[{'uri': 'a', 'users': [{'username': 'joe', 'sso_realm_uri': 'b'}]}]"
-                        + "| /0/users/0/sso_realm_uri is \"b\", expected nothing, as the realm has",
+                        + "| /0/users/0/sso_realm_uri is \"b\", expected no value (the realm has",
                 "[{'uri': 'a', 'users': [{'username': 'joe',"
                         + " 'aliases': ['aa1', 'aa2', 'aa3', 'aa4', 'aa5', 'aa6']}]}]"
                         + "| expected up to 5 aliases",
@@ -202,110 +204,114 @@ class RealmFileTest {
                 "[] []| nothing may follow the document",
                 "``| the document is empty"
             })
-    void aBadValueIsToldWithPlaceAndExpectationAndChangesNothing(String json, String told)
+    void reportsInvalidValueAndLeavesRealmsUnchanged(String json, String expectedMessage)
             throws Exception {
-        Path file = folder.resolve("realms.json");
+        Path file = tempDir.resolve("realms.json");
         Files.writeString(file, "[{\"uri\": \"realm1\"}]");
         var watcher =
-                new RealmWatcher(file, records, (username, password, realm, before) -> Map.of());
-        watcher.check();
+                new RealmFileWatcher(
+                        file, repository, (username, password, realm, previous) -> Map.of());
+        watcher.reloadIfChanged();
         Files.writeString(file, json.replace('\'', '"'));
 
-        assertThatThrownBy(() -> new RealmFile(file).read(Known.NOTHING))
-                .isInstanceOf(InvalidRecord.class)
+        assertThatThrownBy(() -> new RealmFile(file).read(RecordLookup.EMPTY))
+                .isInstanceOf(InvalidRecordException.class)
                 .hasMessageStartingWith(file.toString())
-                .hasMessageContaining(told);
+                .hasMessageContaining(expectedMessage);
 
-        watcher.check();
-        assertThat(realms()).containsExactly("there realm1");
+        watcher.reloadIfChanged();
+        assertThat(realms()).containsExactly("initial realm1");
     }
 
     @Test
-    void aFileThatWentAwayChangesNothing() throws Exception {
-        Path file = folder.resolve("realms.json");
+    void keepsRealmsWhenFileIsDeleted() throws Exception {
+        Path file = tempDir.resolve("realms.json");
         Files.writeString(file, "[{\"uri\": \"realm1\"}]");
         var watcher =
-                new RealmWatcher(file, records, (username, password, realm, before) -> Map.of());
-        watcher.check();
+                new RealmFileWatcher(
+                        file, repository, (username, password, realm, previous) -> Map.of());
+        watcher.reloadIfChanged();
         Files.delete(file);
 
-        watcher.check();
+        watcher.reloadIfChanged();
 
-        assertThat(realms()).containsExactly("there realm1");
+        assertThat(realms()).containsExactly("initial realm1");
     }
 
     @Test
-    void whoeverWatchesIsToldOfWhatThereIsAndOfEachChange() throws Exception {
-        Path file = folder.resolve("realms.json");
+    void notifiesListenerOfSnapshotAndChanges() throws Exception {
+        Path file = tempDir.resolve("realms.json");
         var watcher =
-                new RealmWatcher(file, records, (username, password, realm, before) -> Map.of());
+                new RealmFileWatcher(
+                        file, repository, (username, password, realm, previous) -> Map.of());
         Files.writeString(file, "[{\"uri\": \"a\"}, {\"uri\": \"b\"}]");
-        watcher.check();
-        List<String> told = new ArrayList<>();
-        try (RealmDirectory.Watch watch = directory.watch(recording(told))) {
-            assertThat(told).containsExactlyInAnyOrder("there a", "there b");
-            told.clear();
+        watcher.reloadIfChanged();
+        List<String> events = new ArrayList<>();
+        try (RealmDirectory.ListenerRegistration registration =
+                directory.watch(recordingListener(events))) {
+            assertThat(events).containsExactlyInAnyOrder("initial a", "initial b");
+            events.clear();
 
             Files.writeString(
                     file, "[{\"uri\": \"a\", \"uri_rule\": \"strict\"}, {\"uri\": \"new\"}]");
-            watcher.check();
+            watcher.reloadIfChanged();
         }
         Files.writeString(file, "[]");
-        watcher.check();
+        watcher.reloadIfChanged();
 
-        assertThat(told).containsExactlyInAnyOrder("changed a", "changed new", "removed b");
+        assertThat(events).containsExactlyInAnyOrder("changed a", "changed new", "removed b");
     }
 
     private List<String> realms() {
-        List<String> told = new ArrayList<>();
-        directory.watch(recording(told)).close();
-        return told;
+        List<String> events = new ArrayList<>();
+        directory.watch(recordingListener(events)).close();
+        return events;
     }
 
-    private static RealmDirectory.Listener recording(List<String> told) {
+    private static RealmDirectory.Listener recordingListener(List<String> events) {
         return new RealmDirectory.Listener() {
             @Override
-            public void all(Collection<RealmGuard> realms) {
-                realms.forEach(realm -> told.add("there " + realm.uri()));
+            public void onSnapshot(Collection<RealmSecurity> realms) {
+                realms.forEach(realm -> events.add("initial " + realm.uri()));
             }
 
             @Override
-            public void changed(RealmGuard realm) {
-                told.add("changed " + realm.uri());
+            public void changed(RealmSecurity realm) {
+                events.add("changed " + realm.uri());
             }
 
             @Override
-            public void removed(RealmGuard realm) {
-                told.add("removed " + realm.uri());
+            public void removed(RealmSecurity realm) {
+                events.add("removed " + realm.uri());
             }
         };
     }
 
     @Test
-    void aNameThatIsTooLongIsRefused() throws Exception {
-        for (String member : List.of("groups\": [{\"name", "users\": [{\"username")) {
-            Path file = folder.resolve("realms.json");
+    void rejectsOverlongNames() throws Exception {
+        for (String field : List.of("groups\": [{\"name", "users\": [{\"username")) {
+            Path file = tempDir.resolve("realms.json");
             String json = "[{\"uri\": \"a\", \"%s\": \"%s\"}]}]";
-            Files.writeString(file, json.formatted(member, "ä".repeat(127)));
-            assertThat(new RealmFile(file).read(Known.NOTHING)).hasSize(1);
+            Files.writeString(file, json.formatted(field, "ä".repeat(127)));
+            assertThat(new RealmFile(file).read(RecordLookup.EMPTY)).hasSize(1);
 
-            Files.writeString(file, json.formatted(member, "ä".repeat(127) + "x"));
-            assertThatThrownBy(() -> new RealmFile(file).read(Known.NOTHING))
-                    .isInstanceOf(InvalidRecord.class)
+            Files.writeString(file, json.formatted(field, "ä".repeat(127) + "x"));
+            assertThatThrownBy(() -> new RealmFile(file).read(RecordLookup.EMPTY))
+                    .isInstanceOf(InvalidRecordException.class)
                     .hasMessageContaining("to 254 bytes");
         }
     }
 
     @Test
-    void aFileWrittenForBondyLoadsAndTellsWhatNobodyKnows() throws Exception {
-        Path file = folder.resolve("realms.json");
+    void loadsBondyFileAndWarnsAboutUnknownFields() throws Exception {
+        Path file = tempDir.resolve("realms.json");
         Files.writeString(file, BONDY);
         var log = new ListAppender<ILoggingEvent>();
         log.start();
         var logger = (Logger) LoggerFactory.getLogger(RealmFile.class);
         logger.addAppender(log);
 
-        List<RealmTree> trees = new RealmFile(file).read(Known.NOTHING);
+        List<RealmTree> trees = new RealmFile(file).read(RecordLookup.EMPTY);
         logger.detachAppender(log);
 
         assertThat(trees)
@@ -327,8 +333,8 @@ class RealmFileTest {
         assertThat(log.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .containsExactlyInAnyOrder(
-                        file + ": /0/odd~1key~0 is not known and has no effect",
-                        file + ": /0/users/0/nick is not known and has no effect");
+                        file + ": ignoring unknown field /0/odd~1key~0",
+                        file + ": ignoring unknown field /0/users/0/nick");
     }
 
     private static final String BONDY =

@@ -24,7 +24,7 @@ import java.util.List;
 class SigningKeyTest {
     private static final byte[] DATA = "what is said".getBytes(StandardCharsets.UTF_8);
 
-    /** That of RFC 7515, appendix A.3, as others write it; its public part stands there as well. */
+    /** The key from RFC 7515, appendix A.3, in SEC 1 format. The RFC also gives its public key. */
     private static final String SEC1 =
             """
             -----BEGIN EC PRIVATE KEY-----
@@ -34,39 +34,39 @@ class SigningKeyTest {
             """;
 
     @Test
-    void whatItSignsItKnowsAsItsOwn() throws Exception {
+    void verifiesOnlyItsOwnSignatures() throws Exception {
         SigningKey key = SigningKey.of(SigningKey.generate());
         SigningKey other = SigningKey.of(SigningKey.generate());
 
         byte[] signature = key.sign(DATA);
 
         assertThat(signature).hasSize(64);
-        assertThat(key.hasSigned(DATA, signature)).isTrue();
-        assertThat(key.hasSigned("else".getBytes(StandardCharsets.UTF_8), signature)).isFalse();
-        assertThat(other.hasSigned(DATA, signature)).isFalse();
-        assertThat(key.hasSigned(DATA, new byte[64])).isFalse();
-        assertThat(key.hasSigned(DATA, new byte[3])).isFalse();
+        assertThat(key.verify(DATA, signature)).isTrue();
+        assertThat(key.verify("else".getBytes(StandardCharsets.UTF_8), signature)).isFalse();
+        assertThat(other.verify(DATA, signature)).isFalse();
+        assertThat(key.verify(DATA, new byte[64])).isFalse();
+        assertThat(key.verify(DATA, new byte[3])).isFalse();
         assertThat(key.kid()).hasSize(43).isNotEqualTo(other.kid());
     }
 
     @Test
-    void othersVerifyByThePublicPart() throws Exception {
+    void signatureVerifiesWithPublicJwk() throws Exception {
         SigningKey key = SigningKey.of(SigningKey.generate());
 
-        Signature verification = Signature.getInstance("SHA256withECDSAinP1363Format");
-        verification.initVerify(
+        Signature verifier = Signature.getInstance("SHA256withECDSAinP1363Format");
+        verifier.initVerify(
                 KeyFactory.getInstance("EC")
                         .generatePublic(
                                 new ECPublicKeySpec(
                                         new ECPoint(coordinate(key, "x"), coordinate(key, "y")),
                                         curve())));
-        verification.update(DATA);
+        verifier.update(DATA);
 
-        assertThat(verification.verify(key.sign(DATA))).isTrue();
+        assertThat(verifier.verify(key.sign(DATA))).isTrue();
     }
 
     private static BigInteger coordinate(SigningKey key, String name) {
-        return new BigInteger(1, Base64.getUrlDecoder().decode((String) key.publicKey().get(name)));
+        return new BigInteger(1, Base64.getUrlDecoder().decode((String) key.publicJwk().get(name)));
     }
 
     private static ECParameterSpec curve() throws Exception {
@@ -76,10 +76,10 @@ class SigningKeyTest {
     }
 
     @Test
-    void aKeyThatOthersWroteIsRead() throws Exception {
+    void parsesSec1Key() throws Exception {
         SigningKey key = SigningKey.of(SEC1);
 
-        assertThat(key.publicKey())
+        assertThat(key.publicJwk())
                 .containsEntry("kty", "EC")
                 .containsEntry("crv", "P-256")
                 .containsEntry("x", "f83OJ3D2xF1Bg8vub9tLe1gHMzV76e8Tus9uPHvRVEU")
@@ -102,15 +102,15 @@ class SigningKeyTest {
                 "-----BEGIN PUBLIC KEY-----\nMAA=\n-----END PUBLIC KEY-----\n",
                 "-----BEGIN EC PRIVATE KEY-----\nMAA=\n-----END EC PRIVATE KEY-----\n"
             })
-    void whatIsNoKeyIsRefusedAndNotShown(String text) {
+    void rejectsMalformedKeyWithoutRevealingIt(String text) {
         assertThatThrownBy(() -> SigningKey.of(text))
                 .isInstanceOf(InvalidKeyException.class)
-                .hasMessage("no private key of the curve P-256 in PEM")
+                .hasMessage("not a PEM-encoded P-256 private key")
                 .hasNoCause();
     }
 
     @Test
-    void aKeyOfAnotherKindIsRefused() throws Exception {
+    void rejectsOtherCurvesAndKeyTypes() throws Exception {
         var curve = KeyPairGenerator.getInstance("EC");
         curve.initialize(new ECGenParameterSpec("secp384r1"));
         for (KeyPairGenerator other : List.of(curve, KeyPairGenerator.getInstance("Ed25519"))) {
@@ -121,7 +121,7 @@ class SigningKeyTest {
     }
 
     @Test
-    void whatCannotBeReadIsNotAmongTheKeysOfARealm() throws Exception {
+    void keyRingSkipsInvalidKeys() throws Exception {
         String first = SigningKey.generate();
         KeyRing ring = KeyRing.of("com.realm", List.of("secret", first, SEC1));
 

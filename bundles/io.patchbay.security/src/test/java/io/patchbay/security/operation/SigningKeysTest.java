@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.security.GateKit;
-import io.patchbay.security.RealmKit;
+import io.patchbay.security.LoginFixture;
+import io.patchbay.security.RealmFixture;
 import io.patchbay.security.key.SigningKey;
-import io.patchbay.security.login.Gate;
-import io.patchbay.security.login.KeptPasswords;
+import io.patchbay.security.login.LoginService;
+import io.patchbay.security.login.RealmPasswordHasher;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
@@ -20,103 +20,106 @@ import java.util.concurrent.CompletionStage;
 
 class SigningKeysTest {
     private static final Uri REALM = Uri.of("com.realm");
-    private static final Uri LIKE = Uri.of("com.like");
+    private static final Uri CHILD = Uri.of("com.like");
     private static final String REALMS =
             """
             [{"uri": "com.like", "prototype_uri": "com.realm"},
              {"uri": "com.realm", "is_prototype": true}]
             """;
 
-    private final RealmKit kit = new RealmKit(REALMS);
-    private final Operations operations = new Operations(kit.records());
-    private final SigningKeys keys = new SigningKeys(kit.directory(), operations);
+    private final RealmFixture fixture = new RealmFixture(REALMS);
+    private final OperationExecutor executor = new OperationExecutor(fixture.repository());
+    private final SigningKeys keys = new SigningKeys(fixture.directory(), executor);
     private final RealmOperations realms =
             new RealmOperations(
-                    operations, new KeptPasswords(new GateKit(Gate.Failures.USUAL).passwords()));
+                    executor,
+                    new RealmPasswordHasher(
+                            new LoginFixture(LoginService.ThrottleSettings.DEFAULT)
+                                    .hashExecutor()));
 
     @AfterEach
     void stop() {
-        operations.close();
+        executor.close();
     }
 
-    private static <T> T done(CompletionStage<T> stage) {
+    private static <T> T join(CompletionStage<T> stage) {
         return stage.toCompletableFuture().join();
     }
 
     @Test
-    void aKeyIsMadeOnceAndStays() {
-        String kid = done(keys.of(REALM)).kid();
+    void generatesKeyOnceAndPersistsIt() {
+        String kid = join(keys.getOrCreate(REALM)).kid();
 
-        assertThat(done(keys.of(REALM)).kid()).isEqualTo(kid);
+        assertThat(join(keys.getOrCreate(REALM)).kid()).isEqualTo(kid);
         assertThat(keys.find(REALM, kid)).isPresent();
-        kit.realms(REALMS.replace("true", "true, \"description\": \"x\""));
-        assertThat(done(keys.of(REALM)).kid()).isEqualTo(kid);
-        RealmKit again = new RealmKit(REALMS, kit.store());
-        assertThat(again.guard("com.realm").keys().find(kid)).isPresent();
+        fixture.loadRealms(REALMS.replace("true", "true, \"description\": \"x\""));
+        assertThat(join(keys.getOrCreate(REALM)).kid()).isEqualTo(kid);
+        RealmFixture restarted = new RealmFixture(REALMS, fixture.store());
+        assertThat(restarted.security("com.realm").keys().find(kid)).isPresent();
     }
 
     @Test
-    void askingManyTimesAtOnceMakesOneKey() {
-        List<CompletionStage<SigningKey>> asked =
-                List.of(keys.of(REALM), keys.of(REALM), keys.of(REALM));
+    void concurrentRequestsGenerateOneKey() {
+        List<CompletionStage<SigningKey>> requests =
+                List.of(keys.getOrCreate(REALM), keys.getOrCreate(REALM), keys.getOrCreate(REALM));
 
-        assertThat(asked.stream().map(SigningKeysTest::done).map(SigningKey::kid).distinct())
+        assertThat(requests.stream().map(SigningKeysTest::join).map(SigningKey::kid).distinct())
                 .hasSize(1);
     }
 
     @Test
-    void eachRealmHasKeysOfItsOwn() {
-        SigningKey one = done(keys.of(REALM));
-        SigningKey other = done(keys.of(LIKE));
+    void doesNotInheritKeysFromPrototype() {
+        SigningKey first = join(keys.getOrCreate(REALM));
+        SigningKey other = join(keys.getOrCreate(CHILD));
 
-        assertThat(one.kid()).isNotEqualTo(other.kid());
-        assertThat(keys.find(LIKE, one.kid())).isEmpty();
+        assertThat(first.kid()).isNotEqualTo(other.kid());
+        assertThat(keys.find(CHILD, first.kid())).isEmpty();
     }
 
     @Test
-    void realmsThatHaveNoneGetOneInTime() {
-        keys.makeMissing();
+    void generatesMissingKeys() {
+        keys.generateMissing();
 
         await().untilAsserted(
                         () -> {
-                            assertThat(kit.guard("com.realm").keys().first()).isPresent();
-                            assertThat(kit.guard("com.like").keys().first()).isPresent();
+                            assertThat(fixture.security("com.realm").keys().first()).isPresent();
+                            assertThat(fixture.security("com.like").keys().first()).isPresent();
                         });
-        int commits = kit.store().commits();
-        keys.makeMissing();
-        assertThat(kit.store().commits()).isEqualTo(commits);
+        int commits = fixture.store().commits();
+        keys.generateMissing();
+        assertThat(fixture.store().commits()).isEqualTo(commits);
     }
 
     @Test
-    void aRealmThatIsMadeHasAKeyOfWhichThePublicPartIsShown() {
-        Map<String, Object> made = done(realms.create(Map.of("uri", "com.new")));
+    void createdRealmExposesOnlyPublicKey() {
+        Map<String, Object> created = join(realms.create(Map.of("uri", "com.new")));
 
-        SigningKey key = kit.guard("com.new").keys().first().orElseThrow();
-        assertThat(made)
-                .containsEntry("public_keys", List.of(key.publicKey()))
+        SigningKey key = fixture.security("com.new").keys().first().orElseThrow();
+        assertThat(created)
+                .containsEntry("public_keys", List.of(key.publicJwk()))
                 .doesNotContainKey("private_keys");
-        assertThat(realms.get(Uri.of("com.new"))).isEqualTo(made);
+        assertThat(realms.get(Uri.of("com.new"))).isEqualTo(created);
     }
 
     @Test
-    void keysThatAreGivenAreTaken() throws Exception {
-        String given = SigningKey.generate();
+    void usesConfiguredKeys() throws Exception {
+        String pem = SigningKey.generate();
 
-        done(realms.update(REALM, Map.of("private_keys", List.of(given))));
+        join(realms.update(REALM, Map.of("private_keys", List.of(pem))));
 
-        assertThat(done(keys.of(REALM)).kid()).isEqualTo(SigningKey.of(given).kid());
+        assertThat(join(keys.getOrCreate(REALM)).kid()).isEqualTo(SigningKey.of(pem).kid());
         assertThatThrownBy(
-                        () -> done(realms.update(REALM, Map.of("private_keys", List.of("secret")))))
-                .hasRootCauseInstanceOf(Refusal.class)
+                        () -> join(realms.update(REALM, Map.of("private_keys", List.of("secret")))))
+                .hasRootCauseInstanceOf(OperationRejectedException.class)
                 .rootCause()
-                .hasMessageContaining("/private_keys/0 is not in order")
+                .hasMessageContaining("/private_keys/0 is invalid")
                 .hasMessageNotContaining("secret");
     }
 
     @Test
-    void whereThereIsNoRealmThereIsNoKey() {
+    void hasNoKeyForUnknownRealm() {
         assertThat(keys.find(Uri.of("com.none"), "x")).isEmpty();
-        assertThatThrownBy(() -> done(keys.of(Uri.of("com.none"))))
-                .hasRootCauseInstanceOf(Refusal.class);
+        assertThatThrownBy(() -> join(keys.getOrCreate(Uri.of("com.none"))))
+                .hasRootCauseInstanceOf(OperationRejectedException.class);
     }
 }

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 class KdfTest {
-    /** Those of the reference implementation of Argon2, and the usual ones of PBKDF2. */
+    /** Test vectors from the Argon2 reference implementation, and well-known ones for PBKDF2. */
     @ParameterizedTest
     @CsvSource({
         "ARGON2ID, password, somesalt, 2, 65536,"
@@ -22,7 +22,7 @@ class KdfTest {
         "PBKDF2, password, salt, 4096, 0,"
                 + " c5e478d59288c841aa530db6845c4c8d962893a001ce4e11a4963873aa98134a"
     })
-    void givesWhatItsSpecificationSays(
+    void matchesTestVectors(
             Kdf kdf, String password, String salt, int iterations, int memory, String expected) {
         byte[] key =
                 kdf.derive(password, salt.getBytes(StandardCharsets.UTF_8), iterations, memory);
@@ -31,7 +31,7 @@ class KdfTest {
     }
 
     @Test
-    void isKnownByItsNameOnTheWire() {
+    void resolvesWireNames() {
         for (Kdf kdf : Kdf.values()) {
             assertThat(Kdf.of(kdf.wireName())).contains(kdf);
         }
@@ -39,7 +39,7 @@ class KdfTest {
     }
 
     @Test
-    void memoryThatIsUsedAgainChangesNothing() {
+    void memoryReuseDoesNotAffectResult() {
         byte[] salt = "somesalt".getBytes(StandardCharsets.UTF_8);
         byte[] first = Kdf.ARGON2ID.derive("password", salt, 2, 256);
 

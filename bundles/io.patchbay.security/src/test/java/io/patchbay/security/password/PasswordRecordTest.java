@@ -17,26 +17,26 @@ import java.util.Map;
 import java.util.Objects;
 
 class PasswordRecordTest {
-    private static final PasswordOptions QUICK = new PasswordOptions(Kdf.ARGON2ID, 1, 8, 0);
-    private static final PasswordOptions WITH_CRA = QUICK.withCra(4096);
+    private static final PasswordOptions FAST_OPTIONS = new PasswordOptions(Kdf.ARGON2ID, 1, 8, 0);
+    private static final PasswordOptions WITH_CRA = FAST_OPTIONS.withCra(4096);
 
     /** The exchange of RFC 7677, section 3. */
     @Test
-    void keysAreThoseOfScram() {
+    void derivesScramKeysOfRfc7677() {
         byte[] salt = Base64.getDecoder().decode("W22ZaJ0SNY7soEsUEjb6gQ==");
         var options = new PasswordOptions(Kdf.PBKDF2, 4096, 0, 0);
 
         ScramKey key = PasswordRecord.of("pencil", options, () -> salt).scram();
 
         String nonce = "rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0";
-        String exchanged =
+        String authMessage =
                 "n=user,r=rOprNGfwEbeRWgbNEkqO,r=%s,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096,c=biws,r=%s"
                         .formatted(nonce, nonce);
-        assertThat(Scram.hmac(key.serverKey(), exchanged))
+        assertThat(Scram.hmac(key.serverKey(), authMessage))
                 .isEqualTo(
                         Base64.getDecoder().decode("6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="));
         byte[] proof = Base64.getDecoder().decode("dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=");
-        byte[] signature = Scram.hmac(key.storedKey(), exchanged);
+        byte[] signature = Scram.hmac(key.storedKey(), authMessage);
         for (int i = 0; i < proof.length; i++) {
             proof[i] ^= signature[i];
         }
@@ -44,10 +44,11 @@ class PasswordRecordTest {
     }
 
     @Test
-    void theRightPasswordMatchesAndNoOther() {
-        var plain = new PasswordOptions(Kdf.PBKDF2, 4096, 0, 0);
-        for (PasswordOptions options : List.of(QUICK, WITH_CRA, plain)) {
-            PasswordRecord password = PasswordRecord.of("pässwörd🔑", options, Salts.random());
+    void matchesOnlyCorrectPassword() {
+        var pbkdf2 = new PasswordOptions(Kdf.PBKDF2, 4096, 0, 0);
+        for (PasswordOptions options : List.of(FAST_OPTIONS, WITH_CRA, pbkdf2)) {
+            PasswordRecord password =
+                    PasswordRecord.of("pässwörd🔑", options, SaltGenerator.random());
 
             assertThat(password.matches("pässwörd🔑")).isTrue();
             assertThat(password.matches("pässword🔑")).isFalse();
@@ -56,26 +57,28 @@ class PasswordRecordTest {
     }
 
     @Test
-    void waysToWriteOnePasswordAreTheSame() {
-        PasswordRecord password = PasswordRecord.of("Ⅸ caf\u00e9", QUICK, Salts.random());
+    void matchesEquivalentUnicodeForms() {
+        PasswordRecord password =
+                PasswordRecord.of("Ⅸ caf\u00e9", FAST_OPTIONS, SaltGenerator.random());
 
         assertThat(password.matches("IX cafe\u0301")).isTrue();
     }
 
     @Test
-    void whatSaslprepDoesNotAllowIsAPasswordAllTheSame() {
-        PasswordRecord password = PasswordRecord.of("bell\u0007", QUICK, Salts.random());
+    void acceptsPasswordProhibitedBySaslPrep() {
+        PasswordRecord password =
+                PasswordRecord.of("bell\u0007", FAST_OPTIONS, SaltGenerator.random());
 
         assertThat(password.matches("bell\u0007")).isTrue();
         assertThat(password.matches("bell")).isFalse();
     }
 
-    /** As clients do: PBKDF2 over the text of the salt, and its Base64 is the key. */
+    /** Clients run PBKDF2 with the salt string and use the Base64 result as the key. */
     @Test
-    void theKeyForCraIsThatOfClients() {
+    void derivesCraKeyAsClientsDo() {
         var options = new PasswordOptions(Kdf.ARGON2ID, 1, 8, 4096);
 
-        PasswordRecord password = PasswordRecord.of("secret2", options, Salts.random());
+        PasswordRecord password = PasswordRecord.of("secret2", options, SaltGenerator.random());
 
         var cra = Objects.requireNonNull(password.cra());
         byte[] key =
@@ -86,14 +89,15 @@ class PasswordRecordTest {
     }
 
     @Test
-    void thereIsAKeyForCraOnlyIfAskedFor() {
-        assertThat(PasswordRecord.of("secret", QUICK, Salts.random()).cra()).isNull();
+    void omitsCraKeyUnlessEnabled() {
+        assertThat(PasswordRecord.of("secret", FAST_OPTIONS, SaltGenerator.random()).cra())
+                .isNull();
     }
 
     @Test
-    void aRecordIsReadAsItWasWritten() {
-        for (PasswordOptions options : List.of(QUICK, WITH_CRA)) {
-            PasswordRecord password = PasswordRecord.of("secret", options, Salts.random());
+    void roundTripsThroughMap() {
+        for (PasswordOptions options : List.of(FAST_OPTIONS, WITH_CRA)) {
+            PasswordRecord password = PasswordRecord.of("secret", options, SaltGenerator.random());
 
             assertThat(PasswordRecord.of(password.toMap())).isEqualTo(password);
         }
@@ -101,43 +105,45 @@ class PasswordRecordTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kdf", "salt", "iterations", "memory", "stored_key", "server_key"})
-    void aRecordThatIsNotWholeIsToldWithoutItsValues(String key) {
-        var map = new HashMap<>(PasswordRecord.of("secret", QUICK, Salts.random()).toMap());
-        for (Object bad : new Object[] {Map.of(), "not base 64, nor a kdf"}) {
-            map.put(key, bad);
+    void rejectsMalformedRecordWithoutRevealingValues(String key) {
+        var map =
+                new HashMap<>(
+                        PasswordRecord.of("secret", FAST_OPTIONS, SaltGenerator.random()).toMap());
+        for (Object invalid : new Object[] {Map.of(), "not base 64, nor a kdf"}) {
+            map.put(key, invalid);
 
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> PasswordRecord.of(map))
-                    .withMessageStartingWith(key + " of a password is not")
+                    .withMessageStartingWith(key + " in the password record is not")
                     .withMessageNotContaining("base 64, nor");
         }
     }
 
     @Test
-    void saltsDifferFromUserToUserAndFromTimeToTime() {
-        PasswordRecord one = PasswordRecord.of("secret", WITH_CRA, Salts.random());
-        PasswordRecord other = PasswordRecord.of("secret", WITH_CRA, Salts.random());
+    void usesUniqueSalts() {
+        PasswordRecord first = PasswordRecord.of("secret", WITH_CRA, SaltGenerator.random());
+        PasswordRecord other = PasswordRecord.of("secret", WITH_CRA, SaltGenerator.random());
 
-        assertThat(one.scram().salt()).isNotEqualTo(other.scram().salt()).hasSize(16);
-        assertThat(Objects.requireNonNull(one.cra()).salt())
+        assertThat(first.scram().salt()).isNotEqualTo(other.scram().salt()).hasSize(16);
+        assertThat(Objects.requireNonNull(first.cra()).salt())
                 .isNotEqualTo(Objects.requireNonNull(other.cra()).salt());
     }
 
     @Test
-    void optionsHoldUntilTheyChange() {
-        PasswordRecord password = PasswordRecord.of("secret", WITH_CRA, Salts.random());
+    void matchesOnlyOriginalOptions() {
+        PasswordRecord password = PasswordRecord.of("secret", WITH_CRA, SaltGenerator.random());
 
-        assertThat(WITH_CRA.hold(password)).isTrue();
-        assertThat(QUICK.hold(password)).isFalse();
-        assertThat(QUICK.withCra(5000).hold(password)).isFalse();
-        assertThat(new PasswordOptions(Kdf.ARGON2ID, 2, 8, 4096).hold(password)).isFalse();
-        assertThat(new PasswordOptions(Kdf.ARGON2ID, 1, 16, 4096).hold(password)).isFalse();
-        assertThat(new PasswordOptions(Kdf.PBKDF2, 4096, 0, 4096).hold(password)).isFalse();
+        assertThat(WITH_CRA.matches(password)).isTrue();
+        assertThat(FAST_OPTIONS.matches(password)).isFalse();
+        assertThat(FAST_OPTIONS.withCra(5000).matches(password)).isFalse();
+        assertThat(new PasswordOptions(Kdf.ARGON2ID, 2, 8, 4096).matches(password)).isFalse();
+        assertThat(new PasswordOptions(Kdf.ARGON2ID, 1, 16, 4096).matches(password)).isFalse();
+        assertThat(new PasswordOptions(Kdf.PBKDF2, 4096, 0, 4096).matches(password)).isFalse();
     }
 
     @Test
-    void itsTextHoldsNoKey() {
-        PasswordRecord password = PasswordRecord.of("secret", WITH_CRA, Salts.random());
+    void toStringOmitsKeys() {
+        PasswordRecord password = PasswordRecord.of("secret", WITH_CRA, SaltGenerator.random());
 
         assertThat(password.toString())
                 .contains("argon2id13")

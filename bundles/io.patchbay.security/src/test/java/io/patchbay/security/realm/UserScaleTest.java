@@ -3,15 +3,15 @@ package io.patchbay.security.realm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.store.Change;
-import io.patchbay.security.GateKit;
-import io.patchbay.security.dynamic.Arbiter;
-import io.patchbay.security.dynamic.Procedures;
-import io.patchbay.security.login.Gate;
+import io.patchbay.security.LoginFixture;
+import io.patchbay.security.dynamic.AuthProcedureClient;
+import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.login.LoginService;
+import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.PasswordOptions;
-import io.patchbay.security.password.Passwords;
 import io.patchbay.security.record.JsonTree;
 import io.patchbay.security.record.RecordId;
-import io.patchbay.security.record.Records;
+import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.testkit.MemoryStore;
 import io.patchbay.wamp.Uri;
@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * What users cost beside what the store takes for them. {@code distribution/docs/realms.md} says
- * how to ask for more of them.
+ * Measures lookup time and heap usage outside the store with many users. See {@code
+ * distribution/docs/realms.md} to run it with more users.
  */
 class UserScaleTest {
     private static final Logger LOG = LoggerFactory.getLogger(UserScaleTest.class);
@@ -36,7 +36,7 @@ class UserScaleTest {
     private static final Uri REALM = Uri.of("com.example.realm");
 
     private final MemoryStore store = new MemoryStore();
-    private final Records records = new Records(store);
+    private final SecurityRepository repository = new SecurityRepository(store);
     private final Random random = new Random(1);
 
     private static String name(int number) {
@@ -44,16 +44,16 @@ class UserScaleTest {
     }
 
     /** Puts the realm and its users into the store, each with a password for every method. */
-    private int fill() throws Exception {
+    private int populateStore() throws Exception {
         Map<String, Object> password;
-        try (var passwords = new Passwords(new Passwords.Bounds(1, 1))) {
+        try (var hashExecutor = new PasswordHashExecutor(new PasswordHashExecutor.Limits(1, 1))) {
             password =
-                    passwords
-                            .hash(
+                    hashExecutor
+                            .hashDeterministic(
                                     "realm",
                                     "user",
                                     "correct horse",
-                                    PasswordOptions.USUAL.withCra(4096))
+                                    PasswordOptions.DEFAULT.withCra(4096))
                             .toMap();
         }
         var realm = RecordId.realm(REALM).put(JsonTree.write(Map.of("uri", REALM.toString())));
@@ -70,7 +70,7 @@ class UserScaleTest {
                             Map.of(),
                             null,
                             password);
-            byte[] value = JsonTree.write(user.json());
+            byte[] value = JsonTree.write(user.toJson());
             bytes = value.length;
             commit(RecordId.user(REALM, name(i)).put(value));
         }
@@ -78,42 +78,45 @@ class UserScaleTest {
     }
 
     private void commit(Change change) {
-        records.commit(List.of(change)).toCompletableFuture().join();
+        repository.commit(List.of(change)).toCompletableFuture().join();
     }
 
     @Test
-    void usersAreHeldByTheStoreAloneAndFoundAtOnce() throws Exception {
-        int bytes = fill();
+    void findsUsersWithoutCachingThemOnHeap() throws Exception {
+        int bytes = populateStore();
         long before = usedHeap();
         long start = System.nanoTime();
 
         try (var directory =
-                new Directory(records, new GateKit(Gate.Failures.USUAL).gate(), nobody())) {
+                new StoredRealmDirectory(
+                        repository,
+                        new LoginFixture(LoginService.ThrottleSettings.DEFAULT).loginService(),
+                        unboundAuthorizer())) {
             long millis = (System.nanoTime() - start) / 1_000_000;
-            Guard guard = directory.guard(REALM).orElseThrow();
-            lookUp(guard);
-            long each = lookUp(guard);
+            StoredRealmSecurity security = directory.find(REALM).orElseThrow();
+            measureLookup(security);
+            long nanosPerLookup = measureLookup(security);
             long heap = usedHeap() - before;
             LOG.info(
-                    "{} users of {} bytes: {} ms to know the realm, {} ns to find one, {} bytes of"
-                            + " heap beside the store's",
+                    "{} users of {} bytes: {} ms to load the realm, {} ns per lookup,"
+                            + " {} bytes of heap outside the store",
                     USERS,
                     bytes,
                     millis,
-                    each,
+                    nanosPerLookup,
                     heap);
             assertThat(bytes).isLessThan(450);
             assertThat(heap).isLessThan(4 << 20);
-            assertThat(guard.account(name(USERS))).isEmpty();
+            assertThat(security.account(name(USERS))).isEmpty();
         }
     }
 
-    /** How many nanoseconds one takes. */
-    private long lookUp(Guard guard) {
+    /** Returns the mean lookup time in nanoseconds. */
+    private long measureLookup(StoredRealmSecurity security) {
         long start = System.nanoTime();
         for (int i = 0; i < LOOKUPS; i++) {
             String name = name(random.nextInt(USERS));
-            assertThat(guard.account(name)).isPresent();
+            assertThat(security.account(name)).isPresent();
         }
         return (System.nanoTime() - start) / LOOKUPS;
     }
@@ -123,8 +126,10 @@ class UserScaleTest {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
-    private static Arbiter nobody() {
-        return new Arbiter(
-                new Procedures(Procedures.Bounds.USUAL), Arbiter.Memory.USUAL, System::nanoTime);
+    private static DynamicAuthorizer unboundAuthorizer() {
+        return new DynamicAuthorizer(
+                new AuthProcedureClient(AuthProcedureClient.Limits.DEFAULT),
+                DynamicAuthorizer.CacheSettings.DEFAULT,
+                System::nanoTime);
     }
 }

@@ -30,7 +30,7 @@ class CidrTest {
         "2001:db8::/33,2001:db8:8000::1,false",
         "::ffff:10.0.0.0/8,10.9.9.9,true"
     })
-    void aRangeContainsWhatSharesItsBits(String range, String address, boolean contained)
+    void containsAddressesWithSamePrefix(String range, String address, boolean contained)
             throws Exception {
         assertThat(Cidr.parse(range).contains(InetAddress.getByName(address))).isEqualTo(contained);
     }
@@ -55,7 +55,7 @@ class CidrTest {
                 ":::1/128",
                 "g::1"
             })
-    void whatIsNoRangeIsRefusedWithoutAskingAnybody(String text) {
+    void rejectsMalformedRangesAndHostNames(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> Cidr.parse(text));
     }
 
@@ -67,7 +67,7 @@ class CidrTest {
         "1.2.3.4/0,0.0.0.0/0",
         "2001:db8:ffff::1/33,2001:db8:8000:0:0:0:0:0/33"
     })
-    void aRangeIsWrittenOneWay(String text, String written) {
-        assertThat(Cidr.parse(text)).hasToString(written).isEqualTo(Cidr.parse(written));
+    void formatsCanonically(String text, String canonical) {
+        assertThat(Cidr.parse(text)).hasToString(canonical).isEqualTo(Cidr.parse(canonical));
     }
 }

@@ -7,8 +7,8 @@ import io.patchbay.wamp.codec.ValueWriter;
 import org.osgi.service.component.annotations.Component;
 
 /**
- * BERT 1.0: terms of Erlang for everybody, with tuples for what other languages have. Raw sockets
- * have no number for it.
+ * The BERT 1.0 serializer: Erlang terms, with tagged tuples for booleans and dictionaries. It has
+ * no RawSocket serializer ID.
  */
 @Component(immediate = true, property = "wamp.serializer=" + BertSerializer.NAME)
 public final class BertSerializer implements Serializer {

@@ -6,7 +6,7 @@ import io.patchbay.wamp.codec.ValueWriter;
 
 import org.osgi.service.component.annotations.Component;
 
-/** Terms as Erlang itself writes them. */
+/** The serializer for Erlang's native external term format. */
 @Component(immediate = true, property = "wamp.serializer=" + ErlSerializer.NAME)
 public final class ErlSerializer implements Serializer {
     static final String NAME = "erl";

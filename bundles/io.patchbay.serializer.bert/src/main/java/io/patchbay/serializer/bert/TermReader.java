@@ -3,9 +3,9 @@ package io.patchbay.serializer.bert;
 import io.patchbay.wamp.codec.BinaryReader;
 import io.patchbay.wamp.codec.Bytes;
 import io.patchbay.wamp.codec.InternTable;
-import io.patchbay.wamp.codec.Kind;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
 import io.patchbay.wamp.codec.Utf8;
+import io.patchbay.wamp.codec.ValueKind;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -13,42 +13,43 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Reads terms in place: those that BERT has for what Erlang has not, and those that Erlang itself
- * writes. A binary is a text if it can be one. Tuples are lists, and atoms texts, but for those
- * that stand for a boolean or for nothing.
+ * Reads BERT and native Erlang terms in place. A binary is read as a string if it is valid UTF-8.
+ * Tuples are read as lists and atoms as strings, except for those that represent booleans, null or
+ * dictionaries.
  */
 final class TermReader extends BinaryReader {
-    private static final int ATOMS = 64;
+    private static final int ATOM_CACHE_SLOTS = 64;
 
-    /** What is no atom, or no tuple of BERT, has this name. */
+    /** The name returned for a term that is not an atom or not a BERT complex type. */
     private static final String NONE = "";
 
     private static final Pattern DECIMAL = Pattern.compile("-?\\d+\\.\\d+([eE][+-]?\\d+)?");
     private static final int DECIMAL_LENGTH = 31;
 
-    /** How a list or map is made. */
-    private enum Form {
-        /** Its size is all there is to it. */
+    /** The encoding of a list or map. */
+    private enum ContainerEncoding {
+        /** Has a size and no terminator. */
         SIZED,
-        /** An empty list follows the last element. */
+        /** Terminated by NIL. */
         LIST,
-        /** Likewise, and the elements are pairs of a key and a value. */
+        /** Terminated by NIL; the elements are key/value tuples. */
         PAIRS,
-        /** All elements are octets. */
+        /** The elements are untagged bytes. */
         OCTETS
     }
 
-    private final Form[] forms = new Form[MAX_DEPTH + 1];
-    private final InternTable<String> atoms = new InternTable<>(ATOMS, Function.identity());
+    private final ContainerEncoding[] encodings = new ContainerEncoding[MAX_DEPTH + 1];
+    private final InternTable<String> atoms =
+            new InternTable<>(ATOM_CACHE_SLOTS, Function.identity());
     private int tailEnd;
 
-    /** The end of the atom whose name was asked for last. */
-    private int nameEnd;
+    /** The end index of the most recently decoded atom. */
+    private int atomEnd;
 
     @Override
     public void resetToTail(byte[] bytes, int offset, int byteCount, int count) {
         super.resetToTail(bytes, offset, byteCount, count);
-        forms[depth] = Form.LIST;
+        encodings[depth] = ContainerEncoding.LIST;
     }
 
     @Override
@@ -63,92 +64,95 @@ final class TermReader extends BinaryReader {
         return data[at] & 0xff;
     }
 
-    /** Checks that so many bytes are there, and returns where they begin. */
-    private int need(int at, long count) {
+    /** Checks that {@code count} bytes are available at the index, and returns the index. */
+    private int requireBytes(int at, long count) {
         if (count < 0 || count > end - at) {
             throw truncated();
         }
         return at;
     }
 
-    /** An unsigned integer of 32 bits that counts what takes so many bytes each. */
-    private int size(int at, int bytesEach) {
-        int size = Bytes.getInt(data, need(at, Integer.BYTES));
-        need(at + Integer.BYTES, size < 0 ? size : (long) size * bytesEach);
+    /** Reads an unsigned 32-bit element count and checks that the elements fit in the document. */
+    private int size(int at, int elementBytes) {
+        int size = Bytes.getInt(data, requireBytes(at, Integer.BYTES));
+        requireBytes(at + Integer.BYTES, size < 0 ? size : (long) size * elementBytes);
         return size;
     }
 
-    /** Where the tag of the value at hand is: a document has its version before it. */
-    private int tagAt() {
+    /** Returns the index of the current value's tag, skipping the version byte at the top level. */
+    private int tagIndex() {
         if (depth > 0) {
             return pos;
         }
-        if (octet(pos) != Tag.VERSION) {
-            throw expected("a term of version " + Tag.VERSION);
+        if (octet(pos) != TermTag.VERSION) {
+            throw expected("a term of version " + TermTag.VERSION);
         }
         return pos + 1;
     }
 
     private boolean isOctet() {
-        return depth > 0 && forms[depth] == Form.OCTETS;
+        return depth > 0 && encodings[depth] == ContainerEncoding.OCTETS;
     }
 
-    /** The tag of the value at hand, which an octet has not. */
+    /** Returns the tag of the current value, or {@code SMALL_INTEGER} for an untagged byte. */
     private int tag() {
-        return isOctet() ? Tag.SMALL_INTEGER : octet(tagAt());
+        return isOctet() ? TermTag.SMALL_INTEGER : octet(tagIndex());
     }
 
     @Override
-    public Kind peek() {
-        int at = tagAt();
+    public ValueKind peek() {
+        int at = tagIndex();
         return switch (tag()) {
-            case Tag.SMALL_INTEGER, Tag.INTEGER -> Kind.INTEGER;
-            case Tag.SMALL_BIG, Tag.LARGE_BIG ->
-                    big(at).bitLength() < Long.SIZE ? Kind.INTEGER : Kind.BIG_INTEGER;
-            case Tag.NEW_FLOAT, Tag.FLOAT -> Kind.DECIMAL;
-            case Tag.ATOM, Tag.SMALL_ATOM, Tag.ATOM_UTF8, Tag.SMALL_ATOM_UTF8 -> kindOf(name(at));
-            case Tag.BINARY -> isText(at) ? Kind.STRING : Kind.BINARY;
-            case Tag.BIT_BINARY -> Kind.BINARY;
-            case Tag.NIL, Tag.STRING, Tag.LIST, Tag.LARGE_TUPLE -> Kind.LIST;
-            case Tag.SMALL_TUPLE -> kindOfTuple(special(at));
-            case Tag.MAP -> Kind.MAP;
+            case TermTag.SMALL_INTEGER, TermTag.INTEGER -> ValueKind.INTEGER;
+            case TermTag.SMALL_BIG, TermTag.LARGE_BIG ->
+                    bignumAt(at).bitLength() < Long.SIZE
+                            ? ValueKind.INTEGER
+                            : ValueKind.BIG_INTEGER;
+            case TermTag.NEW_FLOAT, TermTag.FLOAT -> ValueKind.DECIMAL;
+            case TermTag.ATOM, TermTag.SMALL_ATOM, TermTag.ATOM_UTF8, TermTag.SMALL_ATOM_UTF8 ->
+                    kindOf(atomName(at));
+            case TermTag.BINARY -> isText(at) ? ValueKind.STRING : ValueKind.BINARY;
+            case TermTag.BIT_BINARY -> ValueKind.BINARY;
+            case TermTag.NIL, TermTag.STRING, TermTag.LIST, TermTag.LARGE_TUPLE -> ValueKind.LIST;
+            case TermTag.SMALL_TUPLE -> kindOfTuple(bertType(at));
+            case TermTag.MAP -> ValueKind.MAP;
             default -> throw expected("a value");
         };
     }
 
-    private static Kind kindOf(String atom) {
+    private static ValueKind kindOf(String atom) {
         return switch (atom) {
-            case "true", "false" -> Kind.BOOLEAN;
-            case "undefined", "null", "nil" -> Kind.NULL;
-            default -> Kind.STRING;
+            case "true", "false" -> ValueKind.BOOLEAN;
+            case "undefined", "null", "nil" -> ValueKind.NULL;
+            default -> ValueKind.STRING;
         };
     }
 
-    private static Kind kindOfTuple(String special) {
-        return switch (special) {
-            case "true", "false" -> Kind.BOOLEAN;
-            case "dict" -> Kind.MAP;
-            default -> Kind.LIST;
+    private static ValueKind kindOfTuple(String bertType) {
+        return switch (bertType) {
+            case "true", "false" -> ValueKind.BOOLEAN;
+            case "dict" -> ValueKind.MAP;
+            default -> ValueKind.LIST;
         };
     }
 
-    /** The name of the atom at an index, or none. */
-    private String name(int at) {
+    /** Returns the name of the atom at the index, or {@link #NONE}. */
+    private String atomName(int at) {
         int tag = octet(at);
-        boolean isShort = tag == Tag.SMALL_ATOM || tag == Tag.SMALL_ATOM_UTF8;
-        if (!isShort && tag != Tag.ATOM && tag != Tag.ATOM_UTF8) {
+        boolean isShort = tag == TermTag.SMALL_ATOM || tag == TermTag.SMALL_ATOM_UTF8;
+        if (!isShort && tag != TermTag.ATOM && tag != TermTag.ATOM_UTF8) {
             return NONE;
         }
         int start = at + (isShort ? 2 : 3);
-        need(at, start - at);
+        requireBytes(at, start - at);
         int length = isShort ? octet(at + 1) : Bytes.getShort(data, at + 1) & 0xffff;
-        nameEnd = need(start, length) + length;
-        if (Utf8.firstNonAscii(data, start, nameEnd) == nameEnd) {
+        atomEnd = requireBytes(start, length) + length;
+        if (Utf8.firstNonAscii(data, start, atomEnd) == atomEnd) {
             return atoms.get(data, start, length);
         }
-        boolean isLatin = tag == Tag.ATOM || tag == Tag.SMALL_ATOM;
-        if (!isLatin && Utf8.firstInvalid(data, start, nameEnd) >= 0) {
-            throw new MalformedDocument("invalid UTF-8", start);
+        boolean isLatin = tag == TermTag.ATOM || tag == TermTag.SMALL_ATOM;
+        if (!isLatin && Utf8.firstInvalid(data, start, atomEnd) >= 0) {
+            throw new MalformedDocumentException("invalid UTF-8", start);
         }
         return new String(
                 data,
@@ -157,13 +161,15 @@ final class TermReader extends BinaryReader {
                 isLatin ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8);
     }
 
-    /** What the tuple at an index stands for in BERT, or none: the name behind {@code bert}. */
-    private String special(int at) {
+    /**
+     * Returns the type name of the {@code {bert, Type, ...}} tuple at the index, or {@link #NONE}.
+     */
+    private String bertType(int at) {
         int size = octet(at + 1);
-        if (size < 2 || size > 3 || !name(at + 2).equals("bert")) {
+        if (size < 2 || size > 3 || !atomName(at + 2).equals("bert")) {
             return NONE;
         }
-        String name = name(nameEnd);
+        String name = atomName(atomEnd);
         return switch (name) {
             case "nil", "true", "false" -> size == 2 ? name : NONE;
             case "dict" -> size == 3 ? name : NONE;
@@ -176,55 +182,59 @@ final class TermReader extends BinaryReader {
         return Utf8.firstInvalid(data, start, start + size(at + 1, 1)) < 0;
     }
 
-    private void begin(int next, int size, Form form) {
+    private void begin(int next, int size, ContainerEncoding encoding) {
         pos = next;
         enter(size);
-        forms[depth] = form;
+        encodings[depth] = encoding;
     }
 
     @Override
     public void beginList() {
-        int at = tagAt();
+        int at = tagIndex();
         switch (tag()) {
-            case Tag.NIL -> begin(at + 1, 0, Form.SIZED);
-            case Tag.LIST -> begin(at + 1 + Integer.BYTES, size(at + 1, 1), Form.LIST);
-            case Tag.STRING -> {
-                int length = Bytes.getShort(data, need(at + 1, Short.BYTES)) & 0xffff;
-                begin(need(at + 3, length), length, Form.OCTETS);
+            case TermTag.NIL -> begin(at + 1, 0, ContainerEncoding.SIZED);
+            case TermTag.LIST ->
+                    begin(at + 1 + Integer.BYTES, size(at + 1, 1), ContainerEncoding.LIST);
+            case TermTag.STRING -> {
+                int length = Bytes.getShort(data, requireBytes(at + 1, Short.BYTES)) & 0xffff;
+                begin(requireBytes(at + 3, length), length, ContainerEncoding.OCTETS);
             }
-            case Tag.SMALL_TUPLE -> beginTuple(at);
-            case Tag.LARGE_TUPLE -> beginTuple(at + 1 + Integer.BYTES, size(at + 1, 1));
+            case TermTag.SMALL_TUPLE -> beginTuple(at);
+            case TermTag.LARGE_TUPLE -> beginTuple(at + 1 + Integer.BYTES, size(at + 1, 1));
             default -> throw expected("a list");
         }
     }
 
     private void beginTuple(int at) {
-        String special = special(at);
-        if (special.equals("nil")) {
-            begin(nameEnd, 0, Form.SIZED);
-        } else if (special.isEmpty()) {
+        String bertType = bertType(at);
+        if (bertType.equals("nil")) {
+            begin(atomEnd, 0, ContainerEncoding.SIZED);
+        } else if (bertType.isEmpty()) {
             beginTuple(at + 2, octet(at + 1));
         } else {
             throw expected("a list");
         }
     }
 
-    /** What is cut from a message must end as a list does, so that none is a tuple. */
+    /**
+     * Enters a tuple. Top-level tuples are rejected, because a message tail must end with a list
+     * terminator to be forwarded unchanged.
+     */
     private void beginTuple(int next, int size) {
         if (depth == 0) {
-            throw expected("a list and no tuple");
+            throw expected("a list, not a tuple");
         }
-        begin(next, size, Form.SIZED);
+        begin(next, size, ContainerEncoding.SIZED);
     }
 
     @Override
     public void beginMap() {
-        int at = tagAt();
+        int at = tagIndex();
         int tag = tag();
-        if (tag == Tag.MAP) {
-            begin(at + 1 + Integer.BYTES, size(at + 1, 2), Form.SIZED);
-        } else if (tag == Tag.SMALL_TUPLE && special(at).equals("dict")) {
-            beginPairs(nameEnd);
+        if (tag == TermTag.MAP) {
+            begin(at + 1 + Integer.BYTES, size(at + 1, 2), ContainerEncoding.SIZED);
+        } else if (tag == TermTag.SMALL_TUPLE && bertType(at).equals("dict")) {
+            beginPairs(atomEnd);
         } else {
             throw expected("a map");
         }
@@ -232,118 +242,123 @@ final class TermReader extends BinaryReader {
 
     private void beginPairs(int at) {
         switch (octet(at)) {
-            case Tag.NIL -> begin(at + 1, 0, Form.SIZED);
-            case Tag.LIST -> begin(at + 1 + Integer.BYTES, size(at + 1, 1), Form.PAIRS);
+            case TermTag.NIL -> begin(at + 1, 0, ContainerEncoding.SIZED);
+            case TermTag.LIST ->
+                    begin(at + 1 + Integer.BYTES, size(at + 1, 1), ContainerEncoding.PAIRS);
             default -> {
-                if (octet(at) != Tag.SMALL_TUPLE || !special(at).equals("nil")) {
+                if (octet(at) != TermTag.SMALL_TUPLE || !bertType(at).equals("nil")) {
                     throw expected("the entries of a dictionary");
                 }
-                begin(nameEnd, 0, Form.SIZED);
+                begin(atomEnd, 0, ContainerEncoding.SIZED);
             }
         }
     }
 
     @Override
     public boolean hasNext() {
-        Form form = forms[depth];
+        ContainerEncoding encoding = encodings[depth];
         if (!super.hasNext()) {
-            if (form == Form.LIST || form == Form.PAIRS) {
-                pass(Tag.NIL, "the end of a list");
+            if (encoding == ContainerEncoding.LIST || encoding == ContainerEncoding.PAIRS) {
+                expectOctet(TermTag.NIL, "the end of a list");
             }
             tailEnd = pos;
             return false;
         }
-        if (form == Form.PAIRS) {
-            pass(Tag.SMALL_TUPLE, "a key and a value");
-            pass(2, "a key and a value");
+        if (encoding == ContainerEncoding.PAIRS) {
+            expectOctet(TermTag.SMALL_TUPLE, "a key and a value");
+            expectOctet(2, "a key and a value");
         }
         return true;
     }
 
-    private void pass(int octet, String what) {
+    private void expectOctet(int octet, String description) {
         if (octet(pos) != octet) {
-            throw expected(what);
+            throw expected(description);
         }
         pos++;
     }
 
-    /** No list or map has an unknown size. */
+    /** Never called, because all containers have a known size. */
     @Override
-    protected boolean isClosed() {
+    protected boolean isAtContainerEnd() {
         return true;
     }
 
-    private void expect(Kind kind, String what) {
+    private void expect(ValueKind kind, String description) {
         if (peek() != kind) {
-            throw expected(what);
+            throw expected(description);
         }
     }
 
     @Override
     public void readNull() {
-        expect(Kind.NULL, "null");
-        pos = nameEnd;
+        expect(ValueKind.NULL, "null");
+        pos = atomEnd;
     }
 
     @Override
     public boolean readBoolean() {
-        expect(Kind.BOOLEAN, "a boolean");
-        int at = tagAt();
-        String name = tag() == Tag.SMALL_TUPLE ? special(at) : name(at);
-        pos = nameEnd;
+        expect(ValueKind.BOOLEAN, "a boolean");
+        int at = tagIndex();
+        String name = tag() == TermTag.SMALL_TUPLE ? bertType(at) : atomName(at);
+        pos = atomEnd;
         return name.equals("true");
     }
 
     @Override
     public long readLong() {
-        expect(Kind.INTEGER, "an integer");
+        expect(ValueKind.INTEGER, "an integer");
         if (isOctet()) {
             return data[pos++] & 0xff;
         }
-        int at = tagAt();
+        int at = tagIndex();
         switch (octet(at)) {
-            case Tag.SMALL_INTEGER -> {
-                pos = need(at + 1, 1) + 1;
+            case TermTag.SMALL_INTEGER -> {
+                pos = requireBytes(at + 1, 1) + 1;
                 return data[at + 1] & 0xff;
             }
-            case Tag.INTEGER -> {
-                pos = need(at + 1, Integer.BYTES) + Integer.BYTES;
+            case TermTag.INTEGER -> {
+                pos = requireBytes(at + 1, Integer.BYTES) + Integer.BYTES;
                 return Bytes.getInt(data, at + 1);
             }
             default -> {
-                return passBig(at).longValue();
+                return consumeBignum(at).longValue();
             }
         }
     }
 
     @Override
     public BigInteger readBigInteger() {
-        return peek() == Kind.BIG_INTEGER ? passBig(tagAt()) : BigInteger.valueOf(readLong());
+        return peek() == ValueKind.BIG_INTEGER
+                ? consumeBignum(tagIndex())
+                : BigInteger.valueOf(readLong());
     }
 
-    private BigInteger passBig(int at) {
-        BigInteger big = big(at);
-        pos = bigStart(at) + 1 + bigLength(at);
+    private BigInteger consumeBignum(int at) {
+        BigInteger big = bignumAt(at);
+        pos = signIndex(at) + 1 + bignumLength(at);
         return big;
     }
 
-    /** The length of a large integer without its sign. */
-    private int bigLength(int at) {
-        int length = octet(at) == Tag.SMALL_BIG ? octet(at + 1) : size(at + 1, 1);
-        if (length > Tag.BIG_MAX) {
-            throw new MalformedDocument("a very long number", at);
+    /** Returns the length of a bignum in bytes, excluding the sign. */
+    private int bignumLength(int at) {
+        int length = octet(at) == TermTag.SMALL_BIG ? octet(at + 1) : size(at + 1, 1);
+        if (length > TermTag.MAX_BIGNUM_BYTES) {
+            throw new MalformedDocumentException("integer too large", at);
         }
         return length;
     }
 
-    /** Where its sign is, behind which the lowest octet comes first. */
-    private int bigStart(int at) {
-        return at + 1 + (octet(at) == Tag.SMALL_BIG ? 1 : Integer.BYTES);
+    /**
+     * Returns the index of a bignum's sign byte, which is followed by the little-endian magnitude.
+     */
+    private int signIndex(int at) {
+        return at + 1 + (octet(at) == TermTag.SMALL_BIG ? 1 : Integer.BYTES);
     }
 
-    private BigInteger big(int at) {
-        byte[] magnitude = new byte[bigLength(at)];
-        int sign = need(bigStart(at), 1 + magnitude.length);
+    private BigInteger bignumAt(int at) {
+        byte[] magnitude = new byte[bignumLength(at)];
+        int sign = requireBytes(signIndex(at), 1 + magnitude.length);
         for (int i = 0; i < magnitude.length; i++) {
             magnitude[magnitude.length - 1 - i] = data[sign + 1 + i];
         }
@@ -353,15 +368,15 @@ final class TermReader extends BinaryReader {
 
     @Override
     public double readDouble() {
-        expect(Kind.DECIMAL, "a float");
-        int at = tagAt();
-        boolean isText = octet(at) == Tag.FLOAT;
+        expect(ValueKind.DECIMAL, "a float");
+        int at = tagIndex();
+        boolean isText = octet(at) == TermTag.FLOAT;
         int length = isText ? DECIMAL_LENGTH : Double.BYTES;
-        pos = need(at + 1, length) + length;
+        pos = requireBytes(at + 1, length) + length;
         double value =
                 isText ? decimal(at + 1) : Double.longBitsToDouble(Bytes.getLong(data, at + 1));
         if (!Double.isFinite(value)) {
-            throw new MalformedDocument("a float that Erlang has not", at);
+            throw new MalformedDocumentException("non-finite float", at);
         }
         return value;
     }
@@ -373,37 +388,37 @@ final class TermReader extends BinaryReader {
         }
         String text = new String(data, at, length, StandardCharsets.ISO_8859_1);
         if (!DECIMAL.matcher(text).matches()) {
-            throw new MalformedDocument("no number", at);
+            throw new MalformedDocumentException("invalid float", at);
         }
         return Double.parseDouble(text);
     }
 
     @Override
-    protected void passString() {
-        expect(Kind.STRING, "a string");
-        int at = tagAt();
-        if (octet(at) == Tag.BINARY) {
+    protected void consumeString() {
+        expect(ValueKind.STRING, "a string");
+        int at = tagIndex();
+        if (octet(at) == TermTag.BINARY) {
             int length = size(at + 1, 1);
             pos = at + 1 + Integer.BYTES;
-            pass(length);
+            consume(length);
         } else {
-            byte[] name = name(at).getBytes(StandardCharsets.UTF_8);
-            content(name, 0, name.length);
-            pos = nameEnd;
+            byte[] name = atomName(at).getBytes(StandardCharsets.UTF_8);
+            setContent(name, 0, name.length);
+            pos = atomEnd;
         }
     }
 
     @Override
-    protected void passBinary() {
-        expect(Kind.BINARY, "a binary");
-        int at = tagAt();
+    protected void consumeBinary() {
+        expect(ValueKind.BINARY, "a binary");
+        int at = tagIndex();
         int length = size(at + 1, 1);
         pos = at + 1 + Integer.BYTES;
-        if (octet(at) == Tag.BIT_BINARY) {
-            pass(length == 0 ? 0 : Byte.SIZE, "whole octets");
-            need(pos, length);
+        if (octet(at) == TermTag.BIT_BINARY) {
+            expectOctet(length == 0 ? 0 : Byte.SIZE, "a byte-aligned bitstring");
+            requireBytes(pos, length);
         }
-        pass(length);
+        consume(length);
     }
 
     @Override
@@ -414,8 +429,8 @@ final class TermReader extends BinaryReader {
             case INTEGER -> readLong();
             case BIG_INTEGER -> readBigInteger();
             case DECIMAL -> readDouble();
-            case STRING -> passString();
-            case BINARY -> passBinary();
+            case STRING -> consumeString();
+            case BINARY -> consumeBinary();
             case LIST -> {
                 beginList();
                 while (hasNext()) {
@@ -433,8 +448,8 @@ final class TermReader extends BinaryReader {
     }
 
     private void skipKey() {
-        Kind kind = peek();
-        if (kind == Kind.LIST || kind == Kind.MAP) {
+        ValueKind kind = peek();
+        if (kind == ValueKind.LIST || kind == ValueKind.MAP) {
             throw expected("a scalar key");
         }
         skip();
@@ -444,7 +459,7 @@ final class TermReader extends BinaryReader {
     public void skipDict() {
         beginMap();
         while (hasNext()) {
-            passTextKey();
+            consumeTextKey();
             skip();
         }
     }

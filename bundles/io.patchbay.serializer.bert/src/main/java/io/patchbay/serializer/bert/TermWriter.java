@@ -8,22 +8,22 @@ import io.patchbay.wamp.codec.ValueReader;
 import java.math.BigInteger;
 
 /**
- * Writes terms. Text and binaries are the same to Erlang; a binary that could be text is written as
- * a string of bits, which Erlang makes the same binary of, and a {@link TermReader} does not take
- * for text.
+ * Writes Erlang terms. Erlang does not distinguish strings from binaries, so a binary that is valid
+ * UTF-8 is written as a bitstring. Erlang decodes it to the same binary, and {@link TermReader}
+ * does not mistake it for a string.
  */
 final class TermWriter extends BinaryWriter {
     private final boolean isBert;
     private int depth;
 
-    /** Where the size of a list or map is, by depth. */
-    private final int[] sizes = new int[ValueReader.MAX_DEPTH + 1];
+    /** The offset of the size field of each open container, by depth. */
+    private final int[] sizeOffsets = new int[ValueReader.MAX_DEPTH + 1];
 
-    /** How many elements or entries it has, by depth. */
+    /** The element count of each open container, by depth. */
     private final int[] counts = new int[ValueReader.MAX_DEPTH + 1];
 
     /**
-     * @param isBert whether booleans and maps are written as BERT has them, by tuples
+     * @param isBert whether to write booleans and maps as BERT tuples
      */
     TermWriter(boolean isBert) {
         this.isBert = isBert;
@@ -35,29 +35,27 @@ final class TermWriter extends BinaryWriter {
         depth = 0;
     }
 
-    /** Begins a value. */
-    private void mark(int tag) {
+    private void beginValue(int tag) {
         if (depth == 0) {
-            out.put(Tag.VERSION);
+            out.put(TermTag.VERSION);
         }
         counts[depth]++;
         out.put(tag);
     }
 
-    /** Writes the name of an atom behind its tag. */
-    private void name(String name) {
+    /** Writes the name of an atom whose tag has already been written. */
+    private void writeAtomName(String name) {
         out.putShort(name.length());
         out.putAscii(name);
     }
 
-    /** Begins one of BERT's tuples. */
-    private void tuple(int size, String what) {
-        mark(Tag.SMALL_TUPLE);
+    private void beginBertTuple(int size, String type) {
+        beginValue(TermTag.SMALL_TUPLE);
         out.put(size);
-        out.put(Tag.ATOM);
-        name("bert");
-        out.put(Tag.ATOM);
-        name(what);
+        out.put(TermTag.ATOM);
+        writeAtomName("bert");
+        out.put(TermTag.ATOM);
+        writeAtomName(type);
     }
 
     private void enter() {
@@ -66,13 +64,13 @@ final class TermWriter extends BinaryWriter {
         }
         depth++;
         counts[depth] = 0;
-        sizes[depth] = out.length();
+        sizeOffsets[depth] = out.length();
         out.putInt(0);
     }
 
     @Override
     public void beginList(int size) {
-        mark(Tag.LIST);
+        beginValue(TermTag.LIST);
         enter();
     }
 
@@ -82,14 +80,14 @@ final class TermWriter extends BinaryWriter {
     }
 
     @Override
-    public void endWithTail(int more) {
-        int size = counts[depth] + more;
-        Bytes.putInt(out.array(), sizes[depth], size);
+    public void endWithTail(int tailCount) {
+        int size = counts[depth] + tailCount;
+        Bytes.putInt(out.array(), sizeOffsets[depth], size);
         if (size == 0) {
-            out.length(sizes[depth] - 1); // the empty list has no head
+            out.length(sizeOffsets[depth] - 1); // The empty list has no header.
         }
-        if (more == 0) {
-            out.put(Tag.NIL);
+        if (tailCount == 0) {
+            out.put(TermTag.NIL);
         }
         depth--;
     }
@@ -97,10 +95,10 @@ final class TermWriter extends BinaryWriter {
     @Override
     public void beginMap(int size) {
         if (isBert) {
-            tuple(3, "dict");
-            out.put(Tag.LIST);
+            beginBertTuple(3, "dict");
+            out.put(TermTag.LIST);
         } else {
-            mark(Tag.MAP);
+            beginValue(TermTag.MAP);
         }
         enter();
     }
@@ -110,17 +108,17 @@ final class TermWriter extends BinaryWriter {
         if (isBert) {
             endList();
         } else {
-            Bytes.putInt(out.array(), sizes[depth], counts[depth]);
+            Bytes.putInt(out.array(), sizeOffsets[depth], counts[depth]);
             depth--;
         }
     }
 
     private void beginKey() {
         if (isBert) {
-            out.put(Tag.SMALL_TUPLE);
+            out.put(TermTag.SMALL_TUPLE);
             out.put(2);
         }
-        out.put(Tag.BINARY);
+        out.put(TermTag.BINARY);
     }
 
     @Override
@@ -135,30 +133,30 @@ final class TermWriter extends BinaryWriter {
         super.writeKey(utf8, offset, length);
     }
 
-    /** As {@code undefined}, which every node of Erlang knows. */
+    /** Writes the atom {@code undefined}, which exists on every Erlang node. */
     @Override
     public void writeNull() {
-        mark(Tag.ATOM);
-        name("undefined");
+        beginValue(TermTag.ATOM);
+        writeAtomName("undefined");
     }
 
     @Override
     public void writeBoolean(boolean value) {
         if (isBert) {
-            tuple(2, Boolean.toString(value));
+            beginBertTuple(2, Boolean.toString(value));
         } else {
-            mark(Tag.ATOM);
-            name(Boolean.toString(value));
+            beginValue(TermTag.ATOM);
+            writeAtomName(Boolean.toString(value));
         }
     }
 
     @Override
     public void writeLong(long value) {
         if (value >= 0 && value < 1 << Byte.SIZE) {
-            mark(Tag.SMALL_INTEGER);
+            beginValue(TermTag.SMALL_INTEGER);
             out.put((int) value);
         } else if (value == (int) value) {
-            mark(Tag.INTEGER);
+            beginValue(TermTag.INTEGER);
             out.putInt((int) value);
         } else {
             writeBigInteger(BigInteger.valueOf(value));
@@ -174,15 +172,15 @@ final class TermWriter extends BinaryWriter {
         byte[] magnitude = value.abs().toByteArray();
         int sign = magnitude[0] == 0 ? 1 : 0;
         int length = magnitude.length - sign;
-        if (length > Tag.BIG_MAX) {
+        if (length > TermTag.MAX_BIGNUM_BYTES) {
             writeDouble(value.doubleValue());
             return;
         }
         if (length < 1 << Byte.SIZE) {
-            mark(Tag.SMALL_BIG);
+            beginValue(TermTag.SMALL_BIG);
             out.put(length);
         } else {
-            mark(Tag.LARGE_BIG);
+            beginValue(TermTag.LARGE_BIG);
             out.putInt(length);
         }
         out.put(value.signum() < 0 ? 1 : 0);
@@ -194,7 +192,7 @@ final class TermWriter extends BinaryWriter {
     @Override
     public void writeDouble(double value) {
         if (Double.isFinite(value)) {
-            mark(Tag.NEW_FLOAT);
+            beginValue(TermTag.NEW_FLOAT);
             out.putLong(Double.doubleToRawLongBits(value));
         } else {
             writeNull();
@@ -203,7 +201,7 @@ final class TermWriter extends BinaryWriter {
 
     @Override
     protected void beginString() {
-        mark(Tag.BINARY);
+        beginValue(TermTag.BINARY);
     }
 
     @Override
@@ -213,11 +211,11 @@ final class TermWriter extends BinaryWriter {
 
     @Override
     public void writeBinary(byte[] data, int offset, int length) {
-        boolean couldBeText = Utf8.firstInvalid(data, offset, offset + length) < 0;
-        mark(couldBeText ? Tag.BIT_BINARY : Tag.BINARY);
+        boolean isValidUtf8 = Utf8.firstInvalid(data, offset, offset + length) < 0;
+        beginValue(isValidUtf8 ? TermTag.BIT_BINARY : TermTag.BINARY);
         out.putInt(length);
-        if (couldBeText) {
-            out.put(length == 0 ? 0 : Byte.SIZE); // of the last octet
+        if (isValidUtf8) {
+            out.put(length == 0 ? 0 : Byte.SIZE); // Bits used in the last byte.
         }
         out.put(data, offset, length);
     }

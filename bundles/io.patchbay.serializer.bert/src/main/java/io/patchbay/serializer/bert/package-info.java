@@ -1,5 +1,5 @@
 /**
- * The serializers of Erlang's world.
+ * The BERT and Erlang term serializers.
  *
  * <p>Private to its bundle.
  */

@@ -1,11 +1,11 @@
 package io.patchbay.serializer.cbor;
 
 import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
 
 /**
- * The head of a data item (RFC 8949, section 3): three bits of major type, five of additional
- * information, which are the argument or say how many bytes of it follow.
+ * Decodes the head of a CBOR data item (RFC 8949, section 3): three bits of major type and five
+ * bits of additional information, which hold the argument or its length.
  */
 final class Cbor {
     static final int UNSIGNED = 0;
@@ -37,7 +37,7 @@ final class Cbor {
 
     private Cbor() {}
 
-    static int first(byte[] data, int at, int end) {
+    static int initialByte(byte[] data, int at, int end) {
         if (at >= end) {
             throw truncated(at);
         }
@@ -52,20 +52,20 @@ final class Cbor {
         return first & 0x1f;
     }
 
-    /** The index behind the head at an index. */
+    /** Returns the index after the head that starts at the given index. */
     static int headEnd(int at, int first) {
         int info = info(first);
         return at + 1 + (info < ONE_BYTE ? 0 : 1 << (info - ONE_BYTE));
     }
 
-    /** The argument of the head at an index, as 64 bits without sign. */
+    /** Returns the argument of the head at the index, as an unsigned 64-bit value. */
     static long argument(byte[] data, int at, int end, int first) {
         int info = info(first);
         if (info < ONE_BYTE) {
             return info;
         }
         if (info > EIGHT_BYTES) {
-            throw new MalformedDocument("invalid additional information " + info, at);
+            throw new MalformedDocumentException("invalid additional information " + info, at);
         }
         if (headEnd(at, first) > end) {
             throw truncated(at);
@@ -79,31 +79,32 @@ final class Cbor {
     }
 
     /**
-     * The argument of the head at an index where it is a number of things that follow.
+     * Returns the argument of the head as an element count, and checks that the elements fit in the
+     * document.
      *
-     * @param least how many bytes each of them has at least
+     * @param minElementBytes the minimum encoded size of an element
      */
-    static int size(byte[] data, int at, int end, int first, int least) {
+    static int size(byte[] data, int at, int end, int first, int minElementBytes) {
         long size = argument(data, at, end, first);
-        if (size < 0 || size > (end - headEnd(at, first)) / least) {
+        if (size < 0 || size > (end - headEnd(at, first)) / minElementBytes) {
             throw truncated(at);
         }
         return (int) size;
     }
 
-    /** The index of the item inside the tags, if any, at an index. */
-    static int untagged(byte[] data, int at, int end) {
+    /** Returns the index of the data item after any tags. */
+    static int skipTags(byte[] data, int at, int end) {
         int next = at;
-        int first = first(data, next, end);
+        int first = initialByte(data, next, end);
         while (major(first) == TAG) {
             argument(data, next, end, first);
             next = headEnd(next, first);
-            first = first(data, next, end);
+            first = initialByte(data, next, end);
         }
         return next;
     }
 
-    /** The number of the last tag before an item, or -1 if none. */
+    /** Returns the number of the last tag before an item, or -1 if there is none. */
     static long innermostTag(byte[] data, int at, int untagged) {
         long tag = -1;
         int next = at;
@@ -115,7 +116,7 @@ final class Cbor {
         return tag;
     }
 
-    static MalformedDocument truncated(int at) {
-        return new MalformedDocument("more bytes were announced than there are", at);
+    static MalformedDocumentException truncated(int at) {
+        return new MalformedDocumentException("unexpected end of input", at);
     }
 }

@@ -2,63 +2,68 @@ package io.patchbay.serializer.cbor;
 
 import io.patchbay.wamp.codec.BinaryReader;
 import io.patchbay.wamp.codec.ByteSink;
-import io.patchbay.wamp.codec.Kind;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
+import io.patchbay.wamp.codec.ValueKind;
 
 import java.math.BigInteger;
 import java.util.Arrays;
 
 /**
- * Reads CBOR in place. Tags are passed over, but for those of big integers; {@code undefined} is
- * null; simple values that RFC 8949 does not name are refused.
+ * Reads CBOR in place. Tags other than bignum tags are ignored, {@code undefined} is read as null,
+ * and simple values that RFC 8949 does not define are rejected.
  */
 final class CborReader extends BinaryReader {
-    /** About a thousand decimal digits. A larger one is what is inside its tag: a binary. */
-    static final int LONGEST_BIGNUM = 416;
+    /**
+     * The maximum bignum size, about 1,000 decimal digits. A larger bignum is read as a byte
+     * string.
+     */
+    static final int MAX_BIGNUM_BYTES = 416;
 
     @Override
-    public Kind peek() {
-        int first = Cbor.first(data, pos, end);
+    public ValueKind peek() {
+        int first = Cbor.initialByte(data, pos, end);
         return Cbor.major(first) == Cbor.TAG ? peekTagged() : kind(pos, first);
     }
 
-    private Kind kind(int at, int first) {
+    private ValueKind kind(int at, int first) {
         return switch (Cbor.major(first)) {
             case Cbor.UNSIGNED, Cbor.NEGATIVE ->
-                    Cbor.argument(data, at, end, first) < 0 ? Kind.BIG_INTEGER : Kind.INTEGER;
-            case Cbor.BINARY -> Kind.BINARY;
-            case Cbor.TEXT -> Kind.STRING;
-            case Cbor.LIST -> Kind.LIST;
-            case Cbor.MAP -> Kind.MAP;
+                    Cbor.argument(data, at, end, first) < 0
+                            ? ValueKind.BIG_INTEGER
+                            : ValueKind.INTEGER;
+            case Cbor.BINARY -> ValueKind.BINARY;
+            case Cbor.TEXT -> ValueKind.STRING;
+            case Cbor.LIST -> ValueKind.LIST;
+            case Cbor.MAP -> ValueKind.MAP;
             default -> simpleKind(at, first);
         };
     }
 
-    private Kind simpleKind(int at, int first) {
+    private ValueKind simpleKind(int at, int first) {
         return switch (first) {
-            case Cbor.FALSE, Cbor.TRUE -> Kind.BOOLEAN;
-            case Cbor.NULL, Cbor.UNDEFINED -> Kind.NULL;
-            case Cbor.FLOAT16, Cbor.FLOAT32, Cbor.FLOAT64 -> Kind.DECIMAL;
-            case Cbor.BREAK -> throw new MalformedDocument("misplaced break", at);
-            default -> throw new MalformedDocument("unknown simple value", at);
+            case Cbor.FALSE, Cbor.TRUE -> ValueKind.BOOLEAN;
+            case Cbor.NULL, Cbor.UNDEFINED -> ValueKind.NULL;
+            case Cbor.FLOAT16, Cbor.FLOAT32, Cbor.FLOAT64 -> ValueKind.DECIMAL;
+            case Cbor.BREAK -> throw new MalformedDocumentException("misplaced break", at);
+            default -> throw new MalformedDocumentException("unknown simple value", at);
         };
     }
 
-    private Kind peekTagged() {
-        int untagged = Cbor.untagged(data, pos, end);
+    private ValueKind peekTagged() {
+        int untagged = Cbor.skipTags(data, pos, end);
         return isBignum(untagged)
-                ? Kind.BIG_INTEGER
-                : kind(untagged, Cbor.first(data, untagged, end));
+                ? ValueKind.BIG_INTEGER
+                : kind(untagged, Cbor.initialByte(data, untagged, end));
     }
 
-    /** Whether the tags at the position make the item behind them a big integer. */
+    /** Returns whether the tags at the current position mark the item as a bignum. */
     private boolean isBignum(int untagged) {
         int first = data[untagged] & 0xff;
         long tag = Cbor.innermostTag(data, pos, untagged);
         return (tag == Cbor.POSITIVE_BIGNUM || tag == Cbor.NEGATIVE_BIGNUM)
                 && Cbor.major(first) == Cbor.BINARY
                 && Cbor.info(first) != Cbor.INDEFINITE
-                && Cbor.size(data, untagged, end, first, 1) <= LONGEST_BIGNUM;
+                && Cbor.size(data, untagged, end, first, 1) <= MAX_BIGNUM_BYTES;
     }
 
     @Override
@@ -71,21 +76,21 @@ final class CborReader extends BinaryReader {
         begin(Cbor.MAP, 2, "a map");
     }
 
-    private void begin(int major, int least, String what) {
-        int first = expect(major, what);
+    private void begin(int major, int minElementBytes, String description) {
+        int first = expect(major, description);
         if (Cbor.info(first) == Cbor.INDEFINITE) {
             pos++;
-            enter(UNKNOWN);
+            enter(UNKNOWN_SIZE);
         } else {
-            int count = Cbor.size(data, pos, end, first, least);
+            int count = Cbor.size(data, pos, end, first, minElementBytes);
             pos = Cbor.headEnd(pos, first);
             enter(count);
         }
     }
 
     @Override
-    protected boolean isClosed() {
-        return Cbor.first(data, pos, end) == Cbor.BREAK;
+    protected boolean isAtContainerEnd() {
+        return Cbor.initialByte(data, pos, end) == Cbor.BREAK;
     }
 
     @Override
@@ -109,8 +114,8 @@ final class CborReader extends BinaryReader {
 
     @Override
     public long readLong() {
-        passTags();
-        int first = Cbor.first(data, pos, end);
+        skipTags();
+        int first = Cbor.initialByte(data, pos, end);
         long argument = Cbor.argument(data, pos, end, first);
         if (Cbor.major(first) > Cbor.NEGATIVE || argument < 0) {
             throw expected("an integer");
@@ -121,10 +126,10 @@ final class CborReader extends BinaryReader {
 
     @Override
     public BigInteger readBigInteger() {
-        if (peek() != Kind.BIG_INTEGER) {
+        if (peek() != ValueKind.BIG_INTEGER) {
             return BigInteger.valueOf(readLong());
         }
-        int untagged = Cbor.untagged(data, pos, end);
+        int untagged = Cbor.skipTags(data, pos, end);
         int first = data[untagged] & 0xff;
         boolean isBignum = Cbor.major(first) == Cbor.BINARY;
         boolean isNegative =
@@ -133,7 +138,7 @@ final class CborReader extends BinaryReader {
                         : Cbor.major(first) == Cbor.NEGATIVE;
         int headEnd = Cbor.headEnd(untagged, first);
         int start = isBignum ? headEnd : headEnd - Long.BYTES;
-        pos = isBignum ? CborCheck.chunk(data, untagged, end, first) : headEnd;
+        pos = isBignum ? CborValidator.chunk(data, untagged, end, first) : headEnd;
         var magnitude = new BigInteger(1, data, start, pos - start);
         return isNegative ? magnitude.not() : magnitude;
     }
@@ -154,63 +159,63 @@ final class CborReader extends BinaryReader {
     }
 
     @Override
-    protected void passString() {
-        passContent(Cbor.TEXT, "a string");
+    protected void consumeString() {
+        consumeContent(Cbor.TEXT, "a string");
     }
 
     @Override
-    protected void passBinary() {
-        passContent(Cbor.BINARY, "a binary");
+    protected void consumeBinary() {
+        consumeContent(Cbor.BINARY, "a binary");
     }
 
-    private void passContent(int major, String what) {
-        int first = expect(major, what);
+    private void consumeContent(int major, String description) {
+        int first = expect(major, description);
         if (Cbor.info(first) == Cbor.INDEFINITE) {
-            int next = CborCheck.chunks(data, pos, end, major);
-            byte[] joined = joined(pos + 1);
-            content(joined, 0, joined.length);
+            int next = CborValidator.chunks(data, pos, end, major);
+            byte[] joined = joinChunks(pos + 1);
+            setContent(joined, 0, joined.length);
             pos = next;
         } else {
             int start = Cbor.headEnd(pos, first);
-            pos = CborCheck.chunk(data, pos, end, first);
-            content(data, start, pos - start);
+            pos = CborValidator.chunk(data, pos, end, first);
+            setContent(data, start, pos - start);
         }
     }
 
-    /** The contents of chunks that were checked. */
-    private byte[] joined(int firstChunk) {
-        var all = new ByteSink();
+    /** Concatenates chunks that have already been validated. */
+    private byte[] joinChunks(int firstChunk) {
+        var sink = new ByteSink();
         int at = firstChunk;
         int first = data[at] & 0xff;
         while (first != Cbor.BREAK) {
             int start = Cbor.headEnd(at, first);
             at = start + Cbor.size(data, at, end, first, 1);
-            all.put(data, start, at - start);
+            sink.put(data, start, at - start);
             first = data[at] & 0xff;
         }
-        return Arrays.copyOf(all.array(), all.length());
+        return Arrays.copyOf(sink.array(), sink.length());
     }
 
     @Override
     public void skip() {
-        pos = CborCheck.value(data, pos, end, depth);
+        pos = CborValidator.value(data, pos, end, depth);
     }
 
     @Override
     public void skipDict() {
-        pos = CborCheck.dict(data, pos, end, depth);
+        pos = CborValidator.dict(data, pos, end, depth);
     }
 
-    private void passTags() {
-        pos = Cbor.untagged(data, pos, end);
+    private void skipTags() {
+        pos = Cbor.skipTags(data, pos, end);
     }
 
-    /** Passes tags and returns the first byte of the item, which must have that major type. */
-    private int expect(int major, String what) {
-        passTags();
+    /** Skips any tags, checks the major type of the item and returns its initial byte. */
+    private int expect(int major, String description) {
+        skipTags();
         int first = data[pos] & 0xff;
         if (Cbor.major(first) != major) {
-            throw expected(what);
+            throw expected(description);
         }
         return first;
     }

@@ -6,7 +6,7 @@ import io.patchbay.wamp.codec.ValueWriter;
 
 import org.osgi.service.component.annotations.Component;
 
-/** CBOR, RFC 8949. */
+/** The CBOR serializer (RFC 8949). */
 @Component(immediate = true, property = "wamp.serializer=" + CborSerializer.NAME)
 public final class CborSerializer implements Serializer {
     static final String NAME = "cbor";

@@ -2,15 +2,15 @@ package io.patchbay.serializer.cbor;
 
 import io.patchbay.wamp.codec.BinaryWriter;
 import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.LateSizes;
+import io.patchbay.wamp.codec.SizeBackpatcher;
 
 import java.math.BigInteger;
 
 /**
- * Writes CBOR of definite lengths, integers and lengths in their shortest form, floats in 64 bits.
+ * Writes definite-length CBOR, with integers and lengths in their shortest form and 64-bit floats.
  */
 final class CborWriter extends BinaryWriter {
-    private final LateSizes sizes = new LateSizes(Cbor.ONE_BYTE, new SizeHeader());
+    private final SizeBackpatcher sizes = new SizeBackpatcher(Cbor.ONE_BYTE, new SizeHeader());
 
     @Override
     public void reset() {
@@ -30,10 +30,10 @@ final class CborWriter extends BinaryWriter {
 
     private void begin(int major, int size) {
         sizes.begin(out.length(), size);
-        head(major, Math.max(size, 0));
+        writeHead(major, Math.max(size, 0));
     }
 
-    private void head(int major, long argument) {
+    private void writeHead(int major, long argument) {
         int first = major << 5;
         if (argument < 0 || argument >= 1L << 32) {
             out.put(first | Cbor.EIGHT_BYTES, argument);
@@ -68,81 +68,81 @@ final class CborWriter extends BinaryWriter {
 
     @Override
     public void writeNull() {
-        sizes.value();
+        sizes.countValue();
         out.put(Cbor.NULL);
     }
 
     @Override
     public void writeBoolean(boolean value) {
-        sizes.value();
+        sizes.countValue();
         out.put(value ? Cbor.TRUE : Cbor.FALSE);
     }
 
     @Override
     public void writeLong(long value) {
-        sizes.value();
+        sizes.countValue();
         if (value >= 0) {
-            head(Cbor.UNSIGNED, value);
+            writeHead(Cbor.UNSIGNED, value);
         } else {
-            head(Cbor.NEGATIVE, ~value);
+            writeHead(Cbor.NEGATIVE, ~value);
         }
     }
 
     @Override
     public void writeBigInteger(BigInteger value) {
-        sizes.value();
+        sizes.countValue();
         boolean isNegative = value.signum() < 0;
         BigInteger magnitude = isNegative ? value.not() : value;
         if (magnitude.bitLength() <= Long.SIZE) {
-            head(isNegative ? Cbor.NEGATIVE : Cbor.UNSIGNED, magnitude.longValue());
+            writeHead(isNegative ? Cbor.NEGATIVE : Cbor.UNSIGNED, magnitude.longValue());
         } else {
-            head(Cbor.TAG, isNegative ? Cbor.NEGATIVE_BIGNUM : Cbor.POSITIVE_BIGNUM);
+            writeHead(Cbor.TAG, isNegative ? Cbor.NEGATIVE_BIGNUM : Cbor.POSITIVE_BIGNUM);
             byte[] bytes = magnitude.toByteArray();
             int sign = bytes[0] == 0 ? 1 : 0;
-            head(Cbor.BINARY, bytes.length - sign);
+            writeHead(Cbor.BINARY, bytes.length - sign);
             out.put(bytes, sign, bytes.length - sign);
         }
     }
 
     @Override
     public void writeDouble(double value) {
-        sizes.value();
+        sizes.countValue();
         out.put(Cbor.FLOAT64, Double.doubleToRawLongBits(value));
     }
 
     @Override
     protected void beginString() {
-        sizes.value();
+        sizes.countValue();
     }
 
     @Override
     protected void putTextLength(int length) {
-        head(Cbor.TEXT, length);
+        writeHead(Cbor.TEXT, length);
     }
 
     @Override
     public void writeBinary(byte[] data, int offset, int length) {
-        sizes.value();
-        head(Cbor.BINARY, length);
+        sizes.countValue();
+        writeHead(Cbor.BINARY, length);
         out.put(data, offset, length);
     }
 
-    private static final class SizeHeader implements LateSizes.Header {
+    private static final class SizeHeader implements SizeBackpatcher.Header {
         @Override
-        public int extra(int size) {
+        public int extraBytes(int size) {
             return size < 1 << 8 ? 1 : size < 1 << 16 ? 2 : 4;
         }
 
         @Override
-        public void write(byte[] array, int at, byte left, int size) {
+        public void write(byte[] array, int at, byte placeholder, int size) {
             if (size < 1 << 8) {
-                array[at] = (byte) (left | Cbor.ONE_BYTE);
+                array[at] = (byte) (placeholder | Cbor.ONE_BYTE);
                 array[at + 1] = (byte) size;
             } else if (size < 1 << 16) {
-                array[at] = (byte) (left | Cbor.TWO_BYTES);
+                array[at] = (byte) (placeholder | Cbor.TWO_BYTES);
                 Bytes.putShort(array, at + 1, size);
             } else {
-                array[at] = (byte) (left | Cbor.FOUR_BYTES);
+                array[at] = (byte) (placeholder | Cbor.FOUR_BYTES);
                 Bytes.putInt(array, at + 1, size);
             }
         }

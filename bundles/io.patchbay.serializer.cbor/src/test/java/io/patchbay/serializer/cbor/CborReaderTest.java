@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.testkit.WireText;
 import io.patchbay.wamp.codec.InternTable;
-import io.patchbay.wamp.codec.Kind;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
+import io.patchbay.wamp.codec.ValueKind;
 import io.patchbay.wamp.codec.ValueReader;
 
 import org.jspecify.annotations.Nullable;
@@ -96,7 +96,7 @@ class CborReaderTest {
                 "826161bf61626163ff | [\"a\", {\"b\": \"c\"}]",
                 "bf6346756ef563416d7421ff | {\"Fun\": true, \"Amt\": -2}",
             })
-    void exampleIsRead(String hex, String expected) {
+    void readsRfcExample(String hex, String expected) {
         assertThat(WireText.of(read(hex))).isEqualTo(expected);
         skip(hex);
     }
@@ -198,8 +198,8 @@ class CborReaderTest {
                 "3f",
                 "df"
             })
-    void exampleThatIsNotWellFormedIsRefused(String hex) {
-        assertRefused(hex);
+    void rejectsMalformedRfcExample(String hex) {
+        assertRejected(hex);
     }
 
     @ParameterizedTest
@@ -227,11 +227,11 @@ class CborReaderTest {
                 "c0ff",
                 "81c1ff"
             })
-    void isRefusedToo(String hex) {
-        assertRefused(hex.replace(" ", ""));
+    void rejectsOtherInvalidInput(String hex) {
+        assertRejected(hex.replace(" ", ""));
     }
 
-    /** Nothing is allocated for them, or this would not come to an end. */
+    /** Would not finish if the reader allocated memory for the declared sizes. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -252,12 +252,13 @@ class CborReaderTest {
                 "7f7a7fffffff",
                 "c25affffffff"
             })
-    void sizeBeyondTheEndIsRefused(String hex) {
+    void rejectsSizeExceedingInput(String hex) {
         for (String document : new String[] {hex, hex + "00", "81" + hex, "a16161" + hex}) {
             for (int i = 0; i < 1000; i++) {
-                assertThatThrownBy(() -> read(document)).isInstanceOf(MalformedDocument.class);
+                assertThatThrownBy(() -> read(document))
+                        .isInstanceOf(MalformedDocumentException.class);
             }
-            assertThatThrownBy(() -> skip(document)).isInstanceOf(MalformedDocument.class);
+            assertThatThrownBy(() -> skip(document)).isInstanceOf(MalformedDocumentException.class);
         }
     }
 
@@ -276,7 +277,7 @@ class CborReaderTest {
                 "a14200fff6 | AP8=",
                 "bf01f6ff | 1",
             })
-    void keyThatIsNoStringIsReadAsText(String hex, String key) {
+    void convertsScalarKeyToString(String hex, String key) {
         assertThat(WireText.of(read(hex))).isEqualTo("{\"" + key + "\": null}");
         skip(hex);
         assertThatThrownBy(
@@ -284,13 +285,13 @@ class CborReaderTest {
                             reset(hex);
                             reader.skipDict();
                         })
-                .isInstanceOf(MalformedDocument.class)
+                .isInstanceOf(MalformedDocumentException.class)
                 .hasMessage("expected a string as key at byte 1");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a1616bf6", "a17f616bfff6", "bf616bf6ff", "a1d820616bf6", "c1a1616bf6"})
-    void keyOfADictMayBeAnyString(String hex) {
+    void acceptsAnyStringEncodingAsDictKey(String hex) {
         reset(hex);
 
         reader.skipDict();
@@ -311,7 +312,8 @@ class CborReaderTest {
         "d8024101, 1, BIG_INTEGER",
         "c1c24101, 1, BIG_INTEGER"
     })
-    void integerIsBigWhenItMayNotFit(String hex, BigInteger value, Kind kind) {
+    void classifiesBignumsAndLongOverflowsAsBigInteger(
+            String hex, BigInteger value, ValueKind kind) {
         reset(hex);
 
         assertThat(reader.peek()).isEqualTo(kind);
@@ -320,21 +322,21 @@ class CborReaderTest {
         skip(hex);
     }
 
-    /** The second is the end of another tag's number. */
+    /** In the second case, 0xc2 is the argument of another tag, not a bignum tag. */
     @ParameterizedTest
     @ValueSource(strings = {"c2c14101", "d8c24101", "c25f4101ff", "c144deadbeef"})
-    void otherTagsDoNotMakeABinaryABigInteger(String hex) {
+    void readsBinaryWithOtherTagAsBinary(String hex) {
         reset(hex);
 
-        assertThat(reader.peek()).isEqualTo(Kind.BINARY);
+        assertThat(reader.peek()).isEqualTo(ValueKind.BINARY);
         reader.readBinary();
         reader.end();
     }
 
     @Test
-    void bigIntegerBeyondTheLimitIsABinary() {
-        String within = "c25901a0" + "ff".repeat(CborReader.LONGEST_BIGNUM);
-        String beyond = "c25901a1" + "ff".repeat(CborReader.LONGEST_BIGNUM + 1);
+    void readsOversizedBignumAsBinary() {
+        String within = "c25901a0" + "ff".repeat(CborReader.MAX_BIGNUM_BYTES);
+        String beyond = "c25901a1" + "ff".repeat(CborReader.MAX_BIGNUM_BYTES + 1);
 
         assertThat(read(within)).isInstanceOf(BigInteger.class);
         assertThat(read(beyond)).isInstanceOf(byte[].class);
@@ -343,7 +345,7 @@ class CborReaderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"81", "9f", "a1616b", "bf616b", "d9d9f781"})
-    void nestsAsDeepAsAllowed(String open) {
+    void enforcesMaxDepth(String open) {
         int limit = ValueReader.MAX_DEPTH;
         boolean isIndefinite = open.startsWith("9f") || open.startsWith("bf");
         String close = isIndefinite ? "ff" : "";
@@ -358,7 +360,7 @@ class CborReaderTest {
     }
 
     @Test
-    void tagsDoNotNest() {
+    void tagsDoNotCountTowardsDepth() {
         String hex = "c1".repeat(100_000) + "01";
 
         assertThat(read(hex)).isEqualTo(1L);
@@ -366,7 +368,7 @@ class CborReaderTest {
     }
 
     @Test
-    void breakIsNoPartOfTheTail() {
+    void excludesBreakFromTail() {
         String hex = "9f01" + "8102" + "bfff" + "ff";
         reset(hex);
         reader.beginList();
@@ -383,7 +385,7 @@ class CborReaderTest {
     }
 
     @Test
-    void stringInChunksComesFromATableToo() {
+    void internsChunkedString() {
         var table = new InternTable<>(16, Function.identity());
         reset("7f626162626364ff");
 
@@ -392,31 +394,31 @@ class CborReaderTest {
     }
 
     @Test
-    void everyFirstByteIsSkippedAsItIsRead() {
+    void skipAndReadAgreeForEveryInitialByte() {
         for (int first = 0; first < 256; first++) {
             for (String rest : new String[] {"00", "ff", "61", "f6"}) {
                 String hex = HexFormat.of().toHexDigits((byte) first) + rest.repeat(300);
 
-                assertThat(positionBehind(hex, ValueReader::skip))
+                assertThat(positionAfter(hex, ValueReader::skip))
                         .as("first byte %s, then %s", first, rest)
-                        .isEqualTo(positionBehind(hex, ValueReader::read));
+                        .isEqualTo(positionAfter(hex, ValueReader::read));
             }
         }
     }
 
-    private int positionBehind(String hex, Consumer<ValueReader> way) {
+    private int positionAfter(String hex, Consumer<ValueReader> operation) {
         reset(hex);
         try {
-            way.accept(reader);
+            operation.accept(reader);
             return reader.position();
-        } catch (MalformedDocument e) {
+        } catch (MalformedDocumentException e) {
             return -1;
         }
     }
 
-    private void assertRefused(String hex) {
-        assertThatThrownBy(() -> read(hex)).isInstanceOf(MalformedDocument.class);
-        assertThatThrownBy(() -> skip(hex)).isInstanceOf(MalformedDocument.class);
+    private void assertRejected(String hex) {
+        assertThatThrownBy(() -> read(hex)).isInstanceOf(MalformedDocumentException.class);
+        assertThatThrownBy(() -> skip(hex)).isInstanceOf(MalformedDocumentException.class);
     }
 
     private void reset(String hex) {

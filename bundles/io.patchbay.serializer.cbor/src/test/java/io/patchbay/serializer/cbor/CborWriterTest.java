@@ -40,7 +40,7 @@ class CborWriterTest {
         "-18446744073709551616, 3bffffffffffffffff",
         "-18446744073709551617, c349010000000000000000",
     })
-    void integersAreInTheirShortestForm(BigInteger value, String hex) {
+    void writesIntegersInShortestForm(BigInteger value, String hex) {
         writer.writeBigInteger(value);
         assertThat(written()).isEqualTo(hex);
 
@@ -59,11 +59,11 @@ class CborWriterTest {
     }
 
     @Test
-    void lateSizesAreAsSizesKnownBefore() {
+    void backpatchedSizesMatchKnownSizes() {
         for (int size : new int[] {0, 23, 24, 255, 256, 65_535, 65_536}) {
             writer.reset();
             writer.write(List.of(Collections.nCopies(size, true), "x"));
-            String known = written();
+            String expected = written();
 
             writer.reset();
             writer.beginList(-1);
@@ -75,12 +75,12 @@ class CborWriterTest {
             writer.writeString("x");
             writer.endList();
 
-            assertThat(written()).isEqualTo(known);
+            assertThat(written()).isEqualTo(expected);
         }
     }
 
     @Test
-    void tailIsCountedBeforehand() {
+    void includesTailInListSize() {
         writer.beginList(25);
         writer.writeLong(1);
         writer.endWithTail(24);

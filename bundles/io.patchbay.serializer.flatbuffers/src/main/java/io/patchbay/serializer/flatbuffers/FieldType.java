@@ -2,7 +2,7 @@ package io.patchbay.serializer.flatbuffers;
 
 import static io.patchbay.serializer.flatbuffers.TableReader.ABSENT;
 
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
 import io.patchbay.wamp.codec.ValueWriter;
 
 import org.jspecify.annotations.Nullable;
@@ -12,93 +12,99 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What is in a field, and which value of WAMP that is. */
+/** A FlatBuffers field type and its mapping to WAMP values. */
 interface FieldType {
-    /** The bytes that it takes in its table; what is longer lies elsewhere, and the offset here. */
+    /**
+     * Returns the inline size in bytes. Variable-length values are stored out of line and occupy
+     * only an offset.
+     */
     int size();
 
-    /** What an absent field says that has to be there; null if it cannot be absent. */
-    default @Nullable Object zero() {
+    /**
+     * Returns the value of a required message element whose field is absent, or {@code null} if the
+     * field must be present.
+     */
+    default @Nullable Object defaultValue() {
         return null;
     }
 
-    /** Whether there is a place for the value. */
-    boolean takes(Object value);
+    /** Returns whether this type can represent the value. */
+    boolean accepts(Object value);
 
-    void read(TableReader from, int at, ValueWriter to);
+    void read(TableReader reader, int at, ValueWriter writer);
 
-    /** Whether a field that is there says something. */
-    default boolean isSaid(TableReader from, int at) {
+    /** Returns whether a present field holds a value other than "unset". */
+    default boolean isSet(TableReader reader, int at) {
         return true;
     }
 
-    /** Writes a value that it takes. */
-    void write(TableWriter to, int at, Object value);
+    /** Writes a value that this type {@linkplain #accepts accepts}. */
+    void write(TableWriter writer, int at, Object value);
 
     /**
      * An unsigned integer.
      *
-     * @param size in bytes
+     * @param size the width in bytes
      */
     record Unsigned(int size) implements FieldType {
         @Override
-        public Object zero() {
+        public Object defaultValue() {
             return 0L;
         }
 
         @Override
-        public boolean takes(Object value) {
+        public boolean accepts(Object value) {
             return value instanceof Long number
                     && number >= 0
                     && (size == Long.BYTES || (number >>> (Byte.SIZE * size)) == 0);
         }
 
         @Override
-        public void read(TableReader from, int at, ValueWriter to) {
-            long number = from.number(at, size);
+        public void read(TableReader reader, int at, ValueWriter writer) {
+            long number = reader.readUnsigned(at, size);
             if (number < 0) {
-                throw new MalformedDocument("a number above 2^63", at);
+                throw new MalformedDocumentException("integer exceeds 2^63 - 1", at);
             }
-            to.writeLong(number);
+            writer.writeLong(number);
         }
 
         @Override
-        public void write(TableWriter to, int at, Object value) {
-            to.number(at, size, (long) value);
+        public void write(TableWriter writer, int at, Object value) {
+            writer.putUnsigned(at, size, (long) value);
         }
     }
 
     /** A boolean. */
-    record Flag() implements FieldType {
+    record Bool() implements FieldType {
         @Override
         public int size() {
             return 1;
         }
 
         @Override
-        public boolean takes(Object value) {
+        public boolean accepts(Object value) {
             return value instanceof Boolean;
         }
 
         @Override
-        public void read(TableReader from, int at, ValueWriter to) {
-            to.writeBoolean(from.number(at, 1) != 0);
+        public void read(TableReader reader, int at, ValueWriter writer) {
+            writer.writeBoolean(reader.readUnsigned(at, 1) != 0);
         }
 
         @Override
-        public void write(TableWriter to, int at, Object value) {
-            to.number(at, 1, (boolean) value ? 1 : 0);
+        public void write(TableWriter writer, int at, Object value) {
+            writer.putUnsigned(at, 1, (boolean) value ? 1 : 0);
         }
     }
 
     /**
-     * One of some texts, as its number.
+     * A string encoded as an enum ordinal.
      *
-     * @param names by number; that of what is not said is empty
-     * @param others the number of all texts that have none, or -1
+     * @param names the names by ordinal; the empty string means "unset"
+     * @param fallback the ordinal for unknown names, or -1 for none
      */
-    record Choice(List<String> names, int others) implements FieldType {
-        Choice(String... names) {
+    record Enumeration(List<String> names, int fallback) implements FieldType {
+        Enumeration(String... names) {
             this(List.of(names), -1);
         }
 
@@ -108,45 +114,45 @@ interface FieldType {
         }
 
         @Override
-        public Object zero() {
+        public Object defaultValue() {
             return names.getFirst();
         }
 
         @Override
-        public boolean takes(Object value) {
+        public boolean accepts(Object value) {
             return value instanceof String name && number(name) >= 0;
         }
 
         private int number(String name) {
             int number = names.indexOf(name);
-            return number < 0 ? others : number;
+            return number < 0 ? fallback : number;
         }
 
         @Override
-        public boolean isSaid(TableReader from, int at) {
-            return !name(from, at).isEmpty();
+        public boolean isSet(TableReader reader, int at) {
+            return !name(reader, at).isEmpty();
         }
 
         @Override
-        public void read(TableReader from, int at, ValueWriter to) {
-            to.write(name(from, at));
+        public void read(TableReader reader, int at, ValueWriter writer) {
+            writer.write(name(reader, at));
         }
 
-        private String name(TableReader from, int at) {
-            int number = (int) from.number(at, 1);
+        private String name(TableReader reader, int at) {
+            int number = (int) reader.readUnsigned(at, 1);
             if (number >= names.size()) {
-                throw new MalformedDocument("there is nothing of number " + number, at);
+                throw new MalformedDocumentException("unknown enum value " + number, at);
             }
             return names.get(number);
         }
 
         @Override
-        public void write(TableWriter to, int at, Object value) {
-            to.number(at, 1, number((String) value));
+        public void write(TableWriter writer, int at, Object value) {
+            writer.putUnsigned(at, 1, number((String) value));
         }
     }
 
-    /** Something that lies elsewhere. */
+    /** A type stored out of line and referenced by an offset. */
     interface Reference extends FieldType {
         @Override
         default int size() {
@@ -157,148 +163,149 @@ interface FieldType {
     /** A string. */
     record Text() implements Reference {
         @Override
-        public boolean takes(Object value) {
+        public boolean accepts(Object value) {
             return value instanceof String;
         }
 
         @Override
-        public void read(TableReader from, int at, ValueWriter to) {
-            from.copyText(at, to);
+        public void read(TableReader reader, int at, ValueWriter writer) {
+            reader.copyText(at, writer);
         }
 
         @Override
-        public void write(TableWriter to, int at, Object value) {
-            to.text(at, (String) value);
+        public void write(TableWriter writer, int at, Object value) {
+            writer.writeString(at, (String) value);
         }
     }
 
-    /** Bytes of an application, which are no option. */
+    /** A byte vector, used for application payloads and never for options. */
     record Bytes() implements Reference {
         @Override
-        public boolean takes(Object value) {
+        public boolean accepts(Object value) {
             return value instanceof Slice;
         }
 
         @Override
-        public void read(TableReader from, int at, ValueWriter to) {
-            Slice bytes = from.bytes(at);
-            to.writeBinary(bytes.data(), bytes.offset(), bytes.length());
+        public void read(TableReader reader, int at, ValueWriter writer) {
+            Slice bytes = reader.bytes(at);
+            writer.writeBinary(bytes.data(), bytes.offset(), bytes.length());
         }
 
         @Override
-        public void write(TableWriter to, int at, Object value) {
-            to.bytes(at, (Slice) value);
+        public void write(TableWriter writer, int at, Object value) {
+            writer.writeBytes(at, (Slice) value);
         }
     }
 
-    /** A list, of which only those elements are written that there is a place for. */
+    /** A list. Elements that the element type cannot represent are omitted on writing. */
     record Vector(FieldType element) implements Reference {
         @Override
-        public boolean takes(Object value) {
+        public boolean accepts(Object value) {
             return value instanceof List;
         }
 
         @Override
-        public void read(TableReader from, int at, ValueWriter to) {
-            int vector = from.target(at);
-            int count = from.count(vector, element.size());
-            to.beginList(count);
+        public void read(TableReader reader, int at, ValueWriter writer) {
+            int vector = reader.dereference(at);
+            int count = reader.vectorLength(vector, element.size());
+            writer.beginList(count);
             for (int i = 0; i < count; i++) {
-                TableReader.checkRoom(to, 1);
-                element.read(from, vector + Integer.BYTES + i * element.size(), to);
+                TableReader.checkHeadSize(writer, 1);
+                element.read(reader, vector + Integer.BYTES + i * element.size(), writer);
             }
-            to.endList();
+            writer.endList();
         }
 
         @Override
-        public void write(TableWriter to, int at, Object value) {
-            List<?> list = ((List<?>) value).stream().filter(element::takes).toList();
-            int first = to.vector(at, list.size(), element.size());
+        public void write(TableWriter writer, int at, Object value) {
+            List<?> list = ((List<?>) value).stream().filter(element::accepts).toList();
+            int first = writer.allocateVector(at, list.size(), element.size());
             for (int i = 0; i < list.size(); i++) {
-                element.write(to, first + i * element.size(), list.get(i));
+                element.write(writer, first + i * element.size(), list.get(i));
             }
         }
     }
 
     /** A dictionary whose keys are the fields of a table. */
-    record Table(Shape shape) implements Reference {
+    record Table(TableSchema schema) implements Reference {
         @Override
-        public boolean takes(Object value) {
+        public boolean accepts(Object value) {
             return value instanceof Map;
         }
 
         @Override
-        public void read(TableReader from, int at, ValueWriter to) {
-            to.beginMap(-1);
-            readFields(from, from.target(at), to);
-            to.endMap();
+        public void read(TableReader reader, int at, ValueWriter writer) {
+            writer.beginMap(-1);
+            readFields(reader, reader.dereference(at), writer);
+            writer.endMap();
         }
 
-        private void readFields(TableReader from, int table, ValueWriter to) {
-            List<Shape.Field> fields = shape.fields();
+        private void readFields(TableReader reader, int table, ValueWriter writer) {
+            List<TableSchema.Field> fields = schema.fields();
             for (int i = 0; i < fields.size(); i++) {
-                int field = from.field(table, i);
+                int field = reader.field(table, i);
                 if (field != ABSENT) {
-                    to.writeKey(fields.get(i).name());
-                    fields.get(i).type().read(from, field, to);
+                    writer.writeKey(fields.get(i).name());
+                    fields.get(i).type().read(reader, field, writer);
                 }
             }
         }
 
         @Override
-        public void write(TableWriter to, int at, Object value) {
-            to.table(at, shape, (Map<?, ?>) value);
+        public void write(TableWriter writer, int at, Object value) {
+            writer.writeTable(at, schema, (Map<?, ?>) value);
         }
     }
 
-    /** What somebody can do in a role: a dictionary in a dictionary. */
+    /** A WAMP role: a table of features, mapped to {@code {features: {...}}}. */
     record Role(Table features) implements Reference {
         static final String FEATURES = "features";
 
         @Override
-        public boolean takes(Object value) {
+        public boolean accepts(Object value) {
             return value instanceof Map;
         }
 
         @Override
-        public void read(TableReader from, int at, ValueWriter to) {
-            to.beginMap(1);
-            to.writeKey(FEATURES);
-            features.read(from, at, to);
-            to.endMap();
+        public void read(TableReader reader, int at, ValueWriter writer) {
+            writer.beginMap(1);
+            writer.writeKey(FEATURES);
+            features.read(reader, at, writer);
+            writer.endMap();
         }
 
         @Override
-        public void write(TableWriter to, int at, Object value) {
+        public void write(TableWriter writer, int at, Object value) {
             features.write(
-                    to,
+                    writer,
                     at,
                     ((Map<?, ?>) value).get(FEATURES) instanceof Map<?, ?> map ? map : Map.of());
         }
     }
 
     /**
-     * A dictionary of texts. The schema's own has a single entry. Others are in a vector behind it,
-     * which who knows only the schema passes over.
+     * A dictionary of strings. The schema defines only a single entry; further entries are stored
+     * in an extra vector field, which readers of the original schema ignore.
      */
-    record Texts() implements Reference {
+    record StringMap() implements Reference {
         private static final String KEY = "key";
         private static final String VALUE = "value";
         private static final String MORE = "more";
-        private static final Shape ENTRY = Shape.EMPTY.with(new Text(), KEY, VALUE);
-        private static final Shape FIRST = ENTRY.with(new Vector(new Table(ENTRY)), MORE);
+        private static final TableSchema ENTRY = TableSchema.EMPTY.with(new Text(), KEY, VALUE);
+        private static final TableSchema FIRST = ENTRY.with(new Vector(new Table(ENTRY)), MORE);
 
         @Override
-        public Object zero() {
+        public Object defaultValue() {
             return Map.of();
         }
 
         @Override
-        public boolean takes(Object value) {
-            return value instanceof Map<?, ?> map && map.values().stream().anyMatch(Texts::isText);
+        public boolean accepts(Object value) {
+            return value instanceof Map<?, ?> map
+                    && map.values().stream().anyMatch(StringMap::isScalar);
         }
 
-        private static boolean isText(@Nullable Object value) {
+        private static boolean isScalar(@Nullable Object value) {
             return value == null
                     || value instanceof String
                     || value instanceof Number
@@ -306,48 +313,48 @@ interface FieldType {
         }
 
         @Override
-        public void read(TableReader from, int at, ValueWriter to) {
-            int first = from.target(at);
-            to.beginMap(-1);
-            readEntry(from, first, to);
-            int more = from.field(first, FIRST.number(MORE));
+        public void read(TableReader reader, int at, ValueWriter writer) {
+            int first = reader.dereference(at);
+            writer.beginMap(-1);
+            readEntry(reader, first, writer);
+            int more = reader.field(first, FIRST.indexOf(MORE));
             if (more != ABSENT) {
-                int vector = from.target(more);
-                int count = from.count(vector, Integer.BYTES);
+                int vector = reader.dereference(more);
+                int count = reader.vectorLength(vector, Integer.BYTES);
                 for (int i = 1; i <= count; i++) {
-                    readEntry(from, from.target(vector + i * Integer.BYTES), to);
+                    readEntry(reader, reader.dereference(vector + i * Integer.BYTES), writer);
                 }
             }
-            to.endMap();
+            writer.endMap();
         }
 
-        private static void readEntry(TableReader from, int entry, ValueWriter to) {
-            int key = from.field(entry, ENTRY.number(KEY));
+        private static void readEntry(TableReader reader, int entry, ValueWriter writer) {
+            int key = reader.field(entry, ENTRY.indexOf(KEY));
             if (key == ABSENT) {
-                throw new MalformedDocument("an entry without a key", entry);
+                throw new MalformedDocumentException("map entry without a key", entry);
             }
-            from.copyKey(key, to);
-            int value = from.field(entry, ENTRY.number(VALUE));
+            reader.copyKey(key, writer);
+            int value = reader.field(entry, ENTRY.indexOf(VALUE));
             if (value == ABSENT) {
-                to.writeNull();
+                writer.writeNull();
             } else {
-                from.copyText(value, to);
+                reader.copyText(value, writer);
             }
         }
 
         @Override
-        public void write(TableWriter to, int at, Object value) {
+        public void write(TableWriter writer, int at, Object value) {
             var entries = new ArrayList<Map<String, Object>>();
-            for (Map.Entry<?, ?> each : ((Map<?, ?>) value).entrySet()) {
-                if (isText(each.getValue())) {
-                    entries.add(entry(each.getKey(), each.getValue()));
+            for (Map.Entry<?, ?> mapEntry : ((Map<?, ?>) value).entrySet()) {
+                if (isScalar(mapEntry.getValue())) {
+                    entries.add(entry(mapEntry.getKey(), mapEntry.getValue()));
                 }
             }
             var first = new HashMap<>(entries.getFirst());
             if (entries.size() > 1) {
                 first.put(MORE, entries.subList(1, entries.size()));
             }
-            to.table(at, FIRST, first);
+            writer.writeTable(at, FIRST, first);
         }
 
         private static Map<String, Object> entry(Object key, @Nullable Object value) {

@@ -11,8 +11,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * Messages as tables of FlatBuffers. The schema has none for values of applications: they are CBOR,
- * without which this serializer is not there.
+ * The FlatBuffers serializer, which encodes messages as tables. Application payloads are CBOR, so
+ * it is available only while the CBOR serializer is.
  */
 @Component(immediate = true, property = "wamp.serializer=" + FlatBuffersSerializer.NAME)
 public final class FlatBuffersSerializer implements Serializer {

@@ -1,7 +1,7 @@
 package io.patchbay.serializer.flatbuffers;
 
-/** A part of an array, borrowed. */
-@SuppressWarnings("ArrayRecordComponent") // nobody compares them
+/** A borrowed range of a byte array. */
+@SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
 record Slice(byte[] data, int offset, int length) {
     static final Slice EMPTY = new Slice(new byte[0], 0, 0);
 
@@ -9,9 +9,9 @@ record Slice(byte[] data, int offset, int length) {
         return length == 0;
     }
 
-    /** Copies it and returns the index behind. */
-    int copyTo(byte[] to, int at) {
-        System.arraycopy(data, offset, to, at, length);
-        return at + length;
+    /** Copies the bytes and returns the target index after them. */
+    int copyTo(byte[] target, int targetOffset) {
+        System.arraycopy(data, offset, target, targetOffset, length);
+        return targetOffset + length;
     }
 }

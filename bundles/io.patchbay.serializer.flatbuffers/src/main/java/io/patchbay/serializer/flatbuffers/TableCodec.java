@@ -7,9 +7,9 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.codec.Codecs;
 import io.patchbay.wamp.codec.DecodeLimitException;
 import io.patchbay.wamp.codec.Format;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
 import io.patchbay.wamp.codec.MessageCodec;
-import io.patchbay.wamp.codec.ProtocolViolation;
+import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.codec.ValueReader;
 import io.patchbay.wamp.codec.ValueWriter;
 
@@ -19,23 +19,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Messages as tables. They are translated to and from lists of CBOR, which is what payloads are in
- * already: what makes a message a good one is known in one place only.
+ * Encodes messages as FlatBuffers tables. Tables are converted to and from CBOR lists, because
+ * payloads are already CBOR and the list codec then performs all message validation.
  */
 final class TableCodec implements MessageCodec {
     private final Format format;
-    private final MessageCodec lists;
+    private final MessageCodec listCodec;
     private final ValueReader listReader;
     private final ValueWriter listWriter;
-    private final TableWriter tables = new TableWriter();
+    private final TableWriter tableWriter = new TableWriter();
 
     /**
-     * @param cbor what payloads are in
-     * @param codecs those of the thread
+     * @param cbor the payload format
+     * @param codecs the codec cache of the current thread
      */
     TableCodec(Format format, Format cbor, Codecs codecs) {
         this.format = format;
-        this.lists = codecs.of(cbor);
+        this.listCodec = codecs.of(cbor);
         this.listReader = codecs.reader(cbor);
         this.listWriter = cbor.newWriter();
     }
@@ -49,75 +49,76 @@ final class TableCodec implements MessageCodec {
     public Message decode(byte[] bytes, int offset, int length) {
         byte[] list;
         try {
-            list = list(new TableReader(bytes, offset, length));
-        } catch (MalformedDocument e) {
-            throw new ProtocolViolation("malformed " + format.name() + ": " + e.getMessage());
+            list = toCborList(new TableReader(bytes, offset, length));
+        } catch (MalformedDocumentException e) {
+            throw new ProtocolViolationException(
+                    "malformed " + format.name() + ": " + e.getMessage());
         }
-        return lists.decode(list, 0, list.length);
+        return listCodec.decode(list, 0, list.length);
     }
 
-    private byte[] list(TableReader from) {
-        int root = from.target(from.start());
-        int type = from.field(root, MessageShape.TYPE);
-        int message = from.field(root, MessageShape.MESSAGE);
+    private byte[] toCborList(TableReader reader) {
+        int root = reader.dereference(reader.start());
+        int type = reader.field(root, MessageSchema.TYPE);
+        int message = reader.field(root, MessageSchema.MESSAGE);
         if (type == ABSENT || message == ABSENT) {
-            throw new MalformedDocument("no message", root);
+            throw new MalformedDocumentException("no message", root);
         }
-        int code = (int) from.number(type, 1);
-        MessageShape shape = Schema.of(code);
-        int table = from.target(message);
+        int code = (int) reader.readUnsigned(type, 1);
+        MessageSchema schema = WampSchema.of(code);
+        int table = reader.dereference(message);
         listWriter.reset();
         listWriter.beginList(-1);
         listWriter.writeLong(code);
-        for (String element : shape.elements()) {
-            if (element.equals(Schema.OPTIONS)) {
-                copyOptions(from, table, shape);
+        for (String element : schema.elements()) {
+            if (element.equals(WampSchema.OPTIONS)) {
+                copyOptions(reader, table, schema);
             } else {
-                copyElement(from, table, shape.table(), element);
+                copyElement(reader, table, schema.table(), element);
             }
         }
-        return withPayload(from, table, shape.table());
+        return withPayload(reader, table, schema.table());
     }
 
-    private void copyOptions(TableReader from, int table, MessageShape shape) {
+    private void copyOptions(TableReader reader, int table, MessageSchema schema) {
         listWriter.beginMap(-1);
-        for (int number : shape.options()) {
-            Shape.Field option = shape.table().fields().get(number);
-            int at = from.field(table, number);
-            if (at != ABSENT && option.type().isSaid(from, at)) {
+        for (int index : schema.options()) {
+            TableSchema.Field option = schema.table().fields().get(index);
+            int at = reader.field(table, index);
+            if (at != ABSENT && option.type().isSet(reader, at)) {
                 listWriter.writeKey(option.name());
-                option.type().read(from, at, listWriter);
-            } else if (at == ABSENT && option.otherwise() != null) {
+                option.type().read(reader, at, listWriter);
+            } else if (at == ABSENT && option.defaultValue() != null) {
                 listWriter.writeKey(option.name());
-                listWriter.write(option.otherwise());
+                listWriter.write(option.defaultValue());
             }
         }
         listWriter.endMap();
     }
 
-    private void copyElement(TableReader from, int table, Shape shape, String name) {
-        int number = shape.number(name);
-        Shape.Field element = shape.fields().get(number);
-        int at = from.field(table, number);
+    private void copyElement(TableReader reader, int table, TableSchema schema, String name) {
+        int index = schema.indexOf(name);
+        TableSchema.Field element = schema.fields().get(index);
+        int at = reader.field(table, index);
         if (at != ABSENT) {
-            element.type().read(from, at, listWriter);
-        } else if (element.type().zero() != null) {
-            listWriter.write(element.type().zero());
+            element.type().read(reader, at, listWriter);
+        } else if (element.type().defaultValue() != null) {
+            listWriter.write(element.type().defaultValue());
         } else {
-            throw new MalformedDocument(name + " is missing", table);
+            throw new MalformedDocumentException(name + " is missing", table);
         }
     }
 
-    /** Ends the list, and returns it with the payload behind. */
-    private byte[] withPayload(TableReader from, int table, Shape shape) {
-        int payload = field(from, table, shape, Schema.PAYLOAD);
+    /** Ends the list and returns its bytes with the payload appended. */
+    private byte[] withPayload(TableReader reader, int table, TableSchema schema) {
+        int payload = field(reader, table, schema, WampSchema.PAYLOAD);
         if (payload != ABSENT) {
             listWriter.beginList(1);
-            new FieldType.Bytes().read(from, payload, listWriter);
+            new FieldType.Bytes().read(reader, payload, listWriter);
             listWriter.endList();
         }
-        Slice args = from.bytes(field(from, table, shape, Schema.ARGS));
-        Slice kwargs = from.bytes(field(from, table, shape, Schema.KWARGS));
+        Slice args = reader.bytes(field(reader, table, schema, WampSchema.ARGS));
+        Slice kwargs = reader.bytes(field(reader, table, schema, WampSchema.KWARGS));
         if (args.isEmpty() && !kwargs.isEmpty()) {
             listWriter.beginList(0);
             listWriter.endList();
@@ -129,57 +130,58 @@ final class TableCodec implements MessageCodec {
         return list;
     }
 
-    private static int field(TableReader from, int table, Shape shape, String name) {
-        int number = shape.number(name);
-        return number < 0 ? ABSENT : from.field(table, number);
+    private static int field(TableReader reader, int table, TableSchema schema, String name) {
+        int index = schema.indexOf(name);
+        return index < 0 ? ABSENT : reader.field(table, index);
     }
 
     @Override
     public void encode(Message message) {
-        lists.encode(message);
-        byte[] list = lists.toBytes();
+        listCodec.encode(message);
+        byte[] list = listCodec.toBytes();
         listReader.reset(list, 0, list.length);
         listReader.beginList();
         listReader.hasNext();
         long type = listReader.readLong();
-        MessageShape shape = Schema.of((int) type);
-        Map<String, Object> fields = fields(shape, list);
-        if (message instanceof Message.Carrier carrier && fields.containsKey(Schema.PPT_SCHEME)) {
-            passThrough(fields, carrier.payload());
+        MessageSchema schema = WampSchema.of((int) type);
+        Map<String, Object> fields = readFields(schema, list);
+        if (message instanceof Message.WithPayload carrier
+                && fields.containsKey(WampSchema.PPT_SCHEME)) {
+            applyPassthruMode(fields, carrier.payload());
         }
-        tables.root(shape.root(), Map.of("type", type, "message", fields));
+        tableWriter.writeRoot(schema.root(), Map.of("type", type, "message", fields));
     }
 
-    /** The rest of a list, by the names that it has in the table. */
-    private Map<String, Object> fields(MessageShape shape, byte[] list) {
+    /** Reads the remaining list elements into a map keyed by table field name. */
+    private Map<String, Object> readFields(MessageSchema schema, byte[] list) {
         var fields = new HashMap<String, Object>();
-        for (String element : shape.elements()) {
+        for (String element : schema.elements()) {
             if (!listReader.hasNext()) {
                 return fields;
             }
-            if (element.equals(Schema.OPTIONS)) {
+            if (element.equals(WampSchema.OPTIONS)) {
                 listReader.readMap().forEach(fields::putIfAbsent);
             } else {
                 fields.put(element, listReader.read());
             }
         }
         if (listReader.hasNext()) {
-            fields.put(Schema.ARGS, next(list));
+            fields.put(WampSchema.ARGS, nextSlice(list));
             if (listReader.hasNext()) {
-                fields.put(Schema.KWARGS, next(list));
+                fields.put(WampSchema.KWARGS, nextSlice(list));
             }
         }
         return fields;
     }
 
-    private Slice next(byte[] list) {
+    private Slice nextSlice(byte[] list) {
         int start = listReader.position();
         listReader.skip();
         return new Slice(list, start, listReader.position() - start);
     }
 
-    /** In payload passthru mode, the only argument has a place of its own. */
-    private static void passThrough(Map<String, Object> fields, Payload payload) {
+    /** Moves a single binary argument to the dedicated field for payload passthru mode. */
+    private static void applyPassthruMode(Map<String, Object> fields, Payload payload) {
         List<Object> args;
         try {
             args = payload.args();
@@ -187,19 +189,19 @@ final class TableCodec implements MessageCodec {
             return; // the arguments are sent in their encoded form
         }
         if (args.size() == 1 && args.getFirst() instanceof byte[] bytes) {
-            fields.remove(Schema.ARGS);
-            fields.put(Schema.PAYLOAD, new Slice(bytes, 0, bytes.length));
+            fields.remove(WampSchema.ARGS);
+            fields.put(WampSchema.PAYLOAD, new Slice(bytes, 0, bytes.length));
         }
     }
 
     @Override
     public byte[] head() {
-        return tables.buffer();
+        return tableWriter.buffer();
     }
 
     @Override
     public int headLength() {
-        return tables.length();
+        return tableWriter.length();
     }
 
     @Override

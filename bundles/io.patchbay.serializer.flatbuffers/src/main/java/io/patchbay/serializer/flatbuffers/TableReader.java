@@ -1,17 +1,17 @@
 package io.patchbay.serializer.flatbuffers;
 
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.Utf8;
 import io.patchbay.wamp.codec.ValueWriter;
 
 /**
- * Reads tables in place. Any index may be asked for: what is not within the buffer is malformed. As
- * tables may share their parts, a small buffer can stand for a large message: whoever copies checks
- * the size before.
+ * Reads FlatBuffers tables in place. Every access is bounds-checked and reports an out-of-range
+ * index as malformed input. Tables can share data, so a small buffer can expand to a large message;
+ * callers must check the size before copying.
  */
 final class TableReader {
-    /** No field has this index. */
+    /** The position returned for an absent field. */
     static final int ABSENT = -1;
 
     private final byte[] data;
@@ -28,34 +28,34 @@ final class TableReader {
         return start;
     }
 
-    /** What the offset at an index leads to. Offsets only lead forwards. */
-    int target(int at) {
-        long offset = number(at, Integer.BYTES);
+    /** Follows the offset stored at the index. Offsets always point forward. */
+    int dereference(int at) {
+        long offset = readUnsigned(at, Integer.BYTES);
         if (offset == 0 || offset > end - at) {
-            throw new MalformedDocument("an offset leads nowhere", at);
+            throw new MalformedDocumentException("invalid offset", at);
         }
         return at + (int) offset;
     }
 
-    /** Where a table has that field, or {@link #ABSENT}. */
-    int field(int table, int number) {
-        long to = table - (long) (int) number(table, Integer.BYTES);
-        if (to < start || to > end) {
-            throw new MalformedDocument("a table without a description", table);
+    /** Returns the position of a field of a table, or {@link #ABSENT}. */
+    int field(int table, int fieldIndex) {
+        long vtableIndex = table - (long) (int) readUnsigned(table, Integer.BYTES);
+        if (vtableIndex < start || vtableIndex > end) {
+            throw new MalformedDocumentException("vtable offset out of bounds", table);
         }
-        int description = (int) to;
-        int entry = Short.BYTES * (2 + number);
-        if (entry + Short.BYTES > number(description, Short.BYTES)) {
+        int vtable = (int) vtableIndex;
+        int entry = Short.BYTES * (2 + fieldIndex);
+        if (entry + Short.BYTES > readUnsigned(vtable, Short.BYTES)) {
             return ABSENT;
         }
-        int place = (int) number(description + entry, Short.BYTES);
-        return place == 0 ? ABSENT : table + place;
+        int fieldOffset = (int) readUnsigned(vtable + entry, Short.BYTES);
+        return fieldOffset == 0 ? ABSENT : table + fieldOffset;
     }
 
-    /** An unsigned integer of so many bytes. */
-    long number(int at, int size) {
+    /** Reads a little-endian unsigned integer of {@code size} bytes. */
+    long readUnsigned(int at, int size) {
         if (at < start || size > end - at) {
-            throw new MalformedDocument("something is outside the buffer", at);
+            throw new MalformedDocumentException("read out of bounds", at);
         }
         long number = 0;
         for (int i = size - 1; i >= 0; i--) {
@@ -65,56 +65,61 @@ final class TableReader {
     }
 
     /**
-     * How many elements the vector at an index has, which begin {@link Integer#BYTES} behind it.
+     * Returns the element count of the vector at the index. The elements start {@link
+     * Integer#BYTES} bytes later.
      *
-     * @param size of an element
+     * @param size the element size in bytes
      */
-    int count(int vector, int size) {
-        long count = number(vector, Integer.BYTES);
+    int vectorLength(int vector, int size) {
+        long count = readUnsigned(vector, Integer.BYTES);
         if (count > (end - vector - Integer.BYTES) / size) {
-            throw new MalformedDocument("a vector goes on behind the end", vector);
+            throw new MalformedDocumentException(
+                    "vector extends past the end of the buffer", vector);
         }
         return (int) count;
     }
 
-    void copyKey(int at, ValueWriter to) {
-        int text = target(at);
-        to.writeKey(data, text + Integer.BYTES, length(text, to));
+    void copyKey(int at, ValueWriter writer) {
+        int text = dereference(at);
+        writer.writeKey(data, text + Integer.BYTES, length(text, writer));
     }
 
-    void copyText(int at, ValueWriter to) {
-        int text = target(at);
-        to.writeString(data, text + Integer.BYTES, length(text, to));
+    void copyText(int at, ValueWriter writer) {
+        int text = dereference(at);
+        writer.writeString(data, text + Integer.BYTES, length(text, writer));
     }
 
-    private int length(int text, ValueWriter to) {
-        int length = count(text, 1);
-        checkRoom(to, length);
+    private int length(int text, ValueWriter writer) {
+        int length = vectorLength(text, 1);
+        checkHeadSize(writer, length);
         int from = text + Integer.BYTES;
         int invalid = Utf8.firstInvalid(data, from, from + length);
         if (invalid >= 0) {
-            throw new MalformedDocument("invalid UTF-8", invalid);
+            throw new MalformedDocumentException("invalid UTF-8", invalid);
         }
         return length;
     }
 
-    /** Checks that a message stays small when so many bytes are added to its head. */
-    static void checkRoom(ValueWriter to, int more) {
-        if (more > MessageCodec.MAX_DICT_BYTES - to.length()) {
-            throw new MalformedDocument(
-                    "there is more than "
+    /**
+     * Checks that the message head stays within its size limit if the given number of bytes is
+     * added.
+     */
+    static void checkHeadSize(ValueWriter writer, int additionalBytes) {
+        if (additionalBytes > MessageCodec.MAX_DICT_BYTES - writer.length()) {
+            throw new MalformedDocumentException(
+                    "message has more than "
                             + MessageCodec.MAX_DICT_BYTES
                             + " bytes before the payload",
                     0);
         }
     }
 
-    /** The bytes that an offset leads to; none if there is no offset. */
+    /** Returns the byte vector referenced at the index, or an empty slice for {@link #ABSENT}. */
     Slice bytes(int at) {
         if (at == ABSENT) {
             return Slice.EMPTY;
         }
-        int vector = target(at);
-        return new Slice(data, vector + Integer.BYTES, count(vector, 1));
+        int vector = dereference(at);
+        return new Slice(data, vector + Integer.BYTES, vectorLength(vector, 1));
     }
 }

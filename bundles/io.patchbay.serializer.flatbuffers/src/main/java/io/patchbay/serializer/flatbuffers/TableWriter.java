@@ -9,19 +9,19 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Writes tables from front to back: each is followed by what its offsets lead to. Everything begins
- * at a multiple of its size, as the format demands.
+ * Writes FlatBuffers tables front to back, each followed by the data that it references. Every
+ * scalar is aligned to its size, as the format requires.
  */
 final class TableWriter {
-    private static final int LARGEST_SCALAR = Long.BYTES;
+    private static final int MAX_ALIGNMENT = Long.BYTES;
 
     private final ByteSink out = new ByteSink();
 
-    /** Forgets all and writes the table that the buffer is about. */
-    void root(Shape shape, Map<?, ?> values) {
+    /** Resets the buffer and writes the root table. */
+    void writeRoot(TableSchema schema, Map<?, ?> values) {
         out.reset();
         extend(Integer.BYTES);
-        table(0, shape, values);
+        writeTable(0, schema, values);
     }
 
     byte[] buffer() {
@@ -35,56 +35,56 @@ final class TableWriter {
     /**
      * Writes a table.
      *
-     * @param from where the offset that leads to it is
-     * @param values those that have a place in the table, by the names of its fields, and others
+     * @param referenceIndex the position of the offset that will point to the table
+     * @param values the values by field name; those that the schema cannot represent are ignored
      */
-    void table(int from, Shape shape, Map<?, ?> values) {
-        List<Shape.Field> fields = shape.fields();
-        int[] places = new int[fields.size()];
+    void writeTable(int referenceIndex, TableSchema schema, Map<?, ?> values) {
+        List<TableSchema.Field> fields = schema.fields();
+        int[] fieldOffsets = new int[fields.size()];
         int length = Integer.BYTES;
-        int described = 0;
-        for (int i = 0; i < places.length; i++) {
+        int vtableEntries = 0;
+        for (int i = 0; i < fieldOffsets.length; i++) {
             FieldType type = fields.get(i).type();
             Object value = values.get(fields.get(i).name());
-            if (value != null && type.takes(value)) {
-                places[i] = roundedUp(length, type.size());
-                length = places[i] + type.size();
-                described = i + 1;
+            if (value != null && type.accepts(value)) {
+                fieldOffsets[i] = roundUp(length, type.size());
+                length = fieldOffsets[i] + type.size();
+                vtableEntries = i + 1;
             }
         }
-        int table = begin(Arrays.copyOf(places, described), length);
-        number(from, Integer.BYTES, table - from);
-        for (int i = 0; i < described; i++) {
-            if (places[i] != 0) {
+        int table = allocateTable(Arrays.copyOf(fieldOffsets, vtableEntries), length);
+        putUnsigned(referenceIndex, Integer.BYTES, table - referenceIndex);
+        for (int i = 0; i < vtableEntries; i++) {
+            if (fieldOffsets[i] != 0) {
                 Object value = Objects.requireNonNull(values.get(fields.get(i).name()));
-                fields.get(i).type().write(this, table + places[i], value);
+                fields.get(i).type().write(this, table + fieldOffsets[i], value);
             }
         }
     }
 
     /**
-     * Makes room for a table, behind its description.
+     * Writes a vtable and reserves space for its table after it.
      *
-     * @param places where in it each field is, or 0
-     * @return where it is
+     * @param fieldOffsets the offset of each field in the table, or 0 if it is absent
+     * @return the position of the table
      */
-    private int begin(int[] places, int length) {
-        int descriptionLength = Short.BYTES * (2 + places.length);
-        align(LARGEST_SCALAR, descriptionLength);
-        int description = out.length();
-        int table = description + descriptionLength;
-        extend(descriptionLength + length);
-        number(description, Short.BYTES, descriptionLength);
-        number(description + Short.BYTES, Short.BYTES, length);
-        for (int i = 0; i < places.length; i++) {
-            number(description + Short.BYTES * (2 + i), Short.BYTES, places[i]);
+    private int allocateTable(int[] fieldOffsets, int length) {
+        int vtableLength = Short.BYTES * (2 + fieldOffsets.length);
+        align(MAX_ALIGNMENT, vtableLength);
+        int vtable = out.length();
+        int table = vtable + vtableLength;
+        extend(vtableLength + length);
+        putUnsigned(vtable, Short.BYTES, vtableLength);
+        putUnsigned(vtable + Short.BYTES, Short.BYTES, length);
+        for (int i = 0; i < fieldOffsets.length; i++) {
+            putUnsigned(vtable + Short.BYTES * (2 + i), Short.BYTES, fieldOffsets[i]);
         }
-        number(table, Integer.BYTES, descriptionLength);
+        putUnsigned(table, Integer.BYTES, vtableLength);
         return table;
     }
 
-    /** Writes an integer, of so many bytes, where there is room for it. */
-    void number(int at, int size, long number) {
+    /** Writes a little-endian integer of {@code size} bytes into space that is already reserved. */
+    void putUnsigned(int at, int size, long number) {
         byte[] array = out.array();
         for (int i = 0; i < size; i++) {
             array[at + i] = (byte) (number >>> (Byte.SIZE * i));
@@ -92,45 +92,47 @@ final class TableWriter {
     }
 
     /**
-     * Makes a vector.
+     * Reserves space for a vector and writes its length.
      *
-     * @param from where the offset that leads to it is
-     * @return where its first element is
+     * @param referenceIndex the position of the offset that will point to the vector
+     * @return the position of the first element
      */
-    int vector(int from, int count, int size) {
+    int allocateVector(int referenceIndex, int count, int size) {
         align(Math.max(size, Integer.BYTES), Integer.BYTES);
         int vector = out.length();
-        number(from, Integer.BYTES, vector - from);
+        putUnsigned(referenceIndex, Integer.BYTES, vector - referenceIndex);
         extend(Integer.BYTES + count * size);
-        number(vector, Integer.BYTES, count);
+        putUnsigned(vector, Integer.BYTES, count);
         return vector + Integer.BYTES;
     }
 
-    void text(int from, String text) {
+    void writeString(int referenceIndex, String text) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        bytes(from, new Slice(utf8, 0, utf8.length));
+        writeBytes(referenceIndex, new Slice(utf8, 0, utf8.length));
         extend(1);
     }
 
-    void bytes(int from, Slice bytes) {
-        int at = vector(from, bytes.length(), 1);
+    void writeBytes(int referenceIndex, Slice bytes) {
+        int at = allocateVector(referenceIndex, bytes.length(), 1);
         bytes.copyTo(out.array(), at);
     }
 
-    /** Sees to it that what comes behind so many bytes begins at a multiple of a size. */
-    private void align(int size, int before) {
-        int end = out.length() + before;
-        extend(roundedUp(end, size) - end);
+    /**
+     * Adds padding so that the data after a prefix of the given length is aligned to {@code size}.
+     */
+    private void align(int size, int prefixBytes) {
+        int end = out.length() + prefixBytes;
+        extend(roundUp(end, size) - end);
     }
 
-    private static int roundedUp(int value, int size) {
+    private static int roundUp(int value, int size) {
         return (value + size - 1) & -size;
     }
 
-    /** Adds zeros. */
+    /** Appends zero bytes. */
     private void extend(int count) {
-        int before = out.length();
-        Arrays.fill(out.require(count), before, before + count, (byte) 0);
-        out.length(before + count);
+        int start = out.length();
+        Arrays.fill(out.ensureWritable(count), start, start + count, (byte) 0);
+        out.length(start + count);
     }
 }

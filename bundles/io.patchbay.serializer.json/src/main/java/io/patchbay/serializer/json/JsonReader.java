@@ -2,8 +2,8 @@ package io.patchbay.serializer.json;
 
 import io.patchbay.wamp.codec.Bytes;
 import io.patchbay.wamp.codec.InternTable;
-import io.patchbay.wamp.codec.Kind;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
+import io.patchbay.wamp.codec.ValueKind;
 import io.patchbay.wamp.codec.ValueReader;
 import io.patchbay.wamp.codec.ValueWriter;
 
@@ -11,47 +11,47 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads JSON in place. Numbers with a fraction or an exponent are decimals, whatever their value;
- * so are integers of more than {@value #LONGEST_INTEGER} digits.
+ * Reads JSON in place. Numbers with a fraction or an exponent are read as decimals regardless of
+ * their value, as are integers of more than {@value #MAX_INTEGER_DIGITS} digits.
  */
 final class JsonReader implements ValueReader {
-    static final int LONGEST_INTEGER = 1000;
+    static final int MAX_INTEGER_DIGITS = 1000;
 
-    private static final byte[] NOTHING = new byte[0];
-    private static final int NOWHERE = -1;
+    private static final byte[] EMPTY = new byte[0];
+    private static final int NO_POSITION = -1;
     private static final int FOUR_ZEROS = 0x3030_3030;
 
-    /** Every number of that many digits fits in 64 bits without sign. */
+    /** Any number with this many digits fits in an unsigned 64-bit integer. */
     private static final int LONG_DIGITS = 19;
 
-    private byte[] data = NOTHING;
+    private byte[] data = EMPTY;
 
-    /** Never at white space. */
+    /** The read position. Whitespace is skipped before a value is read. */
     private int pos;
 
     private int end;
     private int depth;
     private int tailEnd;
 
-    /** Whether a list or map was entered and nothing of it was asked for yet. */
+    /** Whether a container has been entered and {@link #hasNext} has not been called for it yet. */
     private boolean atStart;
 
     private boolean atKey;
 
-    /** The brackets that are open, by depth. */
-    private final byte[] closing = new byte[MAX_DEPTH + 1];
+    /** The closing bracket of each open container, by depth. */
+    private final byte[] closingBrackets = new byte[MAX_DEPTH + 1];
 
-    /** Where the number starts that was looked at last. */
-    private int numberAt;
+    /** The start index of the most recently parsed number. */
+    private int numberStart;
 
     private int numberEnd;
     private long number;
-    private Kind numberKind = Kind.NULL;
+    private ValueKind numberKind = ValueKind.NULL;
 
-    private final JsonText text = new JsonText();
+    private final JsonStringDecoder text = new JsonStringDecoder();
 
-    /** Where the string starts that is in {@link #text} but was not passed yet. */
-    private int textAt;
+    /** The start index of the string that is loaded in {@link #text} but not consumed yet. */
+    private int textStart;
 
     private int textEnd;
 
@@ -59,11 +59,11 @@ final class JsonReader implements ValueReader {
     public void reset(byte[] bytes, int offset, int length) {
         data = bytes;
         end = offset + length;
-        pos = JsonCheck.whitespace(bytes, offset, end);
+        pos = JsonValidator.skipWhitespace(bytes, offset, end);
         depth = 0;
         atKey = false;
-        numberAt = NOWHERE;
-        textAt = NOWHERE;
+        numberStart = NO_POSITION;
+        textStart = NO_POSITION;
     }
 
     @Override
@@ -84,26 +84,29 @@ final class JsonReader implements ValueReader {
 
     @Override
     public void end() {
-        pos = JsonCheck.whitespace(data, pos, end);
+        pos = JsonValidator.skipWhitespace(data, pos, end);
         if (depth != 0 || pos != end) {
-            throw new MalformedDocument("the document goes on", pos);
+            throw new MalformedDocumentException("unexpected trailing data", pos);
         }
     }
 
     @Override
-    public Kind peek() {
-        return switch (JsonCheck.byteAt(data, pos, end)) {
-            case '"' -> isBinary() ? Kind.BINARY : Kind.STRING;
-            case '{' -> Kind.MAP;
-            case '[' -> Kind.LIST;
-            case 't', 'f' -> Kind.BOOLEAN;
-            case 'n' -> Kind.NULL;
+    public ValueKind peek() {
+        return switch (JsonValidator.byteAt(data, pos, end)) {
+            case '"' -> isBinary() ? ValueKind.BINARY : ValueKind.STRING;
+            case '{' -> ValueKind.MAP;
+            case '[' -> ValueKind.LIST;
+            case 't', 'f' -> ValueKind.BOOLEAN;
+            case 'n' -> ValueKind.NULL;
             case '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> peekNumber();
             default -> throw expected("a value");
         };
     }
 
-    /** Only a string that starts with an escaped zero character is looked at more closely. */
+    /**
+     * Returns whether the current string encodes a binary value. Only strings that start with an
+     * escaped NUL are decoded for this check.
+     */
     private boolean isBinary() {
         if (end - pos < 8
                 || data[pos + 1] != '\\'
@@ -111,15 +114,15 @@ final class JsonReader implements ValueReader {
                 || Bytes.getInt(data, pos + 3) != FOUR_ZEROS) {
             return false;
         }
-        if (textAt != pos) {
+        if (textStart != pos) {
             textEnd = text.load(data, pos, end);
-            textAt = pos;
+            textStart = pos;
         }
         return text.isBinary();
     }
 
-    private Kind peekNumber() {
-        if (numberAt != pos) {
+    private ValueKind peekNumber() {
+        if (numberStart != pos) {
             parseNumber();
         }
         return numberKind;
@@ -138,23 +141,23 @@ final class JsonReader implements ValueReader {
                 || next == first
                 || (data[first] == '0' && next > first + 1)
                 || (next < end && (data[next] == '.' || (data[next] | 0x20) == 'e'))) {
-            parseOddNumber(value, first, next);
+            parseNumberSlow(value, first, next);
         } else {
-            numberKind = Kind.INTEGER;
+            numberKind = ValueKind.INTEGER;
             numberEnd = next;
         }
         number = isNegative ? -value : value;
-        numberAt = pos;
+        numberStart = pos;
     }
 
-    private void parseOddNumber(long value, int first, int digitsEnd) {
-        numberEnd = JsonCheck.number(data, pos, end);
+    private void parseNumberSlow(long value, int first, int digitsEnd) {
+        numberEnd = JsonValidator.number(data, pos, end);
         int digits = digitsEnd - first;
-        if (numberEnd > digitsEnd || digits > LONGEST_INTEGER) {
-            numberKind = Kind.DECIMAL;
+        if (numberEnd > digitsEnd || digits > MAX_INTEGER_DIGITS) {
+            numberKind = ValueKind.DECIMAL;
         } else {
             boolean fits = value >= 0 || (value == Long.MIN_VALUE && first > pos);
-            numberKind = digits == LONG_DIGITS && fits ? Kind.INTEGER : Kind.BIG_INTEGER;
+            numberKind = digits == LONG_DIGITS && fits ? ValueKind.INTEGER : ValueKind.BIG_INTEGER;
         }
     }
 
@@ -168,19 +171,19 @@ final class JsonReader implements ValueReader {
         begin((byte) '{', (byte) '}', "a map");
     }
 
-    private void begin(byte opening, byte bracket, String what) {
-        if (JsonCheck.byteAt(data, pos, end) != opening) {
-            throw expected(what);
+    private void begin(byte opening, byte bracket, String description) {
+        if (JsonValidator.byteAt(data, pos, end) != opening) {
+            throw expected(description);
         }
-        pos = JsonCheck.whitespace(data, pos + 1, end);
+        pos = JsonValidator.skipWhitespace(data, pos + 1, end);
         enter(bracket);
     }
 
     private void enter(byte bracket) {
         if (depth == MAX_DEPTH) {
-            throw new MalformedDocument("nested too deeply", pos);
+            throw new MalformedDocumentException("nested too deeply", pos);
         }
-        closing[++depth] = bracket;
+        closingBrackets[++depth] = bracket;
         atStart = true;
     }
 
@@ -191,22 +194,22 @@ final class JsonReader implements ValueReader {
 
     @Override
     public boolean hasNext() {
-        byte bracket = closing[depth];
+        byte bracket = closingBrackets[depth];
         if (atStart) {
             atStart = false;
             if (pos < end && data[pos] == bracket) {
                 return leave();
             }
         } else {
-            pos = JsonCheck.whitespace(data, pos, end);
-            byte found = JsonCheck.byteAt(data, pos, end);
+            pos = JsonValidator.skipWhitespace(data, pos, end);
+            byte found = JsonValidator.byteAt(data, pos, end);
             if (found == bracket) {
                 return leave();
             }
             if (found != ',') {
                 throw expected("a comma or " + (char) bracket);
             }
-            pos = JsonCheck.whitespace(data, pos + 1, end);
+            pos = JsonValidator.skipWhitespace(data, pos + 1, end);
         }
         atKey = bracket == '}';
         return true;
@@ -231,43 +234,43 @@ final class JsonReader implements ValueReader {
 
     @Override
     public boolean readBoolean() {
-        boolean isTrue = JsonCheck.byteAt(data, pos, end) == 't';
+        boolean isTrue = JsonValidator.byteAt(data, pos, end) == 't';
         readLiteral(isTrue ? 't' : 'f', "true or false");
         return isTrue;
     }
 
-    private void readLiteral(char first, String what) {
-        if (JsonCheck.byteAt(data, pos, end) != first) {
-            throw expected(what);
+    private void readLiteral(char first, String description) {
+        if (JsonValidator.byteAt(data, pos, end) != first) {
+            throw expected(description);
         }
-        pos = JsonCheck.value(data, pos, end, 0);
+        pos = JsonValidator.value(data, pos, end, 0);
     }
 
     @Override
     public long readLong() {
-        readNumber(Kind.INTEGER);
+        readNumber(ValueKind.INTEGER);
         return number;
     }
 
     @Override
     public BigInteger readBigInteger() {
-        if (peek() == Kind.INTEGER) {
+        if (peek() == ValueKind.INTEGER) {
             return BigInteger.valueOf(readLong());
         }
         int start = pos;
-        readNumber(Kind.BIG_INTEGER);
+        readNumber(ValueKind.BIG_INTEGER);
         return new BigInteger(ascii(start));
     }
 
     @Override
     public double readDouble() {
         int start = pos;
-        readNumber(Kind.DECIMAL);
+        readNumber(ValueKind.DECIMAL);
         return Double.parseDouble(ascii(start));
     }
 
-    private void readNumber(Kind kind) {
-        if ((numberAt != pos && peek() != kind) || numberKind != kind) {
+    private void readNumber(ValueKind kind) {
+        if ((numberStart != pos && peek() != kind) || numberKind != kind) {
             throw expected(kind.toString());
         }
         pos = numberEnd;
@@ -291,7 +294,7 @@ final class JsonReader implements ValueReader {
 
     @Override
     public byte[] readBinary() {
-        if (peek() != Kind.BINARY) {
+        if (peek() != ValueKind.BINARY) {
             throw expected("a binary");
         }
         loadText();
@@ -310,33 +313,33 @@ final class JsonReader implements ValueReader {
         text.writeTo(writer);
     }
 
-    /** Passes a string; if it is a key, also the colon behind it. */
+    /** Consumes a string and, if it is a key, the following colon. */
     private void loadText() {
-        if (JsonCheck.byteAt(data, pos, end) != '"') {
+        if (JsonValidator.byteAt(data, pos, end) != '"') {
             throw expected(atKey ? "a key" : "a string");
         }
-        pos = textAt == pos ? textEnd : text.load(data, pos, end);
-        textAt = NOWHERE;
+        pos = textStart == pos ? textEnd : text.load(data, pos, end);
+        textStart = NO_POSITION;
         if (atKey) {
-            pos = JsonCheck.colon(data, pos, end);
+            pos = JsonValidator.colon(data, pos, end);
             atKey = false;
         }
     }
 
     @Override
     public void skip() {
-        pos = JsonCheck.value(data, pos, end, depth);
+        pos = JsonValidator.value(data, pos, end, depth);
     }
 
     @Override
     public void skipDict() {
-        if (JsonCheck.byteAt(data, pos, end) != '{') {
+        if (JsonValidator.byteAt(data, pos, end) != '{') {
             throw expected("a map");
         }
-        pos = JsonCheck.map(data, pos, end, depth);
+        pos = JsonValidator.map(data, pos, end, depth);
     }
 
-    private MalformedDocument expected(String what) {
-        return new MalformedDocument("expected " + what, pos);
+    private MalformedDocumentException expected(String description) {
+        return new MalformedDocumentException("expected " + description, pos);
     }
 }

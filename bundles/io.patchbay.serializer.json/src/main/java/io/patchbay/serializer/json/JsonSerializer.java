@@ -6,7 +6,10 @@ import io.patchbay.wamp.codec.ValueWriter;
 
 import org.osgi.service.component.annotations.Component;
 
-/** JSON, RFC 8259, with the convention of WAMP for binaries: base64 behind a zero character. */
+/**
+ * The JSON serializer (RFC 8259). Binary values follow the WAMP convention of a NUL character
+ * followed by Base64.
+ */
 @Component(immediate = true, property = "wamp.serializer=" + JsonSerializer.NAME)
 public final class JsonSerializer implements Serializer {
     static final String NAME = "json";

@@ -10,25 +10,24 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** Writes JSON without white space, escaping only what must be. NaN and infinities become null. */
+/** Writes compact JSON with minimal escaping. NaN and infinities are written as null. */
 final class JsonWriter implements ValueWriter {
     private static final byte[] NULL = ascii("null");
     private static final byte[] TRUE = ascii("true");
     private static final byte[] FALSE = ascii("false");
-    private static final byte[] SMALLEST_LONG = ascii(Long.toString(Long.MIN_VALUE));
+    private static final byte[] MIN_LONG = ascii(Long.toString(Long.MIN_VALUE));
     private static final byte[] BINARY_PREFIX = ascii("\"\\u0000");
     private static final byte[] HEX = ascii("0123456789abcdef");
     private static final byte[] SHORT_ESCAPES = shortEscapes();
-    private static final short[] PAIRS = pairs();
-    private static final int LONGEST_LONG = 20;
-    private static final int SHORT_TEXT = 128;
+    private static final short[] DIGIT_PAIRS = digitPairs();
+    private static final int MAX_LONG_CHARS = 20;
+    private static final int FAST_PATH_MAX_LENGTH = 128;
 
     private final ByteSink out = new ByteSink();
 
     private int depth;
 
-    /** Whether the next value follows another. */
-    private boolean follows;
+    private boolean needsComma;
 
     private static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
@@ -46,8 +45,8 @@ final class JsonWriter implements ValueWriter {
         return escapes;
     }
 
-    /** The two digits of each number below a hundred. */
-    private static short[] pairs() {
+    /** Builds a lookup table of the two ASCII digits of each number from 0 to 99. */
+    private static short[] digitPairs() {
         short[] pairs = new short[100];
         for (int i = 0; i < pairs.length; i++) {
             pairs[i] = (short) (('0' + i / 10) << 8 | '0' + i % 10);
@@ -59,7 +58,7 @@ final class JsonWriter implements ValueWriter {
     public void reset() {
         out.reset();
         depth = 0;
-        follows = false;
+        needsComma = false;
     }
 
     @Override
@@ -73,10 +72,10 @@ final class JsonWriter implements ValueWriter {
     }
 
     private void separate() {
-        if (follows) {
+        if (needsComma) {
             out.put(',');
         }
-        follows = true;
+        needsComma = true;
     }
 
     @Override
@@ -96,7 +95,7 @@ final class JsonWriter implements ValueWriter {
         depth++;
         separate();
         out.put(bracket);
-        follows = false;
+        needsComma = false;
     }
 
     @Override
@@ -112,7 +111,7 @@ final class JsonWriter implements ValueWriter {
     private void end(char bracket) {
         depth--;
         out.put(bracket);
-        follows = true;
+        needsComma = true;
     }
 
     @Override
@@ -124,14 +123,14 @@ final class JsonWriter implements ValueWriter {
     public void writeKey(String key) {
         writeString(key);
         out.put(':');
-        follows = false;
+        needsComma = false;
     }
 
     @Override
     public void writeKey(byte[] utf8, int offset, int length) {
         writeString(utf8, offset, length);
         out.put(':');
-        follows = false;
+        needsComma = false;
     }
 
     @Override
@@ -152,7 +151,7 @@ final class JsonWriter implements ValueWriter {
     @Override
     public void writeLong(long value) {
         if (value == Long.MIN_VALUE) {
-            literal(SMALLEST_LONG);
+            literal(MIN_LONG);
             return;
         }
         separate();
@@ -163,18 +162,18 @@ final class JsonWriter implements ValueWriter {
     }
 
     private void digits(long value) {
-        byte[] to = out.require(LONGEST_LONG);
+        byte[] buffer = out.ensureWritable(MAX_LONG_CHARS);
         int at = out.length() + digitCount(value);
         out.length(at);
         long rest = value;
         while (rest >= 10) {
             long quotient = rest / 100;
             at -= 2;
-            Bytes.putShort(to, at, PAIRS[(int) (rest - quotient * 100)]);
+            Bytes.putShort(buffer, at, DIGIT_PAIRS[(int) (rest - quotient * 100)]);
             rest = quotient;
         }
         if (rest > 0 || value == 0) {
-            to[at - 1] = (byte) ('0' + rest);
+            buffer[at - 1] = (byte) ('0' + rest);
         }
     }
 
@@ -200,32 +199,35 @@ final class JsonWriter implements ValueWriter {
 
     @Override
     public void writeString(String value) {
-        if (value.length() <= SHORT_TEXT && writePlain(value)) {
+        if (value.length() <= FAST_PATH_MAX_LENGTH && tryWriteAscii(value)) {
             return;
         }
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
         writeString(utf8, 0, utf8.length);
     }
 
-    /** Writes the string if it is ASCII without escapes; writes nothing and says false if not. */
-    private boolean writePlain(String value) {
+    /**
+     * Writes the string if it is ASCII and needs no escaping; otherwise writes nothing and returns
+     * {@code false}.
+     */
+    private boolean tryWriteAscii(String value) {
         int length = value.length();
-        byte[] to = out.require(length + 3);
+        byte[] buffer = out.ensureWritable(length + 3);
         int at = out.length();
-        if (follows) {
-            to[at++] = ',';
+        if (needsComma) {
+            buffer[at++] = ',';
         }
-        to[at++] = '"';
+        buffer[at++] = '"';
         for (int i = 0; i < length; i++) {
             char c = value.charAt(i);
             if (c < ' ' || c >= 0x80 || c == '"' || c == '\\') {
                 return false;
             }
-            to[at++] = (byte) c;
+            buffer[at++] = (byte) c;
         }
-        to[at++] = '"';
+        buffer[at++] = '"';
         out.length(at);
-        follows = true;
+        needsComma = true;
         return true;
     }
 
@@ -235,12 +237,12 @@ final class JsonWriter implements ValueWriter {
         out.put('"');
         int end = offset + length;
         int next = offset;
-        int stop = JsonCheck.unescaped(utf8, next, end);
+        int stop = JsonValidator.scanUnescaped(utf8, next, end);
         while (stop < end) {
             out.put(utf8, next, stop - next);
             escape(utf8[stop]);
             next = stop + 1;
-            stop = JsonCheck.unescaped(utf8, next, end);
+            stop = JsonValidator.scanUnescaped(utf8, next, end);
         }
         out.put(utf8, next, end - next);
         out.put('"');

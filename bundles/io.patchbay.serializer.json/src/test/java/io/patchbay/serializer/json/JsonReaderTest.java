@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.testkit.WireText;
-import io.patchbay.wamp.codec.Kind;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
+import io.patchbay.wamp.codec.ValueKind;
 import io.patchbay.wamp.codec.ValueReader;
 
 import org.jspecify.annotations.Nullable;
@@ -77,8 +77,8 @@ class JsonReaderTest {
                 "\f1",
                 "\ufeff1"
             })
-    void isRefused(String document) {
-        assertRefused(document);
+    void rejectsMalformedDocument(String document) {
+        assertRejected(document);
     }
 
     @ParameterizedTest
@@ -88,9 +88,9 @@ class JsonReaderTest {
                 "1e+", "1e-", "1ee1", "1e1.5", "1e+-1", "0x10", "1_000", "1a", "1,", "0.1.2", "1-1",
                 "１"
             })
-    void isNoNumber(String document) {
-        assertRefused(document);
-        assertRefused("[" + document + "]");
+    void rejectsMalformedNumber(String document) {
+        assertRejected(document);
+        assertRejected("[" + document + "]");
     }
 
     @ParameterizedTest
@@ -119,30 +119,30 @@ class JsonReaderTest {
                 "'a'",
                 "a"
             })
-    void isNoString(String document) {
-        assertRefused(document);
-        assertRefused("\"12345678" + document.substring(1));
-        assertRefused("{" + document + ":1}");
+    void rejectsMalformedString(String document) {
+        assertRejected(document);
+        assertRejected("\"12345678" + document.substring(1));
+        assertRejected("{" + document + ":1}");
     }
 
     @Test
-    void invalidUtf8IsNoString() {
+    void rejectsInvalidUtf8() {
         byte[] document = "[\"0123456789abcde?0123456789abcde\"]".getBytes(StandardCharsets.UTF_8);
         document[17] = (byte) 0xff;
 
         assertThatThrownBy(() -> skip(document))
-                .isInstanceOf(MalformedDocument.class)
+                .isInstanceOf(MalformedDocumentException.class)
                 .hasMessage("invalid UTF-8 at byte 17");
-        assertThatThrownBy(() -> read(document)).isInstanceOf(MalformedDocument.class);
+        assertThatThrownBy(() -> read(document)).isInstanceOf(MalformedDocumentException.class);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\b", "\"", "\u001f", "\0"})
-    void specialCharacterIsFoundAtEveryPlaceInAString(String special) {
+    void detectsSpecialCharacterAtEveryOffset(String special) {
         for (int before = 0; before < 40; before++) {
             String plain = "~".repeat(before);
 
-            assertRefused("[\"" + plain + special + "}\"");
+            assertRejected("[\"" + plain + special + "}\"");
             assertThat(read("\"" + plain + "\\\\é !\"")).isEqualTo(plain + "\\é !");
         }
     }
@@ -164,14 +164,14 @@ class JsonReaderTest {
                 "\"\\u00e9\\u65E5\\u002e\" | \"é日.\"",
                 "\"\\ud83d\\uDE00\" | \"\\ud83d\\ude00\"",
             })
-    void isRead(String document, String expected) {
+    void readsValidDocument(String document, String expected) {
         assertThat(WireText.of(read(document))).isEqualTo(expected);
         skip(document.getBytes(StandardCharsets.UTF_8));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"\\ud83d", "\\ude00", "\\ud83d\\u0041", "\\ude00\\ud83d", "\\ud83dA"})
-    void escapedSurrogateWithoutItsPartnerIsReplaced(String escapes) {
+    void replacesUnpairedEscapedSurrogate(String escapes) {
         String text = (String) read("\"" + escapes + "\"");
 
         assertThat(text).startsWith("\ufffd").doesNotContain("\ud83d", "\ude00");
@@ -179,7 +179,7 @@ class JsonReaderTest {
     }
 
     @Nested
-    class ANumber {
+    class Numbers {
         @ParameterizedTest
         @CsvSource({
             "0, INTEGER",
@@ -198,12 +198,12 @@ class JsonReaderTest {
             "18446744073709551617, BIG_INTEGER",
             "184467440737095516160000000001, BIG_INTEGER"
         })
-        void withoutFractionIsAnInteger(String document, Kind kind) {
+        void readsNumberWithoutFractionAsInteger(String document, ValueKind kind) {
             reset(document);
 
             assertThat(reader.peek()).isEqualTo(kind);
             assertThat(reader.readBigInteger()).isEqualTo(new BigInteger(document));
-            if (kind == Kind.INTEGER) {
+            if (kind == ValueKind.INTEGER) {
                 reset(document);
                 assertThat(reader.readLong()).isEqualTo(Long.parseLong(document));
             }
@@ -226,44 +226,44 @@ class JsonReaderTest {
                     "123456789012345678901234567890.5",
                     "4.9e-324"
                 })
-        void withFractionOrExponentIsADecimal(String document) {
+        void readsFractionOrExponentAsDecimal(String document) {
             reset(document);
 
-            assertThat(reader.peek()).isEqualTo(Kind.DECIMAL);
+            assertThat(reader.peek()).isEqualTo(ValueKind.DECIMAL);
             assertThat(reader.readDouble()).isEqualTo(Double.parseDouble(document));
         }
 
         @Test
-        void ofAThousandDigitsIsAnInteger() {
-            String digits = "9".repeat(JsonReader.LONGEST_INTEGER);
+        void readsIntegerAtDigitLimit() {
+            String digits = "9".repeat(JsonReader.MAX_INTEGER_DIGITS);
 
             assertThat(read(digits)).isEqualTo(new BigInteger(digits));
         }
 
         @Test
-        void ofMoreDigitsIsADecimal() {
-            String digits = "9".repeat(JsonReader.LONGEST_INTEGER + 1);
+        void readsIntegerAboveDigitLimitAsDecimal() {
+            String digits = "9".repeat(JsonReader.MAX_INTEGER_DIGITS + 1);
 
             assertThat(read(digits)).isEqualTo(Double.POSITIVE_INFINITY);
             assertThat(read("-" + digits)).isEqualTo(Double.NEGATIVE_INFINITY);
         }
 
         @Test
-        void isOnlyWhatItIs() {
+        void doesNotCoerceBetweenIntegerAndDecimal() {
             reset("[1.5,1]");
             reader.beginList();
             reader.hasNext();
 
-            assertThatThrownBy(reader::readLong).isInstanceOf(MalformedDocument.class);
+            assertThatThrownBy(reader::readLong).isInstanceOf(MalformedDocumentException.class);
             assertThat(reader.readDouble()).isEqualTo(1.5);
             reader.hasNext();
-            assertThatThrownBy(reader::readDouble).isInstanceOf(MalformedDocument.class);
+            assertThatThrownBy(reader::readDouble).isInstanceOf(MalformedDocumentException.class);
             assertThat(reader.readLong()).isEqualTo(1);
         }
     }
 
     @Nested
-    class ABinary {
+    class BinaryValues {
         @ParameterizedTest
         @CsvSource(
                 quoteCharacter = '`',
@@ -277,10 +277,10 @@ class JsonReaderTest {
                     "\"\\u0000AA\", h'00'",
                     "\"\\u0000AAA\", h'0000'",
                 })
-        void isAZeroCharacterAndBase64(String document, String expected) {
+        void readsNulPrefixedBase64AsBinary(String document, String expected) {
             reset(document);
 
-            assertThat(reader.peek()).isEqualTo(Kind.BINARY);
+            assertThat(reader.peek()).isEqualTo(ValueKind.BINARY);
             assertThat(WireText.of(reader.readBinary())).isEqualTo(expected);
             reader.end();
         }
@@ -290,21 +290,21 @@ class JsonReaderTest {
                 strings = {
                     "A", "A===", "AA=", "AAA==", "AAAA=", "=", "A=A=", "AA A", "AA-_", "é", "\\n"
                 })
-        void thatIsNoBase64IsAString(String content) {
+        void readsInvalidBase64AsString(String content) {
             reset("\"\\u0000" + content + "\"");
 
-            assertThat(reader.peek()).isEqualTo(Kind.STRING);
+            assertThat(reader.peek()).isEqualTo(ValueKind.STRING);
             assertThat(reader.readString()).startsWith("\0");
             reader.end();
         }
 
         @Test
-        void isNoKey() {
+        void doesNotDecodeKeysAsBinary() {
             assertThat(WireText.of(read("{\"\\u0000AA==\":1}"))).isEqualTo("{\"\\u0000AA==\": 1}");
         }
 
         @Test
-        void canBeReadAsTheStringItIsWrittenAs() {
+        void allowsReadingBinaryAsString() {
             reset("[\"\\u0000AA==\",\"\\u0000AA==\"]");
             reader.beginList();
             reader.hasNext();
@@ -319,7 +319,7 @@ class JsonReaderTest {
 
     @ParameterizedTest
     @CsvSource({"[, 1, ]", "'{\"k\":', 1, }"})
-    void nestsAsDeepAsAllowed(String open, String inner, String close) {
+    void enforcesMaxDepth(String open, String inner, String close) {
         int limit = ValueReader.MAX_DEPTH;
         byte[] deepest =
                 (open.repeat(limit) + inner + close.repeat(limit)).getBytes(StandardCharsets.UTF_8);
@@ -338,7 +338,7 @@ class JsonReaderTest {
     }
 
     @Test
-    void tailEndsBehindItsBracket() {
+    void includesClosingBracketInTail() {
         String document = " [ 1 , [ ] , { } ] \n";
         reset(document);
         reader.beginList();
@@ -355,11 +355,11 @@ class JsonReaderTest {
         reader.end();
     }
 
-    private void assertRefused(String document) {
+    private void assertRejected(String document) {
         byte[] bytes = document.getBytes(StandardCharsets.UTF_8);
 
-        assertThatThrownBy(() -> skip(bytes)).isInstanceOf(MalformedDocument.class);
-        assertThatThrownBy(() -> read(bytes)).isInstanceOf(MalformedDocument.class);
+        assertThatThrownBy(() -> skip(bytes)).isInstanceOf(MalformedDocumentException.class);
+        assertThatThrownBy(() -> read(bytes)).isInstanceOf(MalformedDocumentException.class);
     }
 
     private void reset(String document) {

@@ -19,7 +19,7 @@ class JsonWriterTest {
     private final JsonWriter writer = new JsonWriter();
 
     @Test
-    void hasNoWhiteSpace() {
+    void writesNoWhitespace() {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("a", List.of());
         map.put("b", Map.of());
@@ -29,7 +29,7 @@ class JsonWriterTest {
     }
 
     @Test
-    void escapesOnlyWhatMustBe() {
+    void escapesOnlyRequiredCharacters() {
         String text = "\"\\/\b\f\n\r\t\0\u0001\u001f\u007fé\u2028日\ud83d\ude00";
         String escaped =
                 "\"\\\"\\\\/\\b\\f\\n\\r\\t\\u0000\\u0001\\u001f\u007fé\u2028日\ud83d\ude00\"";
@@ -39,7 +39,7 @@ class JsonWriterTest {
     }
 
     @Property
-    void escapesAtEveryPlace(@ForAll String text) {
+    void escapesAtEveryOffset(@ForAll String text) {
         String expected = text.replaceAll("[^ -~]", "x");
 
         assertThat(written(expected))
@@ -47,12 +47,12 @@ class JsonWriterTest {
     }
 
     @Property
-    void integersAreTheirDigits(@ForAll long value) {
+    void writesIntegers(@ForAll long value) {
         assertThat(written(value)).isEqualTo(Long.toString(value));
     }
 
     @Test
-    void integersOfEveryLengthAreTheirDigits() {
+    void writesIntegersOfEveryLength() {
         for (long power = 1; power > 0 && power <= Long.MAX_VALUE / 10; power *= 10) {
             for (long value : new long[] {power - 1, power, power + 1, -power, power * 9 + 9}) {
                 assertThat(written(value)).isEqualTo(Long.toString(value));
@@ -63,24 +63,24 @@ class JsonWriterTest {
     }
 
     @Property
-    void decimalsAreReadAsTheyWere(@ForAll double value) {
+    void roundTripsDoubles(@ForAll double value) {
         assertThat(Double.parseDouble(written(value))).isEqualTo(value);
     }
 
     @Test
-    void numbersThatJsonLacksAreNull() {
+    void writesNonFiniteNumbersAsNull() {
         assertThat(written(List.of(Double.NaN, 1 / 0.0, -1 / 0.0))).isEqualTo("[null,null,null]");
     }
 
     @Test
-    void binariesAreBase64BehindAZero() {
+    void writesBinaryAsNulPrefixedBase64() {
         assertThat(written(new byte[] {0, 15, -2})).isEqualTo("\"\\u0000AA/+\"");
         assertThat(written(List.of(new byte[1], new byte[0])))
                 .isEqualTo("[\"\\u0000AA==\",\"\\u0000\"]");
     }
 
     @Test
-    void tailFollowsAComma() {
+    void writesCommaBeforeTail() {
         writer.beginList(3);
         writer.writeLong(1);
         writer.endWithTail(2);

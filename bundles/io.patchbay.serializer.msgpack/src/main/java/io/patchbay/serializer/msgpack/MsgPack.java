@@ -1,6 +1,6 @@
 package io.patchbay.serializer.msgpack;
 
-/** The first byte of each value, by the names of the specification. */
+/** The MessagePack format bytes, named as in the specification. */
 final class MsgPack {
     static final int FIXMAP = 0x80;
     static final int FIXARRAY = 0x90;

@@ -38,47 +38,49 @@ import static io.patchbay.serializer.msgpack.MsgPack.UINT8;
 
 import io.patchbay.wamp.codec.BinaryReader;
 import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.Kind;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
+import io.patchbay.wamp.codec.ValueKind;
 
 import java.math.BigInteger;
 
 /**
- * Reads MessagePack in place. Extension types are read as binaries, without their type number, but
- * for the one by which libraries for JavaScript write {@code undefined}, say for options not given:
- * that is null. The byte 0xc1, which the specification never uses, is refused.
+ * Reads MessagePack in place. Extension values are read as binary without their type, except that
+ * the extension that JavaScript libraries write for {@code undefined}, for example for omitted
+ * options, is read as null. The reserved byte 0xc1 is rejected.
  */
 final class MsgPackReader extends BinaryReader {
     private static final int UNDEFINED_LENGTH = 3;
 
     @Override
-    public Kind peek() {
-        int first = first();
+    public ValueKind peek() {
+        int first = formatByte();
         if (first < FIXMAP || first >= NEGATIVE_FIXINT) {
-            return Kind.INTEGER;
+            return ValueKind.INTEGER;
         }
         if (first < NIL) {
-            return first >= FIXSTR ? Kind.STRING : first >= FIXARRAY ? Kind.LIST : Kind.MAP;
+            return first >= FIXSTR
+                    ? ValueKind.STRING
+                    : first >= FIXARRAY ? ValueKind.LIST : ValueKind.MAP;
         }
         return switch (first) {
-            case NIL -> Kind.NULL;
-            case FALSE, TRUE -> Kind.BOOLEAN;
-            case BIN8, BIN16, BIN32, EXT8, EXT16, EXT32 -> Kind.BINARY;
-            case FIXEXT1 -> isUndefined() ? Kind.NULL : Kind.BINARY;
-            case FIXEXT2, FIXEXT4, FIXEXT8, FIXEXT16 -> Kind.BINARY;
-            case FLOAT32, FLOAT64 -> Kind.DECIMAL;
-            case UINT8, UINT16, UINT32, INT8, INT16, INT32, INT64 -> Kind.INTEGER;
-            case UINT64 -> longAt(pos + 1) < 0 ? Kind.BIG_INTEGER : Kind.INTEGER;
-            case STR8, STR16, STR32 -> Kind.STRING;
-            case ARRAY16, ARRAY32 -> Kind.LIST;
-            case MAP16, MAP32 -> Kind.MAP;
-            default -> throw new MalformedDocument("the unused byte 0xc1", pos);
+            case NIL -> ValueKind.NULL;
+            case FALSE, TRUE -> ValueKind.BOOLEAN;
+            case BIN8, BIN16, BIN32, EXT8, EXT16, EXT32 -> ValueKind.BINARY;
+            case FIXEXT1 -> isUndefined() ? ValueKind.NULL : ValueKind.BINARY;
+            case FIXEXT2, FIXEXT4, FIXEXT8, FIXEXT16 -> ValueKind.BINARY;
+            case FLOAT32, FLOAT64 -> ValueKind.DECIMAL;
+            case UINT8, UINT16, UINT32, INT8, INT16, INT32, INT64 -> ValueKind.INTEGER;
+            case UINT64 -> longAt(pos + 1) < 0 ? ValueKind.BIG_INTEGER : ValueKind.INTEGER;
+            case STR8, STR16, STR32 -> ValueKind.STRING;
+            case ARRAY16, ARRAY32 -> ValueKind.LIST;
+            case MAP16, MAP32 -> ValueKind.MAP;
+            default -> throw new MalformedDocumentException("reserved format byte 0xc1", pos);
         };
     }
 
     @Override
     public void beginList() {
-        int first = first();
+        int first = formatByte();
         int count =
                 switch (first) {
                     case ARRAY16 -> shortSize();
@@ -93,7 +95,7 @@ final class MsgPackReader extends BinaryReader {
 
     @Override
     public void beginMap() {
-        int first = first();
+        int first = formatByte();
         int count =
                 switch (first) {
                     case MAP16 -> shortSize();
@@ -106,15 +108,15 @@ final class MsgPackReader extends BinaryReader {
         enter(count);
     }
 
-    /** All sizes are known. */
+    /** Never called, because all containers have a known size. */
     @Override
-    protected boolean isClosed() {
+    protected boolean isAtContainerEnd() {
         return false;
     }
 
     @Override
     public void readNull() {
-        int first = first();
+        int first = formatByte();
         if (first == NIL) {
             pos++;
         } else if (first == FIXEXT1 && isUndefined()) {
@@ -124,14 +126,14 @@ final class MsgPackReader extends BinaryReader {
         }
     }
 
-    /** Whether the fixext 1 at hand is type 0 with the value 0. */
+    /** Returns whether the current fixext 1 has type 0 and value 0. */
     private boolean isUndefined() {
         return end - pos >= UNDEFINED_LENGTH && data[pos + 1] == 0 && data[pos + 2] == 0;
     }
 
     @Override
     public boolean readBoolean() {
-        int first = first();
+        int first = formatByte();
         if (first != TRUE && first != FALSE) {
             throw expected("a boolean");
         }
@@ -141,20 +143,20 @@ final class MsgPackReader extends BinaryReader {
 
     @Override
     public long readLong() {
-        byte first = (byte) first();
+        byte first = (byte) formatByte();
         if (first >= (byte) NEGATIVE_FIXINT) {
             pos++;
             return first;
         }
         return switch (first & 0xff) {
-            case UINT8 -> take(1)[pos - 1] & 0xff;
-            case UINT16 -> Bytes.getShort(take(2), pos - 2) & 0xffff;
-            case UINT32 -> Bytes.getInt(take(4), pos - 4) & 0xffff_ffffL;
+            case UINT8 -> advance(1)[pos - 1] & 0xff;
+            case UINT16 -> Bytes.getShort(advance(2), pos - 2) & 0xffff;
+            case UINT32 -> Bytes.getInt(advance(4), pos - 4) & 0xffff_ffffL;
             case UINT64 -> unsigned();
-            case INT8 -> take(1)[pos - 1];
-            case INT16 -> Bytes.getShort(take(2), pos - 2);
-            case INT32 -> Bytes.getInt(take(4), pos - 4);
-            case INT64 -> Bytes.getLong(take(8), pos - 8);
+            case INT8 -> advance(1)[pos - 1];
+            case INT16 -> Bytes.getShort(advance(2), pos - 2);
+            case INT32 -> Bytes.getInt(advance(4), pos - 4);
+            case INT64 -> Bytes.getLong(advance(8), pos - 8);
             default -> throw expected("an integer");
         };
     }
@@ -163,29 +165,29 @@ final class MsgPackReader extends BinaryReader {
         if (longAt(pos + 1) < 0) {
             throw expected("an integer below 2^63");
         }
-        return Bytes.getLong(take(8), pos - 8);
+        return Bytes.getLong(advance(8), pos - 8);
     }
 
     @Override
     public BigInteger readBigInteger() {
-        if (peek() != Kind.BIG_INTEGER) {
+        if (peek() != ValueKind.BIG_INTEGER) {
             return BigInteger.valueOf(readLong());
         }
-        return new BigInteger(1, take(8), pos - 8, 8);
+        return new BigInteger(1, advance(8), pos - 8, 8);
     }
 
     @Override
     public double readDouble() {
-        return switch (first()) {
-            case FLOAT32 -> Float.intBitsToFloat(Bytes.getInt(take(4), pos - 4));
-            case FLOAT64 -> Double.longBitsToDouble(Bytes.getLong(take(8), pos - 8));
+        return switch (formatByte()) {
+            case FLOAT32 -> Float.intBitsToFloat(Bytes.getInt(advance(4), pos - 4));
+            case FLOAT64 -> Double.longBitsToDouble(Bytes.getLong(advance(8), pos - 8));
             default -> throw expected("a float");
         };
     }
 
     @Override
-    protected void passString() {
-        int first = first();
+    protected void consumeString() {
+        int first = formatByte();
         int length =
                 switch (first) {
                     case STR8 -> byteSize();
@@ -193,14 +195,14 @@ final class MsgPackReader extends BinaryReader {
                     case STR32 -> intSize();
                     default -> fixed(first, FIXSTR, 0xe0, 0x1f, "a string");
                 };
-        MsgPackCheck.text(data, pos, length, end);
-        pass(length);
+        MsgPackValidator.text(data, pos, length, end);
+        consume(length);
     }
 
     @Override
-    protected void passBinary() {
+    protected void consumeBinary() {
         int length =
-                switch (first()) {
+                switch (formatByte()) {
                     case BIN8 -> byteSize();
                     case BIN16 -> shortSize();
                     case BIN32 -> intSize();
@@ -217,7 +219,7 @@ final class MsgPackReader extends BinaryReader {
         if (length > end - pos) {
             throw truncated();
         }
-        pass(length);
+        consume(length);
     }
 
     private int extension(int length) {
@@ -231,35 +233,37 @@ final class MsgPackReader extends BinaryReader {
     }
 
     private int byteSize() {
-        return take(1)[pos - 1] & 0xff;
+        return advance(1)[pos - 1] & 0xff;
     }
 
     private int shortSize() {
-        return Bytes.getShort(take(2), pos - 2) & 0xffff;
+        return Bytes.getShort(advance(2), pos - 2) & 0xffff;
     }
 
     private int intSize() {
-        return checkedSize(Bytes.getInt(take(4), pos - 4));
+        return checkedSize(Bytes.getInt(advance(4), pos - 4));
     }
 
-    private int fixed(int first, int base, int mask, int sizeMask, String what) {
+    private int fixed(int first, int base, int mask, int sizeMask, String description) {
         if ((first & mask) != base) {
-            throw expected(what);
+            throw expected(description);
         }
         pos++;
         return first & sizeMask;
     }
 
-    /** A 32-bit size is unsigned, but no document is that large. */
-    private int checkedSize(int claimed) {
-        if (claimed < 0) {
+    /** Rejects an unsigned 32-bit size of 2 GiB or more, which exceeds any document. */
+    private int checkedSize(int declaredSize) {
+        if (declaredSize < 0) {
             throw truncated();
         }
-        return claimed;
+        return declaredSize;
     }
 
-    /** Passes the first byte and that many more; returns the array. */
-    private byte[] take(int count) {
+    /**
+     * Advances past the format byte and {@code count} further bytes, and returns the input array.
+     */
+    private byte[] advance(int count) {
         if (count >= end - pos) {
             throw truncated();
         }
@@ -267,7 +271,7 @@ final class MsgPackReader extends BinaryReader {
         return data;
     }
 
-    private int first() {
+    private int formatByte() {
         if (pos >= end) {
             throw truncated();
         }
@@ -283,11 +287,11 @@ final class MsgPackReader extends BinaryReader {
 
     @Override
     public void skip() {
-        pos = MsgPackCheck.value(data, pos, end, depth);
+        pos = MsgPackValidator.value(data, pos, end, depth);
     }
 
     @Override
     public void skipDict() {
-        pos = MsgPackCheck.dict(data, pos, end, depth);
+        pos = MsgPackValidator.dict(data, pos, end, depth);
     }
 }

@@ -6,7 +6,7 @@ import io.patchbay.wamp.codec.ValueWriter;
 
 import org.osgi.service.component.annotations.Component;
 
-/** MessagePack, version 5 of its specification. */
+/** The MessagePack serializer (specification version 5). */
 @Component(immediate = true, property = "wamp.serializer=" + MsgPackSerializer.NAME)
 public final class MsgPackSerializer implements Serializer {
     static final String NAME = "msgpack";

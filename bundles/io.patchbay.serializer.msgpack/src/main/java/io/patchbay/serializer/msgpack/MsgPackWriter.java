@@ -22,18 +22,18 @@ import static io.patchbay.serializer.msgpack.MsgPack.UINT8;
 
 import io.patchbay.wamp.codec.BinaryWriter;
 import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.LateSizes;
+import io.patchbay.wamp.codec.SizeBackpatcher;
 
 import java.math.BigInteger;
 
 /**
- * Writes MessagePack, each value in its shortest form; floats as 64 bits, integers beyond 64 bits
- * as floats.
+ * Writes MessagePack values in their shortest form. Floats use 64 bits, and integers that exceed 64
+ * bits are written as floats.
  */
 final class MsgPackWriter extends BinaryWriter {
-    private static final int SHORT_SIZES = 16;
+    private static final int INLINE_SIZE_LIMIT = 16;
 
-    private final LateSizes sizes = new LateSizes(SHORT_SIZES, new SizeHeader());
+    private final SizeBackpatcher sizes = new SizeBackpatcher(INLINE_SIZE_LIMIT, new SizeHeader());
 
     @Override
     public void reset() {
@@ -53,7 +53,7 @@ final class MsgPackWriter extends BinaryWriter {
 
     private void begin(int size, int fixed, int marker16) {
         sizes.begin(out.length(), size);
-        if (size < SHORT_SIZES) {
+        if (size < INLINE_SIZE_LIMIT) {
             out.put(fixed | Math.max(size, 0));
         } else if (size < 1 << 16) {
             out.put(marker16);
@@ -81,27 +81,27 @@ final class MsgPackWriter extends BinaryWriter {
 
     @Override
     public void writeNull() {
-        sizes.value();
+        sizes.countValue();
         out.put(NIL);
     }
 
     @Override
     public void writeBoolean(boolean value) {
-        sizes.value();
+        sizes.countValue();
         out.put(value ? TRUE : FALSE);
     }
 
     @Override
     public void writeLong(long value) {
-        sizes.value();
+        sizes.countValue();
         if (value >= 0) {
-            unsigned(value);
+            writeUnsigned(value);
         } else {
-            negative(value);
+            writeNegative(value);
         }
     }
 
-    private void unsigned(long value) {
+    private void writeUnsigned(long value) {
         if (value < 0x80) {
             out.put((int) value);
         } else if (value < 1 << 8) {
@@ -118,7 +118,7 @@ final class MsgPackWriter extends BinaryWriter {
         }
     }
 
-    private void negative(long value) {
+    private void writeNegative(long value) {
         if (value >= -32) {
             out.put((int) value);
         } else if (value >= Byte.MIN_VALUE) {
@@ -140,7 +140,7 @@ final class MsgPackWriter extends BinaryWriter {
         if (value.bitLength() < Long.SIZE) {
             writeLong(value.longValue());
         } else if (value.bitLength() == Long.SIZE && value.signum() > 0) {
-            sizes.value();
+            sizes.countValue();
             out.put(UINT64, value.longValue());
         } else {
             writeDouble(value.doubleValue());
@@ -149,13 +149,13 @@ final class MsgPackWriter extends BinaryWriter {
 
     @Override
     public void writeDouble(double value) {
-        sizes.value();
+        sizes.countValue();
         out.put(FLOAT64, Double.doubleToRawLongBits(value));
     }
 
     @Override
     protected void beginString() {
-        sizes.value();
+        sizes.countValue();
     }
 
     @Override
@@ -163,21 +163,22 @@ final class MsgPackWriter extends BinaryWriter {
         if (length < 32) {
             out.put(FIXSTR | length);
         } else {
-            sized(STR8, length);
+            writeLengthHeader(STR8, length);
         }
     }
 
     @Override
     public void writeBinary(byte[] data, int offset, int length) {
-        sizes.value();
-        sized(BIN8, length);
+        sizes.countValue();
+        writeLengthHeader(BIN8, length);
         out.put(data, offset, length);
     }
 
     /**
-     * @param marker8 that of an 8-bit length, followed by those of 16 and 32 bits
+     * @param marker8 the format byte for an 8-bit length; the next two values are those for 16-bit
+     *     and 32-bit lengths
      */
-    private void sized(int marker8, int length) {
+    private void writeLengthHeader(int marker8, int length) {
         if (length < 1 << 8) {
             out.put(marker8);
             out.put(length);
@@ -190,15 +191,15 @@ final class MsgPackWriter extends BinaryWriter {
         }
     }
 
-    private static final class SizeHeader implements LateSizes.Header {
+    private static final class SizeHeader implements SizeBackpatcher.Header {
         @Override
-        public int extra(int size) {
+        public int extraBytes(int size) {
             return size < 1 << 16 ? 2 : 4;
         }
 
         @Override
-        public void write(byte[] array, int at, byte left, int size) {
-            int marker16 = (left & 0xff) == FIXARRAY ? ARRAY16 : MAP16;
+        public void write(byte[] array, int at, byte placeholder, int size) {
+            int marker16 = (placeholder & 0xff) == FIXARRAY ? ARRAY16 : MAP16;
             if (size < 1 << 16) {
                 array[at] = (byte) marker16;
                 Bytes.putShort(array, at + 1, size);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.testkit.WireText;
-import io.patchbay.wamp.codec.Kind;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
+import io.patchbay.wamp.codec.ValueKind;
 import io.patchbay.wamp.codec.ValueReader;
 
 import org.jspecify.annotations.Nullable;
@@ -71,13 +71,13 @@ class MsgPackReaderTest {
                 "de0001a16101 | {\"a\": 1}",
                 "df00000001a16101 | {\"a\": 1}",
             })
-    void isRead(String hex, String expected) {
+    void readsValidDocument(String hex, String expected) {
         assertThat(WireText.of(read(hex))).isEqualTo(expected);
         skip(hex);
     }
 
     @Test
-    void undefinedOfJavaScriptIsNull() {
+    void readsJavaScriptUndefinedAsNull() {
         assertThat(WireText.of(read("d40000"))).isEqualTo("null");
         assertThat(WireText.of(read("81a56d61746368d40000"))).isEqualTo("{\"match\": null}");
         skip("d40000");
@@ -97,7 +97,7 @@ class MsgPackReaderTest {
         "c80002010203, 0203",
         "c900000002010203, 0203"
     })
-    void extensionIsABinaryWithoutItsType(String hex, String content) {
+    void readsExtensionAsBinaryWithoutType(String hex, String content) {
         assertThat(WireText.of(read(hex))).isEqualTo("h'" + content + "'");
         skip(hex);
     }
@@ -116,7 +116,7 @@ class MsgPackReaderTest {
                 "81c40200ffc0 | AP8=",
                 "81d40100c0 | AA==",
             })
-    void keyThatIsNoStringIsReadAsText(String hex, String key) {
+    void convertsScalarKeyToString(String hex, String key) {
         assertThat(WireText.of(read(hex))).isEqualTo("{\"" + key + "\": null}");
         skip(hex);
         assertThatThrownBy(
@@ -124,7 +124,7 @@ class MsgPackReaderTest {
                             reset(hex);
                             reader.skipDict();
                         })
-                .isInstanceOf(MalformedDocument.class)
+                .isInstanceOf(MalformedDocumentException.class)
                 .hasMessage("expected a string as key at byte 1");
     }
 
@@ -182,12 +182,12 @@ class MsgPackReaderTest {
                 "df000000",
                 "c000"
             })
-    void isRefused(String hex) {
-        assertThatThrownBy(() -> read(hex)).isInstanceOf(MalformedDocument.class);
-        assertThatThrownBy(() -> skip(hex)).isInstanceOf(MalformedDocument.class);
+    void rejectsMalformedDocument(String hex) {
+        assertThatThrownBy(() -> read(hex)).isInstanceOf(MalformedDocumentException.class);
+        assertThatThrownBy(() -> skip(hex)).isInstanceOf(MalformedDocumentException.class);
     }
 
-    /** Nothing is allocated for them, or this would not come to an end. */
+    /** Would not finish if the reader allocated memory for the declared sizes. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -208,50 +208,51 @@ class MsgPackReaderTest {
                 "dcffff",
                 "deffff"
             })
-    void sizeBeyondTheEndIsRefused(String hex) {
+    void rejectsSizeExceedingInput(String hex) {
         for (String document : new String[] {hex, hex + "c0", "91" + hex, "81a161" + hex}) {
             for (int i = 0; i < 1000; i++) {
-                assertThatThrownBy(() -> read(document)).isInstanceOf(MalformedDocument.class);
+                assertThatThrownBy(() -> read(document))
+                        .isInstanceOf(MalformedDocumentException.class);
             }
-            assertThatThrownBy(() -> skip(document)).isInstanceOf(MalformedDocument.class);
+            assertThatThrownBy(() -> skip(document)).isInstanceOf(MalformedDocumentException.class);
         }
     }
 
     @Test
-    void everyFirstByteIsSkippedAsItIsRead() {
+    void skipAndReadAgreeForEveryFormatByte() {
         for (int first = 0; first < 256; first++) {
             String hex = HexFormat.of().toHexDigits((byte) first) + "00".repeat(200);
             reset(hex);
-            int read = positionBehind(ValueReader::read);
+            int read = positionAfter(ValueReader::read);
             reset(hex);
-            int skipped = positionBehind(ValueReader::skip);
+            int skipped = positionAfter(ValueReader::skip);
 
             assertThat(skipped).as("first byte %s", first).isEqualTo(read);
             assertThat(read < 0).isEqualTo(first == 0xc1);
         }
     }
 
-    private int positionBehind(Consumer<ValueReader> way) {
+    private int positionAfter(Consumer<ValueReader> operation) {
         try {
-            way.accept(reader);
+            operation.accept(reader);
             return reader.position();
-        } catch (MalformedDocument e) {
+        } catch (MalformedDocumentException e) {
             return -1;
         }
     }
 
     @Test
-    void integerBeyondLongIsABigInteger() {
+    void readsLongOverflowAsBigInteger() {
         reset("cf8000000000000000");
 
-        assertThat(reader.peek()).isEqualTo(Kind.BIG_INTEGER);
-        assertThatThrownBy(reader::readLong).isInstanceOf(MalformedDocument.class);
+        assertThat(reader.peek()).isEqualTo(ValueKind.BIG_INTEGER);
+        assertThatThrownBy(reader::readLong).isInstanceOf(MalformedDocumentException.class);
         assertThat(reader.readBigInteger()).isEqualTo(BigInteger.ONE.shiftLeft(63));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"91", "81a16b", "dc0001", "de0001a16b"})
-    void nestsAsDeepAsAllowed(String open) {
+    void enforcesMaxDepth(String open) {
         int limit = ValueReader.MAX_DEPTH;
 
         skip(open.repeat(limit) + "01");
@@ -264,10 +265,10 @@ class MsgPackReaderTest {
     }
 
     @Test
-    void dictMustBeAMap() {
+    void skipDictRejectsList() {
         reset("90");
 
-        assertThatThrownBy(reader::skipDict).isInstanceOf(MalformedDocument.class);
+        assertThatThrownBy(reader::skipDict).isInstanceOf(MalformedDocumentException.class);
     }
 
     private void reset(String hex) {

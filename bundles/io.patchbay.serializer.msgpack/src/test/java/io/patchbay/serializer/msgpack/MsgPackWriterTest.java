@@ -39,14 +39,14 @@ class MsgPackWriterTest {
         "-2147483649, d3ffffffff7fffffff",
         "-9223372036854775808, d38000000000000000",
     })
-    void integersAreInTheirShortestForm(BigInteger value, String hex) {
+    void writesIntegersInShortestForm(BigInteger value, String hex) {
         writer.writeBigInteger(value);
 
         assertThat(written()).isEqualTo(hex);
     }
 
     @Test
-    void integersBeyond64BitsAreFloats() {
+    void writesIntegersAbove64BitsAsFloats() {
         writer.writeBigInteger(BigInteger.TWO.pow(64));
         assertThat(written()).isEqualTo("cb43f0000000000000");
 
@@ -56,11 +56,11 @@ class MsgPackWriterTest {
     }
 
     @Test
-    void lateSizesAreAsSizesKnownBefore() {
+    void backpatchedSizesMatchKnownSizes() {
         for (int size : new int[] {0, 15, 16, 65_535, 65_536}) {
             writer.reset();
             writer.write(List.of(Collections.nCopies(size, true), "x"));
-            String known = written();
+            String expected = written();
 
             writer.reset();
             writer.beginList(-1);
@@ -72,12 +72,12 @@ class MsgPackWriterTest {
             writer.writeString("x");
             writer.endList();
 
-            assertThat(written()).isEqualTo(known);
+            assertThat(written()).isEqualTo(expected);
         }
     }
 
     @Test
-    void tailIsCountedBeforehand() {
+    void includesTailInListSize() {
         writer.beginList(18);
         writer.writeLong(1);
         writer.endWithTail(17);

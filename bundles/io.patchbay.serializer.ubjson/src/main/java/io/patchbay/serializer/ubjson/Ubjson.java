@@ -1,6 +1,6 @@
 package io.patchbay.serializer.ubjson;
 
-/** The markers, by the names of the specification. */
+/** The UBJSON type markers, named as in the specification. */
 final class Ubjson {
     static final int NULL = 'Z';
     static final int TRUE = 'T';
@@ -22,8 +22,8 @@ final class Ubjson {
     static final int TYPE = '$';
     static final int COUNT = '#';
 
-    /** The most digits of a number of high precision. */
-    static final int DIGITS_MAX = 1000;
+    /** The maximum length of a high-precision number. */
+    static final int MAX_DIGITS = 1000;
 
     private Ubjson() {}
 }

@@ -4,7 +4,6 @@ import static io.patchbay.serializer.ubjson.Ubjson.ARRAY;
 import static io.patchbay.serializer.ubjson.Ubjson.ARRAY_END;
 import static io.patchbay.serializer.ubjson.Ubjson.CHAR;
 import static io.patchbay.serializer.ubjson.Ubjson.COUNT;
-import static io.patchbay.serializer.ubjson.Ubjson.DIGITS_MAX;
 import static io.patchbay.serializer.ubjson.Ubjson.FALSE;
 import static io.patchbay.serializer.ubjson.Ubjson.FLOAT32;
 import static io.patchbay.serializer.ubjson.Ubjson.FLOAT64;
@@ -13,6 +12,7 @@ import static io.patchbay.serializer.ubjson.Ubjson.INT16;
 import static io.patchbay.serializer.ubjson.Ubjson.INT32;
 import static io.patchbay.serializer.ubjson.Ubjson.INT64;
 import static io.patchbay.serializer.ubjson.Ubjson.INT8;
+import static io.patchbay.serializer.ubjson.Ubjson.MAX_DIGITS;
 import static io.patchbay.serializer.ubjson.Ubjson.NULL;
 import static io.patchbay.serializer.ubjson.Ubjson.OBJECT;
 import static io.patchbay.serializer.ubjson.Ubjson.OBJECT_END;
@@ -23,34 +23,33 @@ import static io.patchbay.serializer.ubjson.Ubjson.UINT8;
 
 import io.patchbay.wamp.codec.BinaryReader;
 import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.Kind;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
 import io.patchbay.wamp.codec.Utf8;
+import io.patchbay.wamp.codec.ValueKind;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * Reads UBJSON in place. A list of octets that says so at its beginning is a binary, as all that
- * write binaries have it. Where a list or map has one type for all its values, they have no markers
- * of their own.
+ * Reads UBJSON in place. By convention, a strongly typed uint8 array is read as binary. The values
+ * of a strongly typed container have no markers of their own.
  */
 final class UbjsonReader extends BinaryReader {
     private static final int NO_TYPE = 0;
-    private static final int BINARY_START = 3;
+    private static final int BINARY_HEADER_BYTES = 3;
 
-    /** The least that an entry of a map takes: the length of its key, and a value. */
-    private static final int ENTRY_BYTES_MIN = 3;
+    /** The minimum encoded size of a map entry: a key length and a value. */
+    private static final int MIN_ENTRY_BYTES = 3;
 
-    private static final Pattern NUMBER =
+    private static final Pattern NUMBER_PATTERN =
             Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
-    private static final Pattern WHOLE_NUMBER = Pattern.compile("-?\\d+");
+    private static final Pattern INTEGER_PATTERN = Pattern.compile("-?\\d+");
 
-    /** The marker that all values have in common, by depth. */
+    /** The element type of each open strongly typed container, by depth. */
     private final int[] types = new int[MAX_DEPTH + 1];
 
-    /** The bracket that ends it if that is not known, by depth. */
+    /** The closing bracket of each open container, by depth; used if the container has no count. */
     private final int[] brackets = new int[MAX_DEPTH + 1];
 
     @Override
@@ -60,41 +59,45 @@ final class UbjsonReader extends BinaryReader {
     }
 
     @Override
-    public Kind peek() {
+    public ValueKind peek() {
         return switch (marker()) {
-            case NULL -> Kind.NULL;
-            case TRUE, FALSE -> Kind.BOOLEAN;
-            case INT8, UINT8, INT16, INT32, INT64 -> Kind.INTEGER;
-            case FLOAT32, FLOAT64 -> Kind.DECIMAL;
+            case NULL -> ValueKind.NULL;
+            case TRUE, FALSE -> ValueKind.BOOLEAN;
+            case INT8, UINT8, INT16, INT32, INT64 -> ValueKind.INTEGER;
+            case FLOAT32, FLOAT64 -> ValueKind.DECIMAL;
             case HIGH_PRECISION -> kindOfNumber();
-            case CHAR, STRING -> Kind.STRING;
-            case ARRAY -> isBinary() ? Kind.BINARY : Kind.LIST;
-            case OBJECT -> Kind.MAP;
+            case CHAR, STRING -> ValueKind.STRING;
+            case ARRAY -> isBinary() ? ValueKind.BINARY : ValueKind.LIST;
+            case OBJECT -> ValueKind.MAP;
             default -> throw expected("a value");
         };
     }
 
-    private Kind kindOfNumber() {
-        int before = pos;
-        String number = number();
-        pos = before;
-        return WHOLE_NUMBER.matcher(number).matches() ? Kind.BIG_INTEGER : Kind.DECIMAL;
+    private ValueKind kindOfNumber() {
+        int start = pos;
+        String number = readHighPrecision();
+        pos = start;
+        return INTEGER_PATTERN.matcher(number).matches()
+                ? ValueKind.BIG_INTEGER
+                : ValueKind.DECIMAL;
     }
 
-    /** The marker of the value at hand, which stays unread. */
+    /** Returns the marker of the current value without consuming it. */
     private int marker() {
         return types[depth] == NO_TYPE ? octet(pos) : types[depth];
     }
 
-    private void passMarker() {
+    private void skipMarker() {
         if (types[depth] == NO_TYPE) {
             pos++;
         }
     }
 
-    /** Passes the marker, and checks that so many octets follow. */
-    private int take(int count) {
-        passMarker();
+    /**
+     * Advances past the marker and {@code count} bytes, and returns the start index of those bytes.
+     */
+    private int advance(int count) {
+        skipMarker();
         if (count > end - pos) {
             throw truncated();
         }
@@ -114,7 +117,7 @@ final class UbjsonReader extends BinaryReader {
         if (marker() != ARRAY || isBinary()) {
             throw expected("a list");
         }
-        passMarker();
+        skipMarker();
         begin(ARRAY_END, 1);
     }
 
@@ -123,27 +126,27 @@ final class UbjsonReader extends BinaryReader {
         if (marker() != OBJECT) {
             throw expected("a map");
         }
-        passMarker();
-        begin(OBJECT_END, ENTRY_BYTES_MIN);
+        skipMarker();
+        begin(OBJECT_END, MIN_ENTRY_BYTES);
     }
 
     /**
-     * @param bytesMin what an element or entry takes at least
+     * @param minElementBytes the minimum encoded size of an element or entry
      */
-    private void begin(int bracket, int bytesMin) {
+    private void begin(int bracket, int minElementBytes) {
         int type = NO_TYPE;
         if (octet(pos) == TYPE) {
             type = octet(pos + 1);
             pos += 2;
             if (type == NULL || type == TRUE || type == FALSE || octet(pos) != COUNT) {
-                throw expected("a type of values that take room, and their number");
+                throw expected("an element type of non-zero size, followed by a count");
             }
         }
-        int count = UNKNOWN;
+        int count = UNKNOWN_SIZE;
         if (octet(pos) == COUNT) {
             pos++;
-            count = length();
-            if (count > (end - pos) / bytesMin) {
+            count = readLength();
+            if (count > (end - pos) / minElementBytes) {
                 throw truncated();
             }
         }
@@ -153,19 +156,19 @@ final class UbjsonReader extends BinaryReader {
     }
 
     @Override
-    protected boolean isClosed() {
+    protected boolean isAtContainerEnd() {
         return octet(pos) == brackets[depth];
     }
 
-    /** Keys have no markers. */
+    /** Returns {@code true}, because keys are always strings and have no marker. */
     @Override
     protected boolean isTextKey() {
         return true;
     }
 
     @Override
-    protected void passTextKey() {
-        passText();
+    protected void consumeTextKey() {
+        consumeText();
     }
 
     @Override
@@ -173,7 +176,7 @@ final class UbjsonReader extends BinaryReader {
         if (marker() != NULL) {
             throw expected("null");
         }
-        passMarker();
+        skipMarker();
     }
 
     @Override
@@ -182,7 +185,7 @@ final class UbjsonReader extends BinaryReader {
         if (marker != TRUE && marker != FALSE) {
             throw expected("a boolean");
         }
-        passMarker();
+        skipMarker();
         return marker == TRUE;
     }
 
@@ -193,17 +196,17 @@ final class UbjsonReader extends BinaryReader {
 
     private long integer(int marker) {
         return switch (marker) {
-            case INT8 -> data[take(1)];
-            case UINT8 -> data[take(1)] & 0xff;
-            case INT16 -> Bytes.getShort(data, take(2));
-            case INT32 -> Bytes.getInt(data, take(4));
-            case INT64 -> Bytes.getLong(data, take(8));
+            case INT8 -> data[advance(1)];
+            case UINT8 -> data[advance(1)] & 0xff;
+            case INT16 -> Bytes.getShort(data, advance(2));
+            case INT32 -> Bytes.getInt(data, advance(4));
+            case INT64 -> Bytes.getLong(data, advance(8));
             default -> throw expected("an integer");
         };
     }
 
-    /** Passes a length, which always has a marker. */
-    private int length() {
+    /** Reads a length, which has a marker even inside a strongly typed container. */
+    private int readLength() {
         int type = types[depth];
         types[depth] = NO_TYPE;
         long length = integer(octet(pos));
@@ -219,9 +222,9 @@ final class UbjsonReader extends BinaryReader {
         if (marker() != HIGH_PRECISION) {
             return BigInteger.valueOf(readLong());
         }
-        String number = number();
-        if (!WHOLE_NUMBER.matcher(number).matches()) {
-            throw expected("a whole number");
+        String number = readHighPrecision();
+        if (!INTEGER_PATTERN.matcher(number).matches()) {
+            throw expected("an integer");
         }
         return new BigInteger(number);
     }
@@ -229,87 +232,87 @@ final class UbjsonReader extends BinaryReader {
     @Override
     public double readDouble() {
         return switch (marker()) {
-            case FLOAT32 -> Float.intBitsToFloat(Bytes.getInt(data, take(4)));
-            case FLOAT64 -> Double.longBitsToDouble(Bytes.getLong(data, take(8)));
-            case HIGH_PRECISION -> decimal(number());
+            case FLOAT32 -> Float.intBitsToFloat(Bytes.getInt(data, advance(4)));
+            case FLOAT64 -> Double.longBitsToDouble(Bytes.getLong(data, advance(8)));
+            case HIGH_PRECISION -> decimal(readHighPrecision());
             default -> throw expected("a float");
         };
     }
 
     private double decimal(String number) {
-        if (WHOLE_NUMBER.matcher(number).matches()) {
+        if (INTEGER_PATTERN.matcher(number).matches()) {
             throw expected("a float");
         }
         return Double.parseDouble(number);
     }
 
-    /** Passes a number of high precision. */
-    private String number() {
-        passMarker();
-        int length = passText();
+    private String readHighPrecision() {
+        skipMarker();
+        int length = consumeText();
         String number = new String(data, pos - length, length, StandardCharsets.US_ASCII);
-        if (length > DIGITS_MAX || !NUMBER.matcher(number).matches()) {
-            throw new MalformedDocument("no number, or a very long one", pos - length);
+        if (length > MAX_DIGITS || !NUMBER_PATTERN.matcher(number).matches()) {
+            throw new MalformedDocumentException(
+                    "invalid or oversized high-precision number", pos - length);
         }
         return number;
     }
 
     @Override
-    protected void passString() {
+    protected void consumeString() {
         int marker = marker();
         if (marker == CHAR) {
-            int at = take(1);
+            int at = advance(1);
             if (data[at] < 0) {
-                throw new MalformedDocument("a character beyond ASCII", at);
+                throw new MalformedDocumentException("non-ASCII char value", at);
             }
-            content(data, at, 1);
+            setContent(data, at, 1);
         } else if (marker == STRING) {
-            passMarker();
-            passText();
+            skipMarker();
+            consumeText();
         } else {
             throw expected("a string");
         }
     }
 
-    /** Passes a text without a marker. Returns its length. */
-    private int passText() {
-        int length = length();
+    /** Consumes a string that has no marker and returns its length in bytes. */
+    private int consumeText() {
+        int length = readLength();
         int invalid = Utf8.firstInvalid(data, pos, pos + length);
         if (invalid >= 0) {
-            throw new MalformedDocument("invalid UTF-8", invalid);
+            throw new MalformedDocumentException("invalid UTF-8", invalid);
         }
-        pass(length);
+        consume(length);
         return length;
     }
 
-    /** Whether the list at hand is one of octets. */
+    /** Returns whether the current array is a strongly typed uint8 array. */
     private boolean isBinary() {
         int at = types[depth] == NO_TYPE ? pos + 1 : pos;
-        return end - at >= BINARY_START
+        return end - at >= BINARY_HEADER_BYTES
                 && data[at] == TYPE
                 && data[at + 1] == UINT8
                 && data[at + 2] == COUNT;
     }
 
     @Override
-    protected void passBinary() {
+    protected void consumeBinary() {
         if (marker() != ARRAY || !isBinary()) {
             throw expected("a binary");
         }
-        take(BINARY_START);
-        pass(length());
+        advance(BINARY_HEADER_BYTES);
+        consume(readLength());
     }
 
     @Override
     public void skip() {
         switch (marker()) {
-            case NULL, TRUE, FALSE -> passMarker();
-            case INT8, UINT8 -> take(1);
-            case INT16 -> take(2);
-            case INT32, FLOAT32 -> take(4);
-            case INT64, FLOAT64 -> take(8);
-            case HIGH_PRECISION -> number();
-            case CHAR, STRING -> passString();
+            case NULL, TRUE, FALSE -> skipMarker();
+            case INT8, UINT8 -> advance(1);
+            case INT16 -> advance(2);
+            case INT32, FLOAT32 -> advance(4);
+            case INT64, FLOAT64 -> advance(8);
+            case HIGH_PRECISION -> readHighPrecision();
+            case CHAR, STRING -> consumeString();
             case ARRAY -> skipList();
             case OBJECT -> skipDict();
             default -> throw expected("a value");
@@ -318,7 +321,7 @@ final class UbjsonReader extends BinaryReader {
 
     private void skipList() {
         if (isBinary()) {
-            passBinary();
+            consumeBinary();
             return;
         }
         beginList();
@@ -331,7 +334,7 @@ final class UbjsonReader extends BinaryReader {
     public void skipDict() {
         beginMap();
         while (hasNext()) {
-            passText();
+            consumeText();
             skip();
         }
     }

@@ -6,7 +6,7 @@ import io.patchbay.wamp.codec.ValueWriter;
 
 import org.osgi.service.component.annotations.Component;
 
-/** Universal Binary JSON, draft 12 of its specification. */
+/** The Universal Binary JSON serializer (draft 12). */
 @Component(immediate = true, property = "wamp.serializer=" + UbjsonSerializer.NAME)
 public final class UbjsonSerializer implements Serializer {
     static final String NAME = "ubjson";

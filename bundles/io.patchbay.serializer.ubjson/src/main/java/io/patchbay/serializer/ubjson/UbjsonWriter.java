@@ -3,7 +3,6 @@ package io.patchbay.serializer.ubjson;
 import static io.patchbay.serializer.ubjson.Ubjson.ARRAY;
 import static io.patchbay.serializer.ubjson.Ubjson.ARRAY_END;
 import static io.patchbay.serializer.ubjson.Ubjson.COUNT;
-import static io.patchbay.serializer.ubjson.Ubjson.DIGITS_MAX;
 import static io.patchbay.serializer.ubjson.Ubjson.FALSE;
 import static io.patchbay.serializer.ubjson.Ubjson.FLOAT64;
 import static io.patchbay.serializer.ubjson.Ubjson.HIGH_PRECISION;
@@ -11,6 +10,7 @@ import static io.patchbay.serializer.ubjson.Ubjson.INT16;
 import static io.patchbay.serializer.ubjson.Ubjson.INT32;
 import static io.patchbay.serializer.ubjson.Ubjson.INT64;
 import static io.patchbay.serializer.ubjson.Ubjson.INT8;
+import static io.patchbay.serializer.ubjson.Ubjson.MAX_DIGITS;
 import static io.patchbay.serializer.ubjson.Ubjson.NULL;
 import static io.patchbay.serializer.ubjson.Ubjson.OBJECT;
 import static io.patchbay.serializer.ubjson.Ubjson.OBJECT_END;
@@ -26,18 +26,18 @@ import io.patchbay.wamp.codec.ValueReader;
 import java.math.BigInteger;
 
 /**
- * Writes UBJSON. The outermost list begins with its size, so that nothing has to follow the tail of
- * a message; all others end with a bracket.
+ * Writes UBJSON. The outermost list has a count prefix, so that no terminator is needed after the
+ * tail of a message. All other containers end with a bracket.
  */
 final class UbjsonWriter extends BinaryWriter {
     private static final int SIZE_IS_KNOWN = -1;
 
     private int depth;
 
-    /** Where the size of the outermost list is to be written at its end. */
-    private int lateSize;
+    /** The offset at which the size of the outermost list is back-patched. */
+    private int sizeOffset;
 
-    /** The elements of the outermost list. */
+    /** The number of elements written to the outermost list. */
     private int count;
 
     @Override
@@ -54,10 +54,10 @@ final class UbjsonWriter extends BinaryWriter {
             out.put(COUNT);
             if (size < 0) {
                 out.put(INT32);
-                lateSize = out.length();
+                sizeOffset = out.length();
                 out.putInt(0);
             } else {
-                lateSize = SIZE_IS_KNOWN;
+                sizeOffset = SIZE_IS_KNOWN;
                 integer(size);
             }
         }
@@ -69,20 +69,19 @@ final class UbjsonWriter extends BinaryWriter {
     }
 
     private void begin(int marker) {
-        mark(marker);
+        beginValue(marker);
         if (depth == ValueReader.MAX_DEPTH) {
             throw new IllegalStateException("nested deeper than " + ValueReader.MAX_DEPTH);
         }
         depth++;
     }
 
-    /** Begins a value. */
-    private void mark(int marker) {
-        countOne();
+    private void beginValue(int marker) {
+        countElement();
         out.put(marker);
     }
 
-    private void countOne() {
+    private void countElement() {
         if (depth == 1) {
             count++;
         }
@@ -105,26 +104,26 @@ final class UbjsonWriter extends BinaryWriter {
     }
 
     @Override
-    public void endWithTail(int more) {
+    public void endWithTail(int tailCount) {
         depth--;
-        if (lateSize != SIZE_IS_KNOWN) {
-            Bytes.putInt(out.array(), lateSize, count + more);
+        if (sizeOffset != SIZE_IS_KNOWN) {
+            Bytes.putInt(out.array(), sizeOffset, count + tailCount);
         }
     }
 
     @Override
     public void writeNull() {
-        mark(NULL);
+        beginValue(NULL);
     }
 
     @Override
     public void writeBoolean(boolean value) {
-        mark(value ? TRUE : FALSE);
+        beginValue(value ? TRUE : FALSE);
     }
 
     @Override
     public void writeLong(long value) {
-        countOne();
+        countElement();
         integer(value);
     }
 
@@ -152,24 +151,24 @@ final class UbjsonWriter extends BinaryWriter {
             writeLong(value.longValue());
             return;
         }
-        String digits = value.bitLength() < 3 * DIGITS_MAX ? value.toString() : "";
+        String digits = value.bitLength() < 3 * MAX_DIGITS ? value.toString() : "";
         if (digits.isEmpty()) {
             writeDouble(value.doubleValue());
         } else {
-            mark(HIGH_PRECISION);
-            text(digits);
+            beginValue(HIGH_PRECISION);
+            putText(digits);
         }
     }
 
     @Override
     public void writeDouble(double value) {
-        countOne();
+        countElement();
         out.put(FLOAT64, Double.doubleToRawLongBits(value));
     }
 
     @Override
     protected void beginString() {
-        mark(STRING);
+        beginValue(STRING);
     }
 
     @Override
@@ -179,7 +178,7 @@ final class UbjsonWriter extends BinaryWriter {
 
     @Override
     public void writeBinary(byte[] data, int offset, int length) {
-        mark(ARRAY);
+        beginValue(ARRAY);
         out.put(TYPE);
         out.put(UINT8);
         out.put(COUNT);

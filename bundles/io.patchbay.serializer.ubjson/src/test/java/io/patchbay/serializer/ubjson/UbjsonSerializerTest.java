@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.testkit.SerializerContract;
 import io.patchbay.testkit.WireText;
-import io.patchbay.wamp.codec.MalformedDocument;
+import io.patchbay.wamp.codec.MalformedDocumentException;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,7 +24,7 @@ class UbjsonSerializerTest extends SerializerContract {
         return reader;
     }
 
-    /** What we never write, but others do. */
+    /** Covers encodings that only other implementations produce. */
     @ParameterizedTest
     @CsvSource(
             quoteCharacter = '`',
@@ -40,7 +40,7 @@ class UbjsonSerializerTest extends SerializerContract {
                 "7b246923550155016107 | {\"a\": 7}",
                 "7b2355015501615a | {\"a\": null}"
             })
-    void otherFormsAreRead(String document, String value) {
+    void readsAlternativeEncodings(String document, String value) {
         UbjsonReader reader = ubjson(HexFormat.of().parseHex(document));
 
         assertThat(WireText.of(reader.read())).isEqualTo(value);
@@ -63,10 +63,10 @@ class UbjsonSerializerTest extends SerializerContract {
                 "43e9",
                 "535501e9"
             })
-    void whatIsNoUbjsonIsRefused(String document) {
+    void rejectsMalformedDocument(String document) {
         byte[] bytes = HexFormat.of().parseHex(document);
 
-        assertThatThrownBy(ubjson(bytes)::skip).isInstanceOf(MalformedDocument.class);
-        assertThatThrownBy(ubjson(bytes)::read).isInstanceOf(MalformedDocument.class);
+        assertThatThrownBy(ubjson(bytes)::skip).isInstanceOf(MalformedDocumentException.class);
+        assertThatThrownBy(ubjson(bytes)::read).isInstanceOf(MalformedDocumentException.class);
     }
 }

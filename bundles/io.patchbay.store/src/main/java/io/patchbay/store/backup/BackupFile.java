@@ -1,6 +1,6 @@
 package io.patchbay.store.backup;
 
-import io.patchbay.store.file.Folders;
+import io.patchbay.store.file.Directories;
 import io.patchbay.store.file.StoredRecord;
 
 import java.io.BufferedInputStream;
@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Writes and reads backup files: a header, then frames with all records, their number, and nothing
- * else. Blocks.
+ * Reads and writes backup files: a header, followed by frames that contain the record count and the
+ * records. All methods block.
  */
 public final class BackupFile {
     private static final int BUFFER_BYTES = 256 * 1024;
@@ -31,28 +31,28 @@ public final class BackupFile {
     private BackupFile() {}
 
     /**
-     * What a backup holds.
+     * A summary of a complete backup.
      *
-     * @param created when it was begun
-     * @param incarnation the history that it was taken from, in hexadecimal digits
-     * @param records how many there are
-     * @param bytes size of the file
+     * @param created when the backup was started
+     * @param incarnation the incarnation of the source store, in hexadecimal
+     * @param records the number of records
+     * @param bytes the file size
      */
     public record Contents(Instant created, String incarnation, long records, long bytes) {}
 
     /**
-     * How a backup begins.
+     * Information that is available without reading the records.
      *
-     * @param created when it was begun
-     * @param isEncrypted whether a key is needed to read it
-     * @param bytes size of the file
+     * @param created when the backup was started
+     * @param isEncrypted whether a key is required to read it
+     * @param bytes the file size
      */
-    public record Head(Instant created, boolean isEncrypted, long bytes) {}
+    public record Metadata(Instant created, boolean isEncrypted, long bytes) {}
 
     /**
-     * Writes a new file, which is there under its name only once it is whole and durable.
+     * Writes a backup to a temporary file and renames it atomically once it is durable.
      *
-     * @throws IOException if the disk fails, or there is such a file already
+     * @throws IOException if writing fails or the file already exists
      */
     public static Contents write(
             Path file,
@@ -62,29 +62,32 @@ public final class BackupFile {
             Optional<BackupKey> key)
             throws IOException {
         if (Files.exists(file)) {
-            throw new FileAlreadyExistsException(file.toString(), null, "it exists already");
+            throw new FileAlreadyExistsException(file.toString(), null, "the file already exists");
         }
-        Path part = file.resolveSibling(file.getFileName() + ".part");
-        Path folder = part.toAbsolutePath().resolveSibling("");
-        Folders.create(folder);
+        Path temporary = file.resolveSibling(file.getFileName() + ".part");
+        Path directory = temporary.toAbsolutePath().resolveSibling("");
+        Directories.create(directory);
         var header =
                 BackupHeader.of(key.isPresent(), created, Long.parseUnsignedLong(incarnation, 16));
         try {
-            writePart(part, header, records, FrameCipher.of(header, key));
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            writeTemporary(temporary, header, records, FrameCipher.of(header, key));
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
-            Files.deleteIfExists(part);
+            Files.deleteIfExists(temporary);
         }
-        Folders.force(folder);
+        Directories.force(directory);
         return contents(header, records.size(), file);
     }
 
-    private static void writePart(
-            Path part, BackupHeader header, Collection<StoredRecord> records, FrameCipher cipher)
+    private static void writeTemporary(
+            Path temporary,
+            BackupHeader header,
+            Collection<StoredRecord> records,
+            FrameCipher cipher)
             throws IOException {
         try (var channel =
                 FileChannel.open(
-                        part,
+                        temporary,
                         StandardOpenOption.CREATE,
                         StandardOpenOption.TRUNCATE_EXISTING,
                         StandardOpenOption.WRITE)) {
@@ -106,22 +109,22 @@ public final class BackupFile {
     }
 
     /**
-     * What a backup says of itself, not all of which may be there.
+     * Reads the header without verifying the rest of the file.
      *
-     * @throws IOException saying why it is none
+     * @throws IOException if the file has no valid backup header
      */
-    public static Head head(Path file) throws IOException {
+    public static Metadata readMetadata(Path file) throws IOException {
         try (var in = new DataInputStream(Files.newInputStream(file))) {
             BackupHeader header = BackupHeader.read(in);
-            return new Head(header.created(), header.encrypted(), Files.size(file));
+            return new Metadata(header.created(), header.encrypted(), Files.size(file));
         }
     }
 
     /**
-     * Shows all records of a backup, each of which is intact. Only once it returns it is known that
-     * the backup is whole.
+     * Verifies each record and passes it to the visitor. The backup is known to be complete only
+     * when this method returns.
      *
-     * @throws IOException saying why the backup is not to be used
+     * @throws IOException if the backup is unreadable, corrupt or truncated, or cannot be decrypted
      */
     public static Contents read(Path file, Optional<BackupKey> key, Consumer<StoredRecord> visitor)
             throws IOException {
@@ -132,24 +135,24 @@ public final class BackupFile {
             var frames = new DataInputStream(new FrameInput(in, FrameCipher.of(header, key)));
             long records = frames.readLong();
             for (long i = 0; i < records; i++) {
-                visitor.accept(record(frames));
+                visitor.accept(readRecord(frames));
             }
             if (frames.read() >= 0 || in.read() >= 0) {
-                throw new IOException("it goes on behind its end");
+                throw new IOException("the backup has trailing data");
             }
             return contents(header, records, file);
         } catch (EOFException e) {
-            throw new IOException("it is cut off", e);
+            throw new IOException("the backup is truncated", e);
         }
     }
 
-    private static StoredRecord record(DataInputStream frames) throws IOException {
+    private static StoredRecord readRecord(DataInputStream frames) throws IOException {
         String name = frames.readUTF();
         int length = frames.readInt();
         byte[] content = frames.readNBytes(Math.max(0, length));
         var record = new StoredRecord(name, content);
-        if (content.length != length || !record.intact()) {
-            throw new IOException("it is damaged");
+        if (content.length != length || !record.isIntact()) {
+            throw new IOException("the backup contains a corrupt record");
         }
         return record;
     }

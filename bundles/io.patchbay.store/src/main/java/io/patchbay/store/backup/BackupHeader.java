@@ -8,14 +8,14 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * How a backup file begins. Read before anything is known to be true; every frame that follows
- * vouches for it.
+ * The header of a backup file. It is unverified when read; the tag or checksum of every frame
+ * covers it.
  *
- * @param format of all that follows
- * @param encrypted whether frames are encrypted
- * @param salt for the key, another one each time
- * @param created when the backup was begun
- * @param incarnation the history that it was taken from
+ * @param format the format version
+ * @param encrypted whether the frames are encrypted
+ * @param salt the random salt for key derivation
+ * @param created when the backup was started
+ * @param incarnation the incarnation of the source store
  */
 record BackupHeader(int format, boolean encrypted, byte[] salt, Instant created, long incarnation) {
     static final int FORMAT = 1;
@@ -27,8 +27,8 @@ record BackupHeader(int format, boolean encrypted, byte[] salt, Instant created,
     static BackupHeader of(boolean encrypted, Instant created, long incarnation) {
         byte[] salt = new byte[SALT_BYTES];
         new SecureRandom().nextBytes(salt);
-        Instant told = created.truncatedTo(ChronoUnit.MILLIS);
-        return new BackupHeader(FORMAT, encrypted, salt, told, incarnation);
+        Instant truncated = created.truncatedTo(ChronoUnit.MILLIS);
+        return new BackupHeader(FORMAT, encrypted, salt, truncated, incarnation);
     }
 
     byte[] bytes() {
@@ -46,17 +46,17 @@ record BackupHeader(int format, boolean encrypted, byte[] salt, Instant created,
         byte[] bytes = in.readNBytes(BYTES);
         var header = ByteBuffer.wrap(bytes);
         if (bytes.length < BYTES || header.getLong() != MAGIC) {
-            throw new IOException("it is no backup");
+            throw new IOException("not a backup file");
         }
         int format = header.getInt();
         if (format > FORMAT || format < 1) {
             throw new IOException(
-                    "it is of format %d, and this version knows formats up to %d"
+                    "unsupported backup format %d; this version supports formats up to %d"
                             .formatted(format, FORMAT));
         }
         byte flag = header.get();
         if (flag < 0 || flag > 1) {
-            throw new IOException("it is damaged");
+            throw new IOException("the backup header is corrupt");
         }
         boolean encrypted = flag == 1;
         byte[] salt = new byte[SALT_BYTES];

@@ -13,7 +13,7 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
-/** A key of 256 bits for backups. Each backup is encrypted with another one that is derived. */
+/** A 256-bit master key, from which a separate key is derived for each backup with HMAC-SHA256. */
 public final class BackupKey {
     private static final int BYTES = 32;
     private static final String MAC = "HmacSHA256";
@@ -25,7 +25,7 @@ public final class BackupKey {
     }
 
     /**
-     * @throws IOException naming the file if it is not 64 hexadecimal digits
+     * @throws IOException if the file is unreadable or does not contain 64 hexadecimal digits
      */
     public static BackupKey read(Path file) throws IOException {
         try {
@@ -36,10 +36,12 @@ public final class BackupKey {
         } catch (NoSuchFileException e) {
             throw new IOException(file + " does not exist", e);
         } catch (IllegalArgumentException | CharacterCodingException e) {
-            // Told below, without what was read.
+            // Reported below without the cause, which could reveal the file's content.
         }
         throw new IOException(
-                file + " must hold a key of 64 hexadecimal digits: openssl rand -hex 32");
+                file
+                        + " must contain a key of 64 hexadecimal digits; generate one"
+                        + " with: openssl rand -hex 32");
     }
 
     SecretKey derive(byte[] salt) throws GeneralSecurityException {

@@ -12,9 +12,9 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 
 /**
- * Protects the frames of a backup, one after another: by AES-GCM with a key, by CRC32C without. In
- * both cases a frame counts only in its place, behind its header, and as the last one only if it
- * was: what is cut off, exchanged or put in is found out.
+ * Protects consecutive backup frames with AES-GCM, or with CRC32C if there is no key. The tag or
+ * checksum covers the header, the frame index and the last-frame flag, which detects truncation,
+ * reordering and insertion.
  */
 final class FrameCipher {
     private static final int NONCE_BYTES = 12;
@@ -22,7 +22,7 @@ final class FrameCipher {
 
     private final byte[] header;
     private final Optional<SecretKey> key;
-    private int frames;
+    private int frameIndex;
 
     private FrameCipher(BackupHeader header, Optional<SecretKey> key) {
         this.header = header.bytes();
@@ -34,16 +34,16 @@ final class FrameCipher {
             return new FrameCipher(header, Optional.empty());
         }
         if (key.isEmpty()) {
-            throw new IOException("it is encrypted, and no key is given");
+            throw new IOException("the backup is encrypted, but no key was provided");
         }
         try {
             return new FrameCipher(header, Optional.of(key.get().derive(header.salt())));
         } catch (GeneralSecurityException e) {
-            throw new IOException("this Java cannot encrypt", e);
+            throw new IOException("failed to derive the backup encryption key", e);
         }
     }
 
-    byte[] protect(byte[] plain, boolean last) throws IOException {
+    byte[] seal(byte[] plain, boolean last) throws IOException {
         return key.isPresent()
                 ? crypt(Cipher.ENCRYPT_MODE, key.get(), plain, last)
                 : ByteBuffer.allocate(plain.length + Integer.BYTES)
@@ -63,33 +63,33 @@ final class FrameCipher {
                 return plain;
             }
         }
-        throw new IOException("it is damaged");
+        throw new IOException("the backup is corrupt: frame checksum mismatch");
     }
 
     private byte[] crypt(int mode, SecretKey secret, byte[] in, boolean last) throws IOException {
         try {
             Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-            cipher.init(mode, secret, new GCMParameterSpec(TAG_BITS, place(last)));
+            cipher.init(mode, secret, new GCMParameterSpec(TAG_BITS, nextNonce(last)));
             cipher.updateAAD(header);
             return cipher.doFinal(in);
         } catch (GeneralSecurityException e) {
-            throw new IOException("it is damaged, or encrypted with another key", e);
+            throw new IOException("the backup is corrupt or was encrypted with another key", e);
         }
     }
 
     private int checksum(byte[] plain, boolean last) {
         var crc = new CRC32C();
         crc.update(header);
-        crc.update(place(last));
+        crc.update(nextNonce(last));
         crc.update(plain);
         return (int) crc.getValue();
     }
 
-    /** No two frames under one key share it. */
-    private byte[] place(boolean last) {
+    /** Returns the nonce of the next frame, which is unique per key. */
+    private byte[] nextNonce(boolean last) {
         return ByteBuffer.allocate(NONCE_BYTES)
                 .putInt(NONCE_BYTES - Integer.BYTES, last ? 1 : 0)
-                .putInt(0, frames++)
+                .putInt(0, frameIndex++)
                 .array();
     }
 }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Gives what was written by {@link FrameOutput}, or fails. */
+/** Reads and verifies the frames written by {@link FrameOutput}. */
 final class FrameInput extends InputStream {
     private static final int OVERHEAD_LIMIT = 64;
 
@@ -29,9 +29,9 @@ final class FrameInput extends InputStream {
         if (!fill()) {
             return -1;
         }
-        int part = Math.min(length, frame.remaining());
-        frame.get(bytes, offset, part);
-        return part;
+        int count = Math.min(length, frame.remaining());
+        frame.get(bytes, offset, count);
+        return count;
     }
 
     private boolean fill() throws IOException {
@@ -43,7 +43,7 @@ final class FrameInput extends InputStream {
                     || flag > 1
                     || length < 0
                     || length > FrameOutput.FRAME_BYTES + OVERHEAD_LIMIT) {
-                throw new IOException("it is damaged");
+                throw new IOException("the backup is corrupt: invalid frame header");
             }
             byte[] bytes = new byte[length];
             in.readFully(bytes);

@@ -5,7 +5,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Cuts what is written into frames and protects them. Closing it writes the last one. */
+/** Splits a stream into encrypted or checksummed frames. Closing it writes the last frame. */
 final class FrameOutput extends OutputStream {
     static final int FRAME_BYTES = 64 * 1024;
 
@@ -25,14 +25,14 @@ final class FrameOutput extends OutputStream {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-        int done = 0;
-        while (done < length) {
+        int written = 0;
+        while (written < length) {
             if (frame.size() == FRAME_BYTES) {
                 writeFrame(false);
             }
-            int part = Math.min(length - done, FRAME_BYTES - frame.size());
-            frame.write(bytes, offset + done, part);
-            done += part;
+            int count = Math.min(length - written, FRAME_BYTES - frame.size());
+            frame.write(bytes, offset + written, count);
+            written += count;
         }
     }
 
@@ -43,7 +43,7 @@ final class FrameOutput extends OutputStream {
     }
 
     private void writeFrame(boolean last) throws IOException {
-        byte[] bytes = cipher.protect(frame.toByteArray(), last);
+        byte[] bytes = cipher.seal(frame.toByteArray(), last);
         frame.reset();
         out.writeBoolean(last);
         out.writeInt(bytes.length);

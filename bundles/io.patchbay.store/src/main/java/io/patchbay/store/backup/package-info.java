@@ -1,7 +1,7 @@
 /**
- * Backup files: written and read, plain or encrypted.
+ * Reads and writes plain and encrypted backup files.
  *
- * <p>Private to its bundle; needs nothing but the JDK.
+ * <p>Private to its bundle; depends only on the JDK.
  */
 @NullMarked
 package io.patchbay.store.backup;

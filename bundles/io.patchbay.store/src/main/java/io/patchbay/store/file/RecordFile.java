@@ -16,141 +16,143 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * One file of records: one MVStore tree under full names, and beside it the {@link Seal}. One
- * thread at a time.
+ * A data file: one MVStore map of records by full name, and one with the {@link CommitRecord}. Not
+ * thread-safe.
  */
 final class RecordFile implements AutoCloseable {
-    /** Small pages: a commit rewrites a few of them, whatever little has changed. */
+    /** Small pages limit write amplification, because every commit rewrites several of them. */
     private static final int PAGE_BYTES = 4096;
 
     private static final int CACHE_MEGABYTES = 4;
 
     /**
-     * How long space is not used again: when power is lost MVStore finds the newest commit by way
-     * of older ones.
+     * Delays the reuse of freed space: after a power loss, MVStore locates the newest commit
+     * through older ones.
      */
     private static final int RETENTION_MILLIS = 5_000;
 
-    /** Of what a new file is filled with, committed at once. */
-    private static final int PORTION = 10_000;
+    /** Records per commit when a new file is filled. */
+    private static final int FILL_BATCH_SIZE = 10_000;
 
-    private static final String RECORDS = "records";
-    private static final String SEALS = "seal";
-    private static final String SEAL = "seal";
+    private static final String RECORDS_MAP = "records";
+    private static final String COMMIT_MAP = "seal";
+    private static final String COMMIT_KEY = "seal";
 
     private final String name;
-    private final Tally tally;
+    private final IoStats ioStats;
     private final MVStore store;
     private final MVMap<String, byte[]> records;
-    private final MVMap<String, byte[]> seals;
-    private Seal seal;
-    private long weight;
+    private final MVMap<String, byte[]> commitMap;
+    private CommitRecord commitRecord;
+    private long liveBytes;
 
-    private RecordFile(String name, @Nullable Seal created, Tally tally) {
+    private RecordFile(String name, @Nullable CommitRecord initial, IoStats ioStats) {
         this.name = name;
-        this.tally = tally;
+        this.ioStats = ioStats;
         this.store =
                 new MVStore.Builder()
-                        .fileName(CountedPath.name(name, tally))
+                        .fileName(CountingFilePath.track(name, ioStats))
                         .autoCommitDisabled()
-                        .autoCommitBufferSize(0) // else it saves large commits in parts
+                        .autoCommitBufferSize(0) // or large commits are split
                         .pageSplitSize(PAGE_BYTES)
                         .cacheSize(CACHE_MEGABYTES)
                         .open();
         try {
             store.setVersionsToKeep(0);
             store.setRetentionTime(RETENTION_MILLIS);
-            if (created == null && !(store.hasMap(RECORDS) && store.hasMap(SEALS))) {
-                throw new IllegalStateException("it holds no records and no seal");
+            if (initial == null && !(store.hasMap(RECORDS_MAP) && store.hasMap(COMMIT_MAP))) {
+                throw new IllegalStateException("the record map or the commit record is missing");
             }
-            this.records = tree(RECORDS);
-            this.seals = tree(SEALS);
-            this.seal = created == null ? readSeal() : created;
+            this.records = openMap(RECORDS_MAP);
+            this.commitMap = openMap(COMMIT_MAP);
+            this.commitRecord = initial == null ? readCommitRecord() : initial;
         } catch (RuntimeException | Error e) {
-            abandon(store);
-            CountedPath.forget(name);
+            closeImmediately(store);
+            CountingFilePath.untrack(name);
             throw e;
         }
     }
 
     /**
-     * A new file without records, durable once something was committed.
+     * Creates an empty file, which is durable after its first commit.
      *
-     * @param before whose history it goes on with
-     * @throws IOException if the disk fails
+     * @param previous the commit record whose incarnation and sequence the file continues
+     * @throws IOException if the file cannot be written
      */
-    static RecordFile create(String file, Seal before, Tally tally) throws IOException {
+    static RecordFile create(String file, CommitRecord previous, IoStats ioStats)
+            throws IOException {
         try {
-            return new RecordFile(file, before, tally);
+            return new RecordFile(file, previous, ioStats);
         } catch (RuntimeException e) {
             throw diskFailure(file, e);
         }
     }
 
     /**
-     * Opens a file without changing it.
+     * Opens a file without modifying it.
      *
-     * @throws DamagedStore if it cannot be read
-     * @throws IOException if it may not be used
+     * @throws CorruptStoreException if the file is missing or corrupt
+     * @throws IOException if it is locked or not accessible
      */
-    static RecordFile open(StoreFolder folder, long number) throws IOException {
-        Path path = folder.file(number);
+    static RecordFile open(StoreDirectory directory, long number) throws IOException {
+        Path path = directory.file(number);
         if (!Files.exists(path)) {
-            throw new DamagedStore(folder.path(), List.of(path.getFileName() + " is missing"));
+            throw new CorruptStoreException(
+                    directory.path(), List.of(path.getFileName() + " is missing"));
         }
         if (!Files.isReadable(path) || !Files.isWritable(path)) {
             throw new IOException(path + " must be readable and writable");
         }
         try {
-            // MVStore would begin a new store in an empty file.
+            // MVStore would initialize an empty file as a new store.
             if (Files.size(path) == 0) {
-                throw new IllegalStateException("it is empty");
+                throw new IllegalStateException("the file is empty");
             }
-            return new RecordFile(folder.name(number), null, new Tally());
+            return new RecordFile(directory.mvStoreName(number), null, new IoStats());
         } catch (RuntimeException | OutOfMemoryError e) {
-            // A damaged length may ask for any amount of memory.
-            throw unusable(folder.path(), path, e);
+            // A corrupt length field can cause an arbitrarily large allocation.
+            throw openFailure(directory.path(), path, e);
         }
     }
 
-    private static DamagedStore unusable(Path folder, Path path, Throwable cause)
+    private static CorruptStoreException openFailure(Path directory, Path path, Throwable cause)
             throws IOException {
-        if (cause instanceof MVStoreException known
-                && known.getErrorCode() == DataUtils.ERROR_FILE_LOCKED) {
+        if (cause instanceof MVStoreException storeException
+                && storeException.getErrorCode() == DataUtils.ERROR_FILE_LOCKED) {
             throw new IOException(path + " is in use by another process", cause);
         }
-        var damaged =
-                new DamagedStore(
-                        folder,
+        var corrupt =
+                new CorruptStoreException(
+                        directory,
                         List.of(path.getFileName() + " cannot be read: " + cause.getMessage()));
-        damaged.initCause(cause);
-        return damaged;
+        corrupt.initCause(cause);
+        return corrupt;
     }
 
-    private MVMap<String, byte[]> tree(String map) {
+    private MVMap<String, byte[]> openMap(String map) {
         var builder = new MVMap.Builder<String, byte[]>();
         builder.setKeyType(RecordType.NAME);
         builder.setValueType(RecordType.CONTENT);
         return store.openMap(map, builder);
     }
 
-    private Seal readSeal() {
-        byte[] bytes = seals.get(SEAL);
-        return Seal.parse(bytes == null ? new byte[0] : bytes)
-                .orElseThrow(() -> new IllegalStateException("its seal is damaged"));
+    private CommitRecord readCommitRecord() {
+        byte[] bytes = commitMap.get(COMMIT_KEY);
+        return CommitRecord.parse(bytes == null ? new byte[0] : bytes)
+                .orElseThrow(() -> new IllegalStateException("the commit record is corrupt"));
     }
 
-    Seal seal() {
-        return seal;
+    CommitRecord commitRecord() {
+        return commitRecord;
     }
 
-    Tally tally() {
-        return tally;
+    IoStats ioStats() {
+        return ioStats;
     }
 
-    /** About what the records would take in a file of nothing else, in bytes. */
-    long weight() {
-        return weight;
+    /** Returns the approximate size of the records, without file overhead. */
+    long liveBytes() {
+        return liveBytes;
     }
 
     long fileBytes() {
@@ -158,46 +160,51 @@ final class RecordFile implements AutoCloseable {
     }
 
     /**
-     * Shows every record that can be read, intact or not.
+     * Visits every readable record, including corrupt ones.
      *
-     * @return what else is there or missing; nothing if the records are those that were sealed
+     * @return the structural problems found; empty if the records match the commit record
      */
     List<String> read(Consumer<StoredRecord> visitor) {
-        var sum = new Sum(visitor);
-        var walk = new TreeWalk(sum);
+        var totals = new DigestingVisitor(visitor);
+        var walk = new TreeWalk(totals);
         walk.walk(records.getRootPage());
-        weight = sum.weight;
-        var findings = new ArrayList<>(walk.findings());
-        Digest sealed = seal.digest();
-        if (sum.digest.count() != sealed.count()) {
-            findings.add(
-                    "%d records were found, and %d were written"
-                            .formatted(sum.digest.count(), sealed.count()));
-        } else if (sum.digest.sum() != sealed.sum()) {
-            findings.add("the records found are not those that were written last");
+        liveBytes = totals.liveBytes;
+        var problems = new ArrayList<>(walk.problems());
+        RecordDigest expected = commitRecord.digest();
+        if (totals.digest.count() != expected.count()) {
+            problems.add(
+                    "found %d records, but expected %d"
+                            .formatted(totals.digest.count(), expected.count()));
+        } else if (totals.digest.sum() != expected.sum()) {
+            problems.add("the record digest does not match the last commit");
         }
-        return findings;
+        return problems;
     }
 
     /**
-     * Makes all changes, in one step, durable.
+     * Commits the changes atomically and durably.
      *
-     * @param changes the contents by full name; null removes the record
-     * @throws IOException if the disk fails; then nothing more can be done with this file
+     * @param changes the contents by full name; {@code null} removes a record
+     * @throws IOException if writing fails, after which this file must not be used
      */
     void commit(Map<String, byte @Nullable []> changes) throws IOException {
-        commit(changes, seal.incarnation());
+        commit(changes, commitRecord.incarnation());
     }
 
-    /** As above, and begins another history. */
+    /** Commits the changes under the given incarnation. */
     void commit(Map<String, byte @Nullable []> changes, long incarnation) throws IOException {
         try {
-            Digest digest = seal.digest();
+            RecordDigest digest = commitRecord.digest();
             for (var change : changes.entrySet()) {
                 digest = apply(change.getKey(), change.getValue(), digest);
             }
-            seal = new Seal(seal.format(), incarnation, seal.sequence() + 1, digest);
-            seals.put(SEAL, seal.bytes());
+            commitRecord =
+                    new CommitRecord(
+                            commitRecord.format(),
+                            incarnation,
+                            commitRecord.sequence() + 1,
+                            digest);
+            commitMap.put(COMMIT_KEY, commitRecord.bytes());
             store.commit();
             store.sync();
         } catch (RuntimeException e) {
@@ -205,7 +212,7 @@ final class RecordFile implements AutoCloseable {
         }
     }
 
-    /** What MVStore throws tells of its inside; what the disk said comes last. */
+    /** Wraps an MVStore exception, reporting the root cause instead of MVStore internals. */
     private static IOException diskFailure(String file, RuntimeException failure) {
         Throwable cause = failure;
         while (cause.getCause() != null) {
@@ -214,67 +221,67 @@ final class RecordFile implements AutoCloseable {
         return new IOException(file + " cannot be written: " + cause.getMessage(), failure);
     }
 
-    /** Commits these records, in portions. */
+    /** Commits the records in batches. */
     void fill(Iterable<StoredRecord> added) throws IOException {
-        var portion = new LinkedHashMap<String, byte @Nullable []>();
+        var batch = new LinkedHashMap<String, byte @Nullable []>();
         for (StoredRecord record : added) {
-            portion.put(record.name(), record.content());
-            if (portion.size() == PORTION) {
-                commit(portion);
-                portion.clear();
+            batch.put(record.name(), record.content());
+            if (batch.size() == FILL_BATCH_SIZE) {
+                commit(batch);
+                batch.clear();
             }
         }
-        commit(portion);
+        commit(batch);
     }
 
-    private Digest apply(String record, byte @Nullable [] content, Digest digest) {
-        byte[] before = content == null ? records.remove(record) : records.put(record, content);
-        Digest result = digest;
-        if (before != null) {
-            weight -= new StoredRecord(record, before).weight();
-            result = result.without(before);
+    private RecordDigest apply(String record, byte @Nullable [] content, RecordDigest digest) {
+        byte[] previous = content == null ? records.remove(record) : records.put(record, content);
+        RecordDigest result = digest;
+        if (previous != null) {
+            liveBytes -= new StoredRecord(record, previous).estimatedBytes();
+            result = result.without(previous);
         }
         if (content != null) {
-            weight += new StoredRecord(record, content).weight();
+            liveBytes += new StoredRecord(record, content).estimatedBytes();
             result = result.with(content);
         }
         return result;
     }
 
-    /** Closes it in order. */
+    /** Closes the file cleanly. */
     @Override
     public void close() {
         try {
             store.close(0);
         } finally {
-            CountedPath.forget(name);
+            CountingFilePath.untrack(name);
         }
     }
 
-    /** Closes it without writing anything. */
-    void abandon() {
-        abandon(store);
-        CountedPath.forget(name);
+    /** Closes the file without writing anything. */
+    void closeImmediately() {
+        closeImmediately(store);
+        CountingFilePath.untrack(name);
     }
 
-    private static void abandon(MVStore store) {
+    private static void closeImmediately(MVStore store) {
         store.closeImmediately();
     }
 
-    /** Adds up what passes. */
-    private static final class Sum implements Consumer<StoredRecord> {
+    /** Computes the digest and size of the records that it forwards. */
+    private static final class DigestingVisitor implements Consumer<StoredRecord> {
         private final Consumer<StoredRecord> next;
-        private Digest digest = Digest.EMPTY;
-        private long weight;
+        private RecordDigest digest = RecordDigest.EMPTY;
+        private long liveBytes;
 
-        Sum(Consumer<StoredRecord> next) {
+        DigestingVisitor(Consumer<StoredRecord> next) {
             this.next = next;
         }
 
         @Override
         public void accept(StoredRecord record) {
             digest = digest.with(record.content());
-            weight += record.weight();
+            liveBytes += record.estimatedBytes();
             next.accept(record);
         }
     }

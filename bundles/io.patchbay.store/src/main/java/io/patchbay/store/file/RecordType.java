@@ -9,15 +9,15 @@ import org.h2.mvstore.type.StringDataType;
 import java.nio.ByteBuffer;
 
 /**
- * How names and contents lie in a page: as MVStore's own types write them, but a length that is
- * damaged is found out before memory is taken for it.
+ * MVStore data types for record names and contents. They use the encoding of the built-in types,
+ * but validate lengths before allocating memory.
  */
 abstract class RecordType<T> extends BasicDataType<T> {
     static final RecordType<String> NAME =
             new RecordType<>() {
                 @Override
-                public int compare(String one, String other) {
-                    return one.compareTo(other);
+                public int compare(String first, String second) {
+                    return first.compareTo(second);
                 }
 
                 @Override
@@ -32,7 +32,7 @@ abstract class RecordType<T> extends BasicDataType<T> {
 
                 @Override
                 public String read(ByteBuffer page) {
-                    return DataUtils.readString(page, length(page));
+                    return DataUtils.readString(page, readLength(page));
                 }
 
                 @Override
@@ -55,7 +55,7 @@ abstract class RecordType<T> extends BasicDataType<T> {
 
                 @Override
                 public byte[] read(ByteBuffer page) {
-                    byte[] content = new byte[length(page)];
+                    byte[] content = new byte[readLength(page)];
                     page.get(content);
                     return content;
                 }
@@ -66,10 +66,10 @@ abstract class RecordType<T> extends BasicDataType<T> {
                 }
             };
 
-    private static int length(ByteBuffer page) {
+    private static int readLength(ByteBuffer page) {
         int length = DataUtils.readVarInt(page);
         if (length < 0 || length > page.remaining()) {
-            throw new IllegalStateException("a length of " + length + " in a page");
+            throw new IllegalStateException("invalid length " + length + " in a page");
         }
         return length;
     }

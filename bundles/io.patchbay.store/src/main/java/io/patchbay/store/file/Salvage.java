@@ -6,82 +6,97 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What is done to a store that nobody uses, whole or not. */
+/** Offline recovery operations on a store that may be corrupt. */
 public final class Salvage {
     private Salvage() {}
 
-    /** Whether anything was ever stored there. */
+    /** Returns whether the directory contains a store. */
     public static boolean isStore(Path path) throws IOException {
-        return StoreFolder.isUsed(path);
+        return StoreDirectory.containsStore(path);
     }
 
     /**
-     * Shows what can be read, intact or not.
+     * Visits every readable record, including corrupt ones.
      *
-     * @return what is damaged
-     * @throws IOException if the disk fails or the store is in use
+     * @return the structural problems found
+     * @throws IOException if I/O fails or the store is in use
      */
     public static List<String> read(Path path, Consumer<StoredRecord> visitor) throws IOException {
-        var findings = new ArrayList<String>();
-        try (var folder = StoreFolder.take(path, "")) {
-            for (long number : candidates(folder, findings)) {
-                readFile(folder, number, visitor, findings);
+        var problems = new ArrayList<String>();
+        try (var directory = StoreDirectory.acquire(path, "")) {
+            for (long fileNumber : candidates(directory, problems)) {
+                readFile(directory, fileNumber, visitor, problems);
             }
         }
-        return findings;
+        return problems;
     }
 
     private static void readFile(
-            StoreFolder folder, long number, Consumer<StoredRecord> visitor, List<String> findings)
+            StoreDirectory directory,
+            long fileNumber,
+            Consumer<StoredRecord> visitor,
+            List<String> problems)
             throws IOException {
         try {
-            RecordFile file = RecordFile.open(folder, number);
+            RecordFile file = RecordFile.open(directory, fileNumber);
             try {
-                findings.addAll(file.read(visitor));
+                problems.addAll(file.read(visitor));
             } finally {
-                file.abandon();
+                file.closeImmediately();
             }
-        } catch (DamagedStore damaged) {
-            findings.addAll(damaged.findings());
-        }
-    }
-
-    /** The file that the mark names; without a mark that can be believed, the only one there is. */
-    private static List<Long> candidates(StoreFolder folder, List<String> findings)
-            throws IOException {
-        try {
-            return RecordFolder.position(folder).map(Mark.Position::file).stream().toList();
-        } catch (DamagedStore damaged) {
-            findings.addAll(damaged.findings());
-            List<Long> numbers = folder.numbers();
-            if (numbers.size() > 1) {
-                throw new IOException(
-                        "there are several files of records and none is named by %s; leave only the one to salvage: %s"
-                                .formatted(Mark.FILE, numbers.stream().map(folder::file).toList()));
-            }
-            return numbers;
+        } catch (CorruptStoreException corrupt) {
+            problems.addAll(corrupt.problems());
         }
     }
 
     /**
-     * Writes a new file of these records and lets it be the store's, of a history of its own. What
-     * was there is kept aside.
+     * Returns the data file that the manifest refers to or, without a valid manifest, the only data
+     * file.
+     */
+    private static List<Long> candidates(StoreDirectory directory, List<String> problems)
+            throws IOException {
+        try {
+            return RecordDirectory.readManifest(directory)
+                    .map(ManifestFile.Position::fileNumber)
+                    .stream()
+                    .toList();
+        } catch (CorruptStoreException corrupt) {
+            problems.addAll(corrupt.problems());
+            List<Long> fileNumbers = directory.fileNumbers();
+            if (fileNumbers.size() > 1) {
+                throw new IOException(
+                        ("found several data files but no valid %s; move all but the"
+                                        + " one to salvage out of the directory: %s")
+                                .formatted(
+                                        ManifestFile.FILE_NAME,
+                                        fileNumbers.stream().map(directory::file).toList()));
+            }
+            return fileNumbers;
+        }
+    }
+
+    /**
+     * Writes the records to a new data file with a new incarnation and makes it current. The
+     * previous file is retained.
      *
-     * @return the file that holds the records now
-     * @throws IOException if the disk fails or the store is in use; nothing was changed
+     * @return the new data file
+     * @throws IOException if I/O fails or the store is in use; the store is unchanged
      */
     public static Path replace(Path path, Iterable<StoredRecord> records) throws IOException {
-        try (var folder = StoreFolder.take(path, "")) {
-            long number = StoreFolder.newNumber();
+        try (var directory = StoreDirectory.acquire(path, "")) {
+            long fileNumber = StoreDirectory.randomId();
             long sequence;
             try (RecordFile file =
-                    RecordFile.create(folder.name(number), Seal.first(number), new Tally())) {
+                    RecordFile.create(
+                            directory.mvStoreName(fileNumber),
+                            CommitRecord.initial(fileNumber),
+                            new IoStats())) {
                 file.fill(records);
-                sequence = file.seal().sequence();
+                sequence = file.commitRecord().sequence();
             }
-            Folders.force(path);
-            Mark.replace(path, new Mark.Position(number, sequence, true));
-            return folder.file(number);
+            Directories.force(path);
+            ManifestFile.replace(path, new ManifestFile.Position(fileNumber, sequence, true));
+            return directory.file(fileNumber);
         }
     }
 }

@@ -5,14 +5,17 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * A record as it is kept, in the file and in memory: its full name, and its checksum before its
- * value. The checksum is of the name as well, so that a value is not taken for that of another key.
+ * A record as stored on disk and in memory. The checksum also covers the name, so that a value
+ * cannot be attributed to the wrong key.
  *
- * @param name the map and the key, parted by U+0000, which no name of a map contains
- * @param content CRC32C, then the value; not to be changed
+ * @param name the full name: the map name and key separated by U+0000, which map names cannot
+ *     contain
+ * @param content the CRC32C followed by the value; must not be modified
  */
 public record StoredRecord(String name, byte[] content) {
-    /** The map, which nobody else can name, of contents that were found damaged, by full name. */
+    /**
+     * The internal map of corrupt contents by full name. Its name is not valid for ordinary maps.
+     */
     public static final String QUARANTINE = "~quarantine";
 
     private static final char SEPARATOR = '\0';
@@ -38,29 +41,29 @@ public record StoredRecord(String name, byte[] content) {
         return name.substring(name.indexOf(SEPARATOR) + 1);
     }
 
-    /** Whether name and value are what was once written. */
-    public boolean intact() {
+    /** Returns whether the name and value match the checksum. */
+    public boolean isIntact() {
         return content.length >= CHECKSUM_BYTES
                 && name.indexOf(SEPARATOR) > 0
                 && storedChecksum(content) == checksum(name, content);
     }
 
-    /** A copy. */
+    /** Returns a copy of the value. */
     public byte[] value() {
         return Arrays.copyOfRange(content, CHECKSUM_BYTES, content.length);
     }
 
-    /** The record that keeps this damaged one aside. */
+    /** Returns the quarantine entry for this corrupt record. */
     public StoredRecord quarantined() {
         return of(QUARANTINE, name, content);
     }
 
-    /** About what the record takes, in bytes. */
-    public long weight() {
+    /** Returns the approximate size of the name and content. */
+    public long estimatedBytes() {
         return (long) name.length() + content.length;
     }
 
-    /** A number that stands for the record in sums over many. */
+    /** Returns a 64-bit hash of the stored checksum, for use in digests. */
     static long fingerprint(byte[] content) {
         long mixed = content.length < CHECKSUM_BYTES ? 1 : storedChecksum(content);
         mixed = (mixed ^ (mixed >>> 33)) * 0xff51afd7ed558ccdL;

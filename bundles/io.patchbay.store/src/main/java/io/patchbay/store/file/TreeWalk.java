@@ -8,23 +8,23 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Shows all records of a tree that can be read, in order, and notes what cannot. A record that a
- * look-up would not find, because a page above it leads elsewhere, is noted too.
+ * Visits the readable records of an MVStore B-tree in order. Reports unreadable pages, and
+ * misplaced records that a lookup would not find.
  */
 final class TreeWalk {
-    /** Far more than the deepest tree: pages that lead round in a circle are found out. */
+    /** Far above any valid depth; stops the traversal of cyclic page references. */
     private static final int DEPTH_LIMIT = 100;
 
     private final Consumer<StoredRecord> visitor;
-    private final List<String> findings = new ArrayList<>();
-    private @Nullable String last;
+    private final List<String> problems = new ArrayList<>();
+    private @Nullable String previousName;
 
     TreeWalk(Consumer<StoredRecord> visitor) {
         this.visitor = visitor;
     }
 
-    List<String> findings() {
-        return findings;
+    List<String> problems() {
+        return problems;
     }
 
     void walk(Page<String, byte[]> root) {
@@ -32,16 +32,19 @@ final class TreeWalk {
     }
 
     private void walk(
-            Page<String, byte[]> page, @Nullable String from, @Nullable String below, int depth) {
+            Page<String, byte[]> page,
+            @Nullable String lowerBound,
+            @Nullable String upperBound,
+            int depth) {
         if (page.isLeaf()) {
             for (int i = 0; i < page.getKeyCount(); i++) {
-                visit(new StoredRecord(page.getKey(i), page.getValue(i)), from, below);
+                visit(new StoredRecord(page.getKey(i), page.getValue(i)), lowerBound, upperBound);
             }
             return;
         }
         for (int i = 0; i <= page.getKeyCount(); i++) {
-            String low = i == 0 ? from : page.getKey(i - 1);
-            String high = i == page.getKeyCount() ? below : page.getKey(i);
+            String low = i == 0 ? lowerBound : page.getKey(i - 1);
+            String high = i == page.getKeyCount() ? upperBound : page.getKey(i);
             Page<String, byte[]> child = child(page, i, low, high);
             if (child != null && depth < DEPTH_LIMIT) {
                 walk(child, low, high, depth + 1);
@@ -50,34 +53,38 @@ final class TreeWalk {
     }
 
     private @Nullable Page<String, byte[]> child(
-            Page<String, byte[]> page, int index, @Nullable String from, @Nullable String below) {
+            Page<String, byte[]> page,
+            int index,
+            @Nullable String lowerBound,
+            @Nullable String upperBound) {
         try {
             return page.getChildPage(index);
         } catch (RuntimeException unreadable) {
-            findings.add(
-                    "no record from %s to %s can be read: %s"
+            problems.add(
+                    "cannot read the records from %s to %s: %s"
                             .formatted(
-                                    from == null ? "the first" : readable(from),
-                                    below == null ? "the last" : readable(below),
+                                    lowerBound == null ? "the first" : printable(lowerBound),
+                                    upperBound == null ? "the last" : printable(upperBound),
                                     unreadable.getMessage()));
             return null;
         }
     }
 
-    private void visit(StoredRecord record, @Nullable String from, @Nullable String below) {
+    private void visit(
+            StoredRecord record, @Nullable String lowerBound, @Nullable String upperBound) {
         String name = record.name();
-        boolean found =
-                (from == null || name.compareTo(from) >= 0)
-                        && (below == null || name.compareTo(below) < 0)
-                        && (last == null || name.compareTo(last) > 0);
-        if (!found) {
-            findings.add("%s is not where it belongs".formatted(readable(name)));
+        boolean inOrder =
+                (lowerBound == null || name.compareTo(lowerBound) >= 0)
+                        && (upperBound == null || name.compareTo(upperBound) < 0)
+                        && (previousName == null || name.compareTo(previousName) > 0);
+        if (!inOrder) {
+            problems.add("record %s is out of order in the B-tree".formatted(printable(name)));
         }
-        last = name;
+        previousName = name;
         visitor.accept(record);
     }
 
-    static String readable(String name) {
+    static String printable(String name) {
         return name.replace('\0', '/').replaceAll("\\p{Cntrl}", "?");
     }
 }

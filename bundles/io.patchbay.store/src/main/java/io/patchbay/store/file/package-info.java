@@ -1,8 +1,7 @@
 /**
- * The file that records lie in, and how it is proven whole.
+ * The on-disk format of the store, with integrity checks and recovery.
  *
- * <p>Private to its bundle; needs nothing but the JDK and MVStore, so that it works offline as
- * well.
+ * <p>Private to its bundle; depends only on the JDK and MVStore, so that offline tools can use it.
  */
 @NullMarked
 package io.patchbay.store.file;

@@ -21,14 +21,14 @@ import java.util.Optional;
 class BackupFileTest {
     private static final String INCARNATION = "00000000000000ff";
 
-    /** Whether it is the last, its length and its tag. */
+    /** The last-frame flag, the length and the GCM tag. */
     private static final int FRAME_OVERHEAD = 1 + Integer.BYTES + 16;
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Test
-    void anEncryptedBackupIsReadWithItsKeyAlone() throws IOException {
-        Path file = folder.resolve("backup");
+    void requiresMatchingKeyForEncryptedBackup() throws IOException {
+        Path file = directory.resolve("backup");
         Optional<BackupKey> key = key("ab");
         var record = StoredRecord.of("m", "key", "a secret".getBytes(StandardCharsets.UTF_8));
 
@@ -41,8 +41,8 @@ class BackupFileTest {
     }
 
     @Test
-    void aBackupOfManyFramesIsWhole() throws IOException {
-        Path file = folder.resolve("backup");
+    void roundTripsMultiFrameBackup() throws IOException {
+        Path file = directory.resolve("backup");
         var records = new ArrayList<StoredRecord>();
         for (int i = 0; i < 100; i++) {
             records.add(
@@ -60,24 +60,24 @@ class BackupFileTest {
     }
 
     @Test
-    void framesThatAreExchangedAreFoundOut() throws IOException {
-        Path file = folder.resolve("backup");
+    void detectsSwappedFrames() throws IOException {
+        Path file = directory.resolve("backup");
         var record = StoredRecord.of("m", "key", new byte[3 * FrameOutput.FRAME_BYTES]);
         BackupFile.write(file, INCARNATION, Instant.now(), List.of(record), key("ab"));
         byte[] backup = Files.readAllBytes(file);
         int first = BackupHeader.of(true, Instant.EPOCH, 0).bytes().length;
         int second = first + FrameOutput.FRAME_BYTES + FRAME_OVERHEAD;
-        byte[] kept = Arrays.copyOfRange(backup, first, second);
-        System.arraycopy(backup, second, backup, first, kept.length);
-        System.arraycopy(kept, 0, backup, second, kept.length);
+        byte[] firstFrame = Arrays.copyOfRange(backup, first, second);
+        System.arraycopy(backup, second, backup, first, firstFrame.length);
+        System.arraycopy(firstFrame, 0, backup, second, firstFrame.length);
         Files.write(file, backup);
 
-        assertThatThrownBy(() -> read(file, key("ab"))).hasMessageContaining("damaged");
+        assertThatThrownBy(() -> read(file, key("ab"))).hasMessageContaining("corrupt");
     }
 
     @Test
-    void aKeyFileThatHoldsNoKeyIsNamedAndNotQuoted() throws IOException {
-        Path file = Files.writeString(folder.resolve("key"), "my password");
+    void reportsInvalidKeyFileWithoutItsContent() throws IOException {
+        Path file = Files.writeString(directory.resolve("key"), "my password");
 
         assertThatThrownBy(() -> BackupKey.read(file))
                 .hasMessageContaining(file.toString())
@@ -86,7 +86,8 @@ class BackupFileTest {
 
     private Optional<BackupKey> key(String digits) throws IOException {
         return Optional.of(
-                BackupKey.read(Files.writeString(folder.resolve("key"), digits.repeat(32) + "\n")));
+                BackupKey.read(
+                        Files.writeString(directory.resolve("key"), digits.repeat(32) + "\n")));
     }
 
     private static List<String> read(Path file, Optional<BackupKey> key) throws IOException {

@@ -19,34 +19,34 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * A disk that loses power: whatever was written since the last sync may be there or not, sector by
- * sector, in any order.
+ * An H2 file system that simulates power loss: each sector written since the last sync may
+ * independently survive or be lost.
  */
 public final class LossyDisk extends FilePathWrapper {
     public static final String SCHEME = "lossy:";
 
     private static final int SECTOR = 512;
 
-    private static final Map<String, State> FILES = new HashMap<>();
+    private static final Map<String, FileState> FILES = new HashMap<>();
     private static int writesLeft = Integer.MAX_VALUE;
 
     private record Write(long position, byte[] bytes) {}
 
-    private static final class State {
-        /** What is surely on the disk, and what a reader sees. */
+    private static final class FileState {
+        /** The synced content. Readers see {@link #current}. */
         private byte[] durable = new byte[0];
 
         private byte[] current = new byte[0];
 
-        /** Written since the last sync. */
+        /** Writes since the last sync. */
         private final List<Write> pending = new ArrayList<>();
     }
 
-    public static final class PowerLost extends RuntimeException {
+    public static final class PowerLossException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        PowerLost() {
-            super("power is lost");
+        PowerLossException() {
+            super("simulated power loss");
         }
     }
 
@@ -54,25 +54,25 @@ public final class LossyDisk extends FilePathWrapper {
         FilePath.register(new LossyDisk());
     }
 
-    /** Power is lost at this many writes from now. */
-    public static void loseAfter(int writes) {
+    /** Schedules a power loss after the given number of writes and syncs. */
+    public static void losePowerAfter(int writes) {
         writesLeft = writes;
     }
 
-    /** Lets the real disk hold what is found when power is back. */
+    /** Writes the content that survives the power loss to the real file. */
     public static void recover(Path file, Random random) throws IOException {
-        State state = FILES.get(file.toString());
+        FileState state = FILES.get(file.toString());
         if (state != null) {
-            byte[] found = state.durable;
+            byte[] surviving = state.durable;
             for (Write write : state.pending) {
                 for (int i = 0; i < write.bytes().length; i += SECTOR) {
                     if (random.nextInt(3) > 0) {
                         int length = Math.min(SECTOR, write.bytes().length - i);
-                        found = put(found, write.position() + i, write.bytes(), i, length);
+                        surviving = put(surviving, write.position() + i, write.bytes(), i, length);
                     }
                 }
             }
-            Files.write(file, found);
+            Files.write(file, surviving);
         }
         reset();
     }
@@ -82,10 +82,10 @@ public final class LossyDisk extends FilePathWrapper {
         writesLeft = Integer.MAX_VALUE;
     }
 
-    private static byte[] put(byte[] file, long at, byte[] bytes, int offset, int length) {
-        int end = (int) at + length;
+    private static byte[] put(byte[] file, long position, byte[] bytes, int offset, int length) {
+        int end = (int) position + length;
         byte[] result = Arrays.copyOf(file, Math.max(file.length, end));
-        System.arraycopy(bytes, offset, result, (int) at, length);
+        System.arraycopy(bytes, offset, result, (int) position, length);
         return result;
     }
 
@@ -98,24 +98,27 @@ public final class LossyDisk extends FilePathWrapper {
     public FileChannel open(String mode) throws IOException {
         String name = getBase().toString();
         Path file = Path.of(name);
-        boolean isThere = Files.exists(file);
-        State state = FILES.get(name);
-        if (state == null || !isThere) {
-            state = new State();
-            state.durable = isThere ? Files.readAllBytes(file) : new byte[0];
+        boolean exists = Files.exists(file);
+        FileState state = FILES.get(name);
+        if (state == null || !exists) {
+            state = new FileState();
+            state.durable = exists ? Files.readAllBytes(file) : new byte[0];
             state.current = state.durable;
             FILES.put(name, state);
         }
-        return new Channel(getBase().open(mode), state);
+        return new LossyChannel(getBase().open(mode), state);
     }
 
-    private static final class Channel extends FileBase {
-        /** Only locked: contents are in memory, so that nothing outlives a crash unseen. */
+    private static final class LossyChannel extends FileBase {
+        /**
+         * Used only for locking. The content is held in memory, so that the simulation decides what
+         * survives.
+         */
         private final FileChannel file;
 
-        private final State state;
+        private final FileState state;
 
-        Channel(FileChannel file, State state) {
+        LossyChannel(FileChannel file, FileState state) {
             this.file = file;
             this.state = state;
         }
@@ -146,7 +149,7 @@ public final class LossyDisk extends FilePathWrapper {
             bytes.get(written);
             state.pending.add(new Write(position, written));
             if (writesLeft-- <= 0) {
-                throw new PowerLost();
+                throw new PowerLossException();
             }
             state.current = put(state.current, position, written, 0, written.length);
             return written.length;
@@ -155,7 +158,7 @@ public final class LossyDisk extends FilePathWrapper {
         @Override
         public void force(boolean metaData) {
             if (writesLeft-- <= 0) {
-                throw new PowerLost();
+                throw new PowerLossException();
             }
             state.durable = state.current;
             state.pending.clear();
@@ -165,7 +168,7 @@ public final class LossyDisk extends FilePathWrapper {
         public FileChannel truncate(long size) {
             state.current =
                     Arrays.copyOf(state.current, (int) Math.min(size, state.current.length));
-            // What is beyond the end may be gone or not; whoever relies on it syncs first.
+            // Truncated data may or may not survive; callers that depend on it must sync first.
             state.durable =
                     Arrays.copyOf(state.durable, (int) Math.min(size, state.durable.length));
             return this;

@@ -19,11 +19,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
 
-/** Space is used again as soon as it is free; that loses nothing even when power is lost. */
+/** Tests that a power loss does not lose acknowledged commits, although freed space is reused. */
 class PowerLossTest {
     private static final int ROUNDS = Integer.getInteger("power.rounds", 10);
 
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @BeforeEach
     @AfterEach
@@ -32,83 +32,93 @@ class PowerLossTest {
     }
 
     @Test
-    void whatWasAcknowledgedIsThereWhenPowerIsBack() throws IOException {
+    void preservesAcknowledgedCommitsAfterPowerLoss() throws IOException {
         for (int seed = 0; seed < ROUNDS; seed++) {
             LossyDisk.reset();
-            Path store = folder.resolve("store" + seed);
+            Path store = directory.resolve("store" + seed);
             var random = new Random(seed);
             var expected = new HashMap<String, String>();
             for (int crash = 0; crash < 4; crash++) {
-                Map<String, String> unknown = writeUntilPowerIsLost(store, random, expected);
-                LossyDisk.recover(current(store), random);
-                Map<String, String> found = read(store);
-                if (!found.equals(expected)) {
-                    assertThat(found).as("seed %d, crash %d", seed, crash).isEqualTo(unknown);
+                Map<String, String> withUnacknowledged =
+                        writeUntilPowerIsLost(store, random, expected);
+                LossyDisk.recover(currentDataFile(store), random);
+                Map<String, String> actual = read(store);
+                if (!actual.equals(expected)) {
+                    assertThat(actual)
+                            .as("seed %d, crash %d", seed, crash)
+                            .isEqualTo(withUnacknowledged);
                 }
                 expected.clear();
-                expected.putAll(found);
+                expected.putAll(actual);
             }
         }
     }
 
-    /** The mark is written without being forced, so it may say after a while what it first did. */
+    /** Manifest updates are not synced, so a crash may leave the initial manifest. */
     @Test
-    void recordsAreThereThoughTheMarkKnowsOfNone() throws IOException {
-        RecordFolder opened = RecordFolder.open(folder, record -> {});
+    void recoversRecordsWithStaleManifest() throws IOException {
+        RecordDirectory opened = RecordDirectory.open(directory, record -> {});
         opened.commit(put("alice", "1"));
         opened.commit(put("bob", "2"));
-        opened.abandon();
-        Mark.replace(folder, new Mark.Position(Mark.read(folder).orElseThrow().file(), 0, false));
+        opened.closeImmediately();
+        ManifestFile.replace(
+                directory,
+                new ManifestFile.Position(
+                        ManifestFile.read(directory).orElseThrow().fileNumber(), 0, false));
 
-        assertThat(read(folder)).containsOnlyKeys("alice", "bob");
+        assertThat(read(directory)).containsOnlyKeys("alice", "bob");
     }
 
     @Test
-    void aStoreThatWasJustBegunKnowsItForGood() throws IOException {
-        RecordFolder opened = RecordFolder.open(folder, record -> {});
+    void syncsManifestOfNewStore() throws IOException {
+        RecordDirectory opened = RecordDirectory.open(directory, record -> {});
 
-        // What was written without being forced is in one of two places only.
-        byte[] mark = Files.readAllBytes(folder.resolve(Mark.FILE));
-        opened.abandon();
+        // An unsynced update would be in only one of the two slots.
+        byte[] manifest = Files.readAllBytes(directory.resolve(ManifestFile.FILE_NAME));
+        opened.closeImmediately();
         for (int slot = 0; slot < 2; slot++) {
-            byte[] half = mark.clone();
-            Arrays.fill(half, slot * 512, Math.min(half.length, slot * 512 + 512), (byte) 0);
-            Files.write(folder.resolve(Mark.FILE), half);
-            assertThat(Mark.read(folder).orElseThrow().sequence()).isEqualTo(1);
+            byte[] oneSlotErased = manifest.clone();
+            Arrays.fill(
+                    oneSlotErased,
+                    slot * 512,
+                    Math.min(oneSlotErased.length, slot * 512 + 512),
+                    (byte) 0);
+            Files.write(directory.resolve(ManifestFile.FILE_NAME), oneSlotErased);
+            assertThat(ManifestFile.read(directory).orElseThrow().sequence()).isEqualTo(1);
         }
     }
 
     @Test
-    void aFirstStartThatWasInterruptedIsBegunAgain() throws IOException {
-        Mark.replace(folder, new Mark.Position(1, 0, false));
-        Files.write(folder.resolve("store-%016x.mv".formatted(1)), new byte[5000]);
+    void recreatesStoreAfterInterruptedCreation() throws IOException {
+        ManifestFile.replace(directory, new ManifestFile.Position(1, 0, false));
+        Files.write(directory.resolve("store-%016x.mv".formatted(1)), new byte[5000]);
 
-        assertThat(read(folder)).isEmpty();
+        assertThat(read(directory)).isEmpty();
     }
 
     @Test
-    void severalCommitsThatAreNotWholeAreUndone() throws IOException {
-        RecordFolder opened = RecordFolder.open(folder, record -> {});
+    void rollsBackMultipleTornCommits() throws IOException {
+        RecordDirectory opened = RecordDirectory.open(directory, record -> {});
         opened.commit(put("first", "whole"));
-        Mark.Position acknowledged = Mark.read(folder).orElseThrow();
+        ManifestFile.Position acknowledged = ManifestFile.read(directory).orElseThrow();
         opened.commit(put("second", "torn"));
         opened.commit(put("third", "torn"));
-        opened.abandon();
-        Mark.replace(folder, acknowledged);
-        Path file = current(folder);
+        opened.closeImmediately();
+        ManifestFile.replace(directory, acknowledged);
+        Path file = currentDataFile(directory);
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
         Files.writeString(file, text.replace("torn", "????"), StandardCharsets.ISO_8859_1);
 
-        assertThat(read(folder)).containsOnlyKeys("first");
+        assertThat(read(directory)).containsOnlyKeys("first");
     }
 
-    /** MVStore would save by itself what is not committed yet, if there is much of it. */
+    /** By default, MVStore auto-commits once enough uncommitted data has accumulated. */
     @Test
-    void aLargeCommitIsWrittenAtOnce() throws IOException {
-        try (RecordFolder opened = RecordFolder.open(folder, record -> {})) {
-            long before = opened.tally().writes();
+    void writesLargeCommitAsSingleChunk() throws IOException {
+        try (RecordDirectory opened = RecordDirectory.open(directory, record -> {})) {
+            long before = opened.ioStats().writes();
             opened.commit(put("small", "1"));
-            long small = opened.tally().writes() - before;
+            long small = opened.ioStats().writes() - before;
             var changes = new LinkedHashMap<String, byte @Nullable []>();
             for (int i = 0; i < 40; i++) {
                 changes.putAll(put("key" + i, "x".repeat(1 << 20)));
@@ -116,33 +126,33 @@ class PowerLossTest {
 
             opened.commit(changes);
 
-            assertThat(opened.tally().writes() - before - small).isEqualTo(small);
+            assertThat(opened.ioStats().writes() - before - small).isEqualTo(small);
         }
     }
 
-    /** As when there is no room for a second copy. */
+    /** Simulates, for example, a disk without space for a second copy. */
     @Test
-    void aFileThatCannotBeWrittenAnewStaysInUse() throws IOException {
+    void keepsCurrentFileWhenCompactionFails() throws IOException {
         var random = new Random(1);
-        RecordFolder opened = RecordFolder.open(folder, LossyDisk.SCHEME, record -> {});
+        RecordDirectory opened = RecordDirectory.open(directory, LossyDisk.SCHEME, record -> {});
         opened.commit(put("before", "1"));
         int failures = 0;
         do {
-            LossyDisk.loseAfter(failures++);
+            LossyDisk.losePowerAfter(failures++);
         } while (opened.compact().isPresent());
-        LossyDisk.loseAfter(0);
-        assertThat(opened.compact().orElseThrow()).contains("power is lost");
-        LossyDisk.loseAfter(Integer.MAX_VALUE);
+        LossyDisk.losePowerAfter(0);
+        assertThat(opened.compact().orElseThrow()).contains("simulated power loss");
+        LossyDisk.losePowerAfter(Integer.MAX_VALUE);
 
         opened.commit(put("after", "1"));
 
         assertThat(failures).isGreaterThan(3);
-        opened.abandon();
-        try (var left = StoreFolder.take(folder, "")) {
-            assertThat(left.numbers()).hasSize(1);
+        opened.closeImmediately();
+        try (var remaining = StoreDirectory.acquire(directory, "")) {
+            assertThat(remaining.fileNumbers()).hasSize(1);
         }
-        LossyDisk.recover(current(folder), random);
-        assertThat(read(folder)).containsOnlyKeys("before", "after");
+        LossyDisk.recover(currentDataFile(directory), random);
+        assertThat(read(directory)).containsOnlyKeys("before", "after");
     }
 
     private static Map<String, byte @Nullable []> put(String key, String value) {
@@ -152,18 +162,21 @@ class PowerLossTest {
         return changes;
     }
 
-    /** The file that the mark names. */
-    private static Path current(Path store) throws IOException {
-        long number = Mark.read(store).orElseThrow().file();
+    /** Returns the data file that the manifest refers to. */
+    private static Path currentDataFile(Path store) throws IOException {
+        long number = ManifestFile.read(store).orElseThrow().fileNumber();
         return store.resolve("store-%016x.mv".formatted(number));
     }
 
-    /** What would be there had the last commit been acknowledged. */
+    /**
+     * Commits until the power fails and returns the expected state if the last, unacknowledged
+     * commit survives.
+     */
     private static Map<String, String> writeUntilPowerIsLost(
             Path store, Random random, Map<String, String> acknowledged) throws IOException {
         Map<String, String> next = new HashMap<>(acknowledged);
-        RecordFolder opened = RecordFolder.open(store, LossyDisk.SCHEME, record -> {});
-        LossyDisk.loseAfter(random.nextInt(400));
+        RecordDirectory opened = RecordDirectory.open(store, LossyDisk.SCHEME, record -> {});
+        LossyDisk.losePowerAfter(random.nextInt(400));
         try {
             while (true) {
                 var changes = new LinkedHashMap<String, byte @Nullable []>();
@@ -177,7 +190,7 @@ class PowerLossTest {
                 }
             }
         } catch (IOException | RuntimeException powerLost) {
-            opened.abandon();
+            opened.closeImmediately();
             return next;
         }
     }
@@ -200,15 +213,15 @@ class PowerLossTest {
     }
 
     private static Map<String, String> read(Path store) throws IOException {
-        var found = new HashMap<String, String>();
-        RecordFolder.open(
+        var actual = new HashMap<String, String>();
+        RecordDirectory.open(
                         store,
                         record -> {
-                            assertThat(record.intact()).isTrue();
-                            found.put(record.key(), text(record));
+                            assertThat(record.isIntact()).isTrue();
+                            actual.put(record.key(), text(record));
                         })
                 .close();
-        return found;
+        return actual;
     }
 
     private static String text(StoredRecord record) {

@@ -1,29 +1,31 @@
 package io.patchbay.transport.longpoll;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.serializer.Subprotocol;
-import io.patchbay.http.wamp.Downstream;
-import io.patchbay.http.wamp.Receiver;
+import io.patchbay.http.wamp.DeliveryMode;
+import io.patchbay.http.wamp.ReceiveRequest;
 
 import java.time.Duration;
 import java.util.Optional;
 
 /** A request for messages waits until there is one, and takes several if they come in batches. */
-record LongPoll(Duration patience, int success) implements Downstream {
+record LongPoll(Duration idleTimeout, int successStatus) implements DeliveryMode {
     private static final int DAY_MS = 86_400_000;
-    private static final String SUCCESS = "success.status";
+    private static final String SUCCESS_STATUS_KEY = "success.status";
 
     /**
-     * @throws InvalidSetting naming the key that cannot be used
+     * Parses and validates the settings.
+     *
+     * @throws InvalidSettingException if a value is invalid
      */
     static LongPoll of(Settings settings) {
-        int success = settings.integer(SUCCESS, 200, 299);
-        if (success != 202 && success != 204) {
-            throw settings.invalid(SUCCESS, "202 or 204");
+        int successStatus = settings.getInt(SUCCESS_STATUS_KEY, 200, 299);
+        if (successStatus != 202 && successStatus != 204) {
+            throw settings.invalid(SUCCESS_STATUS_KEY, "202 or 204");
         }
         return new LongPoll(
-                Duration.ofMillis(settings.integer("poll.timeout.ms", 1, DAY_MS)), success);
+                Duration.ofMillis(settings.getInt("poll.timeout.ms", 1, DAY_MS)), successStatus);
     }
 
     @Override
@@ -32,27 +34,30 @@ record LongPoll(Duration patience, int success) implements Downstream {
     }
 
     @Override
-    public String method() {
+    public String receiveMethod() {
         return "POST";
     }
 
     @Override
-    public String suffix() {
+    public String subprotocolSuffix() {
         return "";
     }
 
     @Override
-    public boolean carries(Subprotocol subprotocol) {
+    public boolean supports(Subprotocol subprotocol) {
         return true;
     }
 
-    /** Who asks again has got what was sent before, if it does not say otherwise. */
+    /**
+     * Starts a poll, which acknowledges all earlier messages unless {@code Last-Event-ID} requests
+     * a replay.
+     */
     @Override
-    public Optional<Receiver> receive(Asked asked) {
-        if (!asked.resumes()) {
+    public Optional<ReceiveRequest> receive(ReceiveContext context) {
+        if (!context.tryResume()) {
             return Optional.empty();
         }
-        asked.outbox().forget(0);
-        return Optional.of(new Poll(asked.subprotocol(), asked.answer()));
+        context.outbox().trimReplayBuffer(0);
+        return Optional.of(new PollRequest(context.subprotocol(), context.response()));
     }
 }

@@ -3,7 +3,7 @@ package io.patchbay.transport.longpoll;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.transport.RouterDoor;
+import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.http.wamp.HttpTransport;
 import io.patchbay.transport.netty.EventLoops;
 
@@ -20,7 +20,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import java.util.Map;
 import java.util.Optional;
 
-/** The long-poll transport on an HTTP listener. Any thread. */
+/** The component that mounts the long-poll transport on an HTTP listener. Thread-safe. */
 @Component(
         name = LongPollTransport.PID,
         configurationPid = LongPollTransport.PID,
@@ -32,32 +32,32 @@ public final class LongPollTransport implements MetricSource, ReadyCheck {
 
     @ObjectClassDefinition(name = "Long-poll transport")
     @interface Config {
-        @AttributeDefinition(description = "The HTTP listener that serves it")
+        @AttributeDefinition(description = "Name of the HTTP listener")
         String listener() default "public";
 
-        @AttributeDefinition(description = "What the paths of its requests begin with")
+        @AttributeDefinition(description = "Path prefix of the transport's requests")
         String path() default "/wamp/longpoll";
 
         @AttributeDefinition(
-                description =
-                        "Web pages that may connect: *, loopback, null or origins with asterisks")
+                description = "Allowed origins: *, loopback, null or origins with wildcards")
         String origins() default "loopback";
 
-        @AttributeDefinition(description = "Connections open at the same time; 0 = no limit")
+        @AttributeDefinition(description = "Maximum concurrent connections; 0 = no limit")
         int connections_max() default 10_000;
 
-        @AttributeDefinition(description = "The largest request with messages that is accepted")
+        @AttributeDefinition(description = "Maximum body size of a send request")
         int message_limit_bytes() default 16_777_216;
 
-        @AttributeDefinition(description = "How long a request waits for a message")
+        @AttributeDefinition(description = "Maximum time that a poll waits for a message")
         int poll_timeout_ms() default 10_000;
 
         @AttributeDefinition(
-                description = "How long a client may take to ask again; then its session ends")
+                description = "Maximum time between polls before the session is closed")
         int reconnect_timeout_ms() default 30_000;
 
         @AttributeDefinition(
-                description = "What is answered when all went well: 202, or 204 for AutobahnJS")
+                description =
+                        "HTTP status of a successful send or close: 202, or 204 for AutobahnJS")
         int success_status() default 202;
     }
 
@@ -67,9 +67,11 @@ public final class LongPollTransport implements MetricSource, ReadyCheck {
     public LongPollTransport(
             BundleContext bundle,
             @Reference EventLoops loops,
-            @Reference RouterDoor door,
+            @Reference ConnectionAcceptor acceptor,
             Map<String, Object> properties) {
-        transport = new HttpTransport(HttpTransport.Mounting.by(bundle), loops, door, LongPoll::of);
+        transport =
+                new HttpTransport(
+                        HttpTransport.RouteRegistrar.of(bundle), loops, acceptor, LongPoll::of);
         transport.configure(settings(properties));
     }
 
@@ -94,6 +96,6 @@ public final class LongPollTransport implements MetricSource, ReadyCheck {
 
     @Override
     public Optional<String> waitingFor() {
-        return transport.waitingFor().map(problem -> "longpoll: " + problem);
+        return transport.waitingFor().map(error -> "longpoll: " + error);
     }
 }

@@ -1,5 +1,5 @@
 /**
- * WAMP over HTTP requests that wait for messages (specification, HTTP Longpoll Transport).
+ * WAMP over HTTP long polling (WAMP specification, "HTTP Longpoll Transport").
  *
  * <p>Private to its bundle.
  */

@@ -1,39 +1,39 @@
 package io.patchbay.transport.longpoll;
 
-import io.patchbay.testkit.PlainHttp.Answer;
-import io.patchbay.testkit.RequestClient;
+import io.patchbay.testkit.HttpTransportClient;
+import io.patchbay.testkit.RawHttpConnection.Response;
 
 import java.io.IOException;
 import java.net.SocketAddress;
 
-/** Asks for one message after the other. */
-final class LongPollClient extends RequestClient {
+/** A test client that polls for one message at a time. */
+final class LongPollClient extends HttpTransportClient {
     static final String PATH = "/wamp/longpoll";
 
     LongPollClient(SocketAddress address, String protocol) throws IOException {
         super(address, PATH, protocol);
     }
 
-    /** Begins to wait for a message. */
-    void ask() throws IOException {
+    /** Sends a receive request without waiting for the response. */
+    void startPoll() throws IOException {
         downstream.send("POST", path + "/receive", new byte[0]);
     }
 
-    Answer poll() throws IOException {
-        ask();
+    Response poll() throws IOException {
+        startPoll();
         return downstream.receive();
     }
 
     @Override
     public byte[] receive() throws IOException {
-        Answer answer = poll();
-        while (answer.status() == 204) {
-            answer = poll();
+        Response response = poll();
+        while (response.status() == 204) {
+            response = poll();
         }
-        if (answer.status() != 200) {
-            throw new IOException(answer.status() + " " + answer.text());
+        if (response.status() != 200) {
+            throw new IOException(response.status() + " " + response.text());
         }
-        return answer.body();
+        return response.body();
     }
 
     String path() {

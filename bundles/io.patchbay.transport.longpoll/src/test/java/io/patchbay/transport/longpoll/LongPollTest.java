@@ -9,12 +9,12 @@ import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.TargetUri;
+import io.patchbay.testkit.HttpTransportClient;
 import io.patchbay.testkit.OpaqueSerializer;
-import io.patchbay.testkit.PlainHttp;
-import io.patchbay.testkit.PlainHttp.Answer;
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RawHttpConnection;
+import io.patchbay.testkit.RawHttpConnection.Response;
+import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.RecordingRouter;
-import io.patchbay.testkit.RequestClient;
 import io.patchbay.testkit.TestClient;
 
 import org.junit.jupiter.api.AfterEach;
@@ -32,35 +32,35 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 
-/** Opening, receiving, sending and closing by plain HTTP requests. */
+/** Tests the open, receive, send and close requests with a plain HTTP client. */
 @Timeout(60)
 class LongPollTest {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
     private static final String BASE = LongPollClient.PATH;
     private static final String TICKET = "bondy_ticket_com.shop=t1";
     private static final String CSRF = "bondy_csrf_com.shop=c1";
 
     private final RecordingRouter router =
             new RecordingRouter(OpaqueSerializer.JSON, OpaqueSerializer.MSGPACK);
-    private Started started = new Started(router);
+    private LongPollTestServer server = new LongPollTestServer(router);
 
     @AfterEach
     void stop() {
-        started.close();
+        server.close();
     }
 
     private void restart(String... settings) {
-        started.close();
-        started = new Started(router, settings);
+        server.close();
+        server = new LongPollTestServer(router, settings);
     }
 
     private LongPollClient connect(String protocol) throws IOException {
-        return new LongPollClient(started.address(), protocol);
+        return new LongPollClient(server.address(), protocol);
     }
 
-    private Answer exchange(String method, String path, String body, String... headers)
+    private Response exchange(String method, String path, String body, String... headers)
             throws IOException {
-        try (var http = new PlainHttp(started.address())) {
+        try (var http = new RawHttpConnection(server.address())) {
             return http.exchange(method, path, body.getBytes(US_ASCII), headers);
         }
     }
@@ -70,14 +70,14 @@ class LongPollTest {
     }
 
     @Test
-    void openTellsTheProtocolAndWhereToGoOn() throws Exception {
-        String wanted = "{\"protocols\":[\"soap\",\"wamp.2.msgpack.batched\",\"wamp.2.json\"]}";
+    void openReturnsProtocolAndTransportId() throws Exception {
+        String body = "{\"protocols\":[\"soap\",\"wamp.2.msgpack.batched\",\"wamp.2.json\"]}";
 
-        Answer answer = exchange("POST", BASE + "/open?x=4711", wanted);
+        Response response = exchange("POST", BASE + "/open?x=4711", body);
 
-        assertThat(answer.status()).isEqualTo(200);
-        assertThat(answer.headers()).containsEntry("content-type", "application/json");
-        assertThat(answer.text())
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.headers()).containsEntry("content-type", "application/json");
+        assertThat(response.text())
                 .matches(
                         "\\{(\"protocol\":\"wamp.2.msgpack.batched\"|\"transport\":\"[\\w-]{22}\"|,){3}}");
     }
@@ -94,39 +94,39 @@ class LongPollTest {
                 "[] | invalid_json",
                 "{ | invalid_json"
             })
-    void openTellsWhatIsWrong(String body, String error) throws Exception {
-        Answer answer = exchange("POST", BASE + "/open", body);
+    void openRejectsInvalidBody(String body, String error) throws Exception {
+        Response response = exchange("POST", BASE + "/open", body);
 
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.text()).contains("\"error\":\"" + error + "\"");
-        assertThat(router.waitingPeers()).isZero();
+        assertThat(response.status()).isEqualTo(400);
+        assertThat(response.text()).contains("\"error\":\"" + error + "\"");
+        assertThat(router.queuedHandlers()).isZero();
     }
 
     @Test
-    void aRequestForMessagesWaitsForOne() throws Exception {
+    void pollWaitsForMessage() throws Exception {
         try (LongPollClient client = connect("wamp.2.json")) {
-            client.ask();
-            router.nextPeer().send(bytes("[1]"));
+            client.startPoll();
+            router.nextHandler().send(bytes("[1]"));
 
             assertThat(client.receive()).asString().isEqualTo("[1]");
         }
     }
 
     @Test
-    void aRequestForMessagesThatWaitedInVainSaysSo() throws Exception {
+    void pollReturns204OnTimeout() throws Exception {
         restart("poll.timeout.ms", "100");
         try (LongPollClient client = connect("wamp.2.json")) {
             assertThat(client.poll().status()).isEqualTo(204);
 
-            router.nextPeer().send(bytes("[1]"));
+            router.nextHandler().send(bytes("[1]"));
             assertThat(client.receive()).asString().isEqualTo("[1]");
         }
     }
 
     @Test
-    void aBatchHasAllThatWaits() throws Exception {
+    void batchContainsAllPendingMessages() throws Exception {
         try (LongPollClient client = connect("wamp.2.json.batched")) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             peer.send(bytes("[1]"));
             peer.send(bytes("[2]"));
             peer.onLoop(connection -> true);
@@ -135,37 +135,37 @@ class LongPollTest {
             client.send(bytes("[3]\u001e[4]\u001e"));
             assertThat(peer.nextMessage()).asString().isEqualTo("[3]");
             assertThat(peer.nextMessage()).asString().isEqualTo("[4]");
-            assertThat(client.answer()).isEqualTo(202);
+            assertThat(client.nextStatus()).isEqualTo(202);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "[1]", "[1]\u001e[2]"})
-    void whatIsNoBatchEndsTheSession(String body) throws Exception {
+    void closesSessionOnMalformedBatch(String body) throws Exception {
         try (LongPollClient client = connect("wamp.2.json.batched")) {
             client.send(bytes(body));
 
-            assertThat(router.nextPeer().nextViolation()).contains("batch");
-            assertThat(client.answer()).isEqualTo(400);
+            assertThat(router.nextHandler().nextViolation()).contains("batch");
+            assertThat(client.nextStatus()).isEqualTo(400);
             client.awaitClosed();
         }
     }
 
     @Test
-    void aLaterRequestTakesThePlaceOfTheOneThatWaits() throws Exception {
+    void newPollReplacesPendingPoll() throws Exception {
         restart("poll.timeout.ms", "60000");
         try (LongPollClient client = connect("wamp.2.json")) {
-            var one =
+            var firstPoll =
                     CompletableFuture.supplyAsync(
                             () -> status(client.path()), Thread::startVirtualThread);
-            var other =
+            var secondPoll =
                     CompletableFuture.supplyAsync(
                             () -> status(client.path()), Thread::startVirtualThread);
-            assertThat(CompletableFuture.anyOf(one, other).join()).isEqualTo(204);
+            assertThat(CompletableFuture.anyOf(firstPoll, secondPoll).join()).isEqualTo(204);
 
-            router.nextPeer().send(bytes("[1]"));
+            router.nextHandler().send(bytes("[1]"));
 
-            assertThat(one.join() + other.join()).isEqualTo(204 + 200);
+            assertThat(firstPoll.join() + secondPoll.join()).isEqualTo(204 + 200);
         }
     }
 
@@ -178,14 +178,14 @@ class LongPollTest {
     }
 
     @Test
-    void aClientMayTellTheLastMessageThatItHas() throws Exception {
+    void resumesFromLastEventId() throws Exception {
         LongPollClient client = connect("wamp.2.json");
-        RecordingPeer peer = router.nextPeer();
+        RecordingConnectionHandler peer = router.nextHandler();
         peer.send(bytes("[1]"));
         assertThat(client.poll().headers()).containsEntry("last-event-id", "1");
         peer.send(bytes("[2]"));
         client.poll();
-        client.vanish();
+        client.disconnect();
 
         String receive = client.path() + "/receive";
         assertThat(exchange("POST", receive, "", "Last-Event-ID: 1").text()).isEqualTo("[2]");
@@ -194,10 +194,10 @@ class LongPollTest {
     }
 
     @Test
-    void anAnswerThatCouldNotBeSentGoesOutAgain() throws Exception {
+    void redeliversMessagesAfterAbortedResponse() throws Exception {
         try (LongPollClient client = connect("wamp.2.json")) {
-            router.nextPeer().send(bytes("[1]"));
-            var exchange = new BrokenExchange();
+            router.nextHandler().send(bytes("[1]"));
+            var exchange = new AbortableExchange();
             var request =
                     new HttpRequest(
                             "POST",
@@ -205,21 +205,21 @@ class LongPollTest {
                             client.path() + "/receive",
                             Map.of(),
                             Map.of(),
-                            NOTHING,
+                            EMPTY,
                             TestClient.local(),
                             exchange);
-            HttpResponse answer = started.route().handle(request).toCompletableFuture().join();
-            assertThat(answer.body()).asString().isEqualTo("[1]");
+            HttpResponse response = server.route().handle(request).toCompletableFuture().join();
+            assertThat(response.body()).asString().isEqualTo("[1]");
 
-            exchange.gone.join().run();
+            exchange.abortCallback.join().run();
 
             assertThat(client.receive()).asString().isEqualTo("[1]");
         }
     }
 
-    /** Of a client that leaves while it is being answered. */
-    private static final class BrokenExchange implements HttpExchange {
-        private final CompletableFuture<Runnable> gone = new CompletableFuture<>();
+    /** An exchange that simulates a client disconnect during the response. */
+    private static final class AbortableExchange implements HttpExchange {
+        private final CompletableFuture<Runnable> abortCallback = new CompletableFuture<>();
 
         @Override
         public Flow.Publisher<ByteBuffer> body() {
@@ -227,20 +227,20 @@ class LongPollTest {
         }
 
         @Override
-        public void onGone(Runnable task) {
-            gone.complete(task);
+        public void onAbort(Runnable task) {
+            abortCallback.complete(task);
         }
     }
 
     @Test
-    void aClientThatAsksNoMoreIsGivenUp() throws Exception {
+    void closesSessionWhenClientStopsPolling() throws Exception {
         restart("poll.timeout.ms", "50", "reconnect.timeout.ms", "50");
         LongPollClient client = connect("wamp.2.json");
         assertThat(client.poll().status()).isIn(204, 404);
 
-        router.nextPeer().awaitClosed();
+        router.nextHandler().awaitClosed();
         assertThat(client.poll().status()).isEqualTo(404);
-        client.vanish();
+        client.disconnect();
     }
 
     @Test
@@ -248,31 +248,31 @@ class LongPollTest {
         LongPollClient client = connect("wamp.2.json");
         client.close();
 
-        router.nextPeer().awaitClosed();
+        router.nextHandler().awaitClosed();
         assertThat(exchange("POST", client.path() + "/receive", "").status()).isEqualTo(404);
         assertThat(exchange("POST", client.path() + "/send", "[1]").status()).isEqualTo(404);
         assertThat(exchange("POST", client.path() + "/close", "").status()).isEqualTo(202);
     }
 
     @Test
-    void thereAreOnlySoManyConnections() throws Exception {
+    void enforcesConnectionLimit() throws Exception {
         restart("connections.max", "1");
         LongPollClient client = connect("wamp.2.json");
-        try (var http = new PlainHttp(started.address())) {
-            assertThat(RequestClient.open(http, BASE, "wamp.2.json").status()).isEqualTo(503);
+        try (var http = new RawHttpConnection(server.address())) {
+            assertThat(HttpTransportClient.open(http, BASE, "wamp.2.json").status()).isEqualTo(503);
 
             client.close();
-            assertThat(RequestClient.open(http, BASE, "wamp.2.json").status()).isEqualTo(200);
+            assertThat(HttpTransportClient.open(http, BASE, "wamp.2.json").status()).isEqualTo(200);
         }
     }
 
     @Test
-    void successMayBeToldInTheWayOfOtherRouters() throws Exception {
+    void usesConfiguredSuccessStatus() throws Exception {
         restart("success.status", "204");
         try (LongPollClient client = connect("wamp.2.json")) {
             client.send(bytes("[1]"));
 
-            assertThat(client.answer()).isEqualTo(204);
+            assertThat(client.nextStatus()).isEqualTo(204);
         }
     }
 
@@ -282,41 +282,41 @@ class LongPollTest {
         "POST, /x/receive, 404", "POST, /x/send, 404", "POST, /x/open, 404",
         "POST, /receive, 404", "POST, /, 404", "POST, /x/y/receive, 404"
     })
-    void whatIsNotThereIsRefused(String method, String path, int status) throws Exception {
+    void rejectsUnknownPathsAndMethods(String method, String path, int status) throws Exception {
         assertThat(exchange(method, BASE + path, "").status()).isEqualTo(status);
     }
 
     @Test
-    void aMessageOverTheLimitIsRefusedBeforeItIsRead() throws Exception {
+    void rejectsOversizedMessageBeforeDelivery() throws Exception {
         restart("message.limit.bytes", "1000");
         try (LongPollClient client = connect("wamp.2.json")) {
             client.send(new byte[1001]);
 
-            assertThat(client.answer()).isEqualTo(413);
-            assertThat(router.nextPeer().waitingMessages()).isZero();
+            assertThat(client.nextStatus()).isEqualTo(413);
+            assertThat(router.nextHandler().queuedMessages()).isZero();
         }
     }
 
     @Test
-    void pagesOfOtherSitesMayNotConnect() throws Exception {
+    void rejectsDisallowedOrigin() throws Exception {
         String body = "{\"protocols\":[\"wamp.2.json\"]}";
 
-        Answer foreign = exchange("POST", BASE + "/open", body, "Origin: https://evil.example");
-        Answer own = exchange("POST", BASE + "/open", body, "Origin: http://localhost:8000");
+        Response forbidden = exchange("POST", BASE + "/open", body, "Origin: https://evil.example");
+        Response allowed = exchange("POST", BASE + "/open", body, "Origin: http://localhost:8000");
 
-        assertThat(foreign.status()).isEqualTo(403);
-        assertThat(foreign.headers()).doesNotContainKey("access-control-allow-origin");
-        assertThat(own.headers())
+        assertThat(forbidden.status()).isEqualTo(403);
+        assertThat(forbidden.headers()).doesNotContainKey("access-control-allow-origin");
+        assertThat(allowed.headers())
                 .containsEntry("access-control-allow-origin", "http://localhost:8000")
                 .containsEntry("access-control-allow-credentials", "true");
     }
 
     @Test
-    void browsersAreToldWhatPagesMaySend() throws Exception {
-        Answer answer = exchange("OPTIONS", BASE + "/x/send", "", "Origin: http://localhost");
+    void respondsToCorsPreflight() throws Exception {
+        Response response = exchange("OPTIONS", BASE + "/x/send", "", "Origin: http://localhost");
 
-        assertThat(answer.status()).isEqualTo(204);
-        assertThat(answer.headers())
+        assertThat(response.status()).isEqualTo(204);
+        assertThat(response.headers())
                 .containsEntry("access-control-allow-methods", "POST")
                 .hasEntrySatisfying(
                         "access-control-allow-headers",
@@ -324,23 +324,25 @@ class LongPollTest {
     }
 
     @Test
-    void aTicketCountsIfThePageShowsThatItMayUseIt() throws Exception {
+    void requiresCsrfTokenForTicketCookie() throws Exception {
         String cookies = "Cookie: " + TICKET + "; " + CSRF + "; bondy_ticket_other=t2";
-        try (var http = new PlainHttp(started.address())) {
-            Answer bare = RequestClient.open(http, BASE, "wamp.2.json", cookies);
-            Answer wrong =
-                    RequestClient.open(http, BASE, "wamp.2.json", cookies, "X-CSRF-Token: c2");
-            assertThat(bare.status()).isEqualTo(403);
-            assertThat(wrong.text()).isEqualTo("{\"error\":\"csrf_validation_failed\"}");
-            assertThat(router.waitingPeers()).isZero();
+        try (var http = new RawHttpConnection(server.address())) {
+            Response missingToken = HttpTransportClient.open(http, BASE, "wamp.2.json", cookies);
+            Response wrongToken =
+                    HttpTransportClient.open(
+                            http, BASE, "wamp.2.json", cookies, "X-CSRF-Token: c2");
+            assertThat(missingToken.status()).isEqualTo(403);
+            assertThat(wrongToken.text()).isEqualTo("{\"error\":\"csrf_validation_failed\"}");
+            assertThat(router.queuedHandlers()).isZero();
 
-            Answer right =
-                    RequestClient.open(http, BASE, "wamp.2.json", cookies, "X-CSRF-Token: c1");
-            RecordingPeer peer = router.nextPeer();
+            Response validToken =
+                    HttpTransportClient.open(
+                            http, BASE, "wamp.2.json", cookies, "X-CSRF-Token: c1");
+            RecordingConnectionHandler peer = router.nextHandler();
             assertThat(peer.connection().info().cookies())
                     .containsOnly(Map.entry("bondy_ticket_com.shop", "t1"));
 
-            String id = right.text().replaceAll(".*\"transport\":\"([^\"]+)\".*", "$1");
+            String id = validToken.text().replaceAll(".*\"transport\":\"([^\"]+)\".*", "$1");
             String send = BASE + "/" + id + "/send";
             byte[] message = bytes("[1]");
             assertThat(http.exchange("POST", send, message).status()).isEqualTo(401);
@@ -352,36 +354,36 @@ class LongPollTest {
     }
 
     @Test
-    void theRouterIsNotFilledByAClientThatIsNotReadFrom() throws Exception {
+    void limitsInboundQueueWhileReadingIsPaused() throws Exception {
         restart("message.limit.bytes", "500000");
         router.onMessage((peer, message) -> peer.connection().setReading(false));
         LongPollClient client = connect("wamp.2.json");
-        RecordingPeer peer = router.nextPeer();
+        RecordingConnectionHandler peer = router.nextHandler();
         client.send(bytes("[1]"));
-        assertThat(client.answer()).isEqualTo(202);
+        assertThat(client.nextStatus()).isEqualTo(202);
 
-        var others = new ArrayList<PlainHttp>();
+        var senders = new ArrayList<RawHttpConnection>();
         for (int i = 0; i < 4; i++) {
-            var http = new PlainHttp(started.address());
-            others.add(http);
+            var http = new RawHttpConnection(server.address());
+            senders.add(http);
             http.send("POST", client.path() + "/send", new byte[500_000]);
         }
 
-        assertThat(peer.nextViolation()).contains("more was sent");
+        assertThat(peer.nextViolation()).contains("inbound queue limit exceeded");
         peer.awaitClosed();
-        for (PlainHttp http : others) {
+        for (RawHttpConnection http : senders) {
             assertThat(http.receive().status()).isIn(400, 404);
             http.close();
         }
-        client.vanish();
+        client.disconnect();
     }
 
     @Test
-    void aWrongSettingLeavesTheFormerInForce() throws Exception {
-        started.configure("path", "nowhere");
-        started.configure("success.status", "200");
+    void keepsConfigurationAfterInvalidUpdate() throws Exception {
+        server.configure("path", "nowhere");
+        server.configure("success.status", "200");
 
-        assertThat(started.transport().waitingFor()).isEmpty();
+        assertThat(server.transport().waitingFor()).isEmpty();
         connect("wamp.2.json").close();
     }
 }

@@ -2,10 +2,10 @@ package io.patchbay.transport.longpoll;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.transport.RouterDoor;
+import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.Transport;
-import io.patchbay.testkit.PlainHttp;
-import io.patchbay.testkit.RequestClient;
+import io.patchbay.testkit.HttpTransportClient;
+import io.patchbay.testkit.RawHttpConnection;
 import io.patchbay.testkit.TransportContract;
 
 import java.io.IOException;
@@ -14,18 +14,18 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 
 class LongPollTransportTest extends TransportContract {
-    private final Map<Transport, Started> started = new IdentityHashMap<>();
+    private final Map<Transport, LongPollTestServer> servers = new IdentityHashMap<>();
 
     @Override
-    protected Transport open(RouterDoor door) {
-        var fresh = new Started(door);
-        started.put(fresh.listener(), fresh);
-        return fresh.listener();
+    protected Transport open(ConnectionAcceptor acceptor) {
+        var server = new LongPollTestServer(acceptor);
+        servers.put(server.listener(), server);
+        return server.listener();
     }
 
     @Override
     protected void deactivate(Transport transport) {
-        started.get(transport).close();
+        servers.get(transport).close();
     }
 
     @Override
@@ -35,10 +35,10 @@ class LongPollTransportTest extends TransportContract {
 
     @Override
     protected void assertRefused(SocketAddress address) throws IOException {
-        try (var http = new PlainHttp(address)) {
-            var answer = RequestClient.open(http, LongPollClient.PATH, "wamp.2.json");
+        try (var http = new RawHttpConnection(address)) {
+            var response = HttpTransportClient.open(http, LongPollClient.PATH, "wamp.2.json");
 
-            assertThat(answer.status()).isEqualTo(503);
+            assertThat(response.status()).isEqualTo(503);
         }
     }
 }

@@ -6,9 +6,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.testkit.OpaqueSerializer;
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.RecordingRouter;
-import io.patchbay.testkit.TestIdentity;
+import io.patchbay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,7 +27,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Many connections for the router over one connection of HTTP/2. */
+/** Tests multiple WAMP connections over one HTTP/2 connection. */
 @Timeout(60)
 class MultiplexedTest {
     private static final int SESSIONS = 20;
@@ -35,18 +35,18 @@ class MultiplexedTest {
     private final RecordingRouter router = new RecordingRouter(OpaqueSerializer.JSON);
 
     @Test
-    void sessionsShareAConnectionAndNothingElse(@TempDir Path folder) throws Exception {
-        TestIdentity server = TestIdentity.create(folder, "server");
+    void isolatesSessionsOnSharedHttp2Connection(@TempDir Path directory) throws Exception {
+        TestCertificate server = TestCertificate.create(directory, "server");
         Map<String, Object> tls =
                 Map.of(
                         "tls.certificate.file", server.certificate().toString(),
                         "tls.key.file", server.key().toString());
-        try (var started = new Started(tls, router, "poll.timeout.ms", "60000");
+        try (var fixture = new LongPollTestServer(tls, router, "poll.timeout.ms", "60000");
                 HttpClient client =
                         HttpClient.newBuilder().sslContext(server.trusting(server)).build()) {
-            int port = ((InetSocketAddress) started.address()).getPort();
+            int port = ((InetSocketAddress) fixture.address()).getPort();
             String base = "https://localhost:" + port + LongPollClient.PATH;
-            var peers = new ArrayList<RecordingPeer>();
+            var peers = new ArrayList<RecordingConnectionHandler>();
             var polls = new ArrayList<CompletableFuture<HttpResponse<String>>>();
             for (int i = 0; i < SESSIONS; i++) {
                 String opened =
@@ -54,7 +54,7 @@ class MultiplexedTest {
                                 .join()
                                 .body();
                 String id = opened.replaceAll(".*\"transport\":\"([^\"]+)\".*", "$1");
-                peers.add(router.nextPeer());
+                peers.add(router.nextHandler());
                 polls.add(post(client, base + "/" + id + "/receive", ""));
             }
             for (int i = SESSIONS - 1; i >= 0; i--) {
@@ -66,7 +66,7 @@ class MultiplexedTest {
                 assertThat(answer.version()).isEqualTo(HttpClient.Version.HTTP_2);
                 assertThat(answer.body()).isEqualTo("[" + i + "]");
             }
-            assertThat(connections(started)).isEqualTo(1);
+            assertThat(connections(fixture)).isEqualTo(1);
         }
     }
 
@@ -77,9 +77,9 @@ class MultiplexedTest {
         return client.sendAsync(request, BodyHandlers.ofString());
     }
 
-    private static double connections(Started started) {
+    private static double connections(LongPollTestServer fixture) {
         var gauges = new HashMap<String, Double>();
-        started.listener()
+        fixture.listener()
                 .collect(
                         new Sink() {
                             @Override

@@ -20,18 +20,18 @@ import java.util.Optional;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLSession;
 
-/** What identifies a TLS connection to both of its ends. */
+/** Computes the TLS channel bindings of a connection. */
 final class ChannelBindings {
     private static final Logger LOG = LoggerFactory.getLogger(ChannelBindings.class);
     private static final String LABEL = "EXPORTER-Channel-Binding"; // RFC 9266, section 3
     private static final int LENGTH = 32;
 
-    /** Since Java 25; empty before. */
-    private static final Optional<Method> EXPORT = export();
+    /** The keying material exporter; empty before Java 25. */
+    private static final Optional<Method> EXPORT_METHOD = findExportMethod();
 
     private ChannelBindings() {}
 
-    private static Optional<Method> export() {
+    private static Optional<Method> findExportMethod() {
         try {
             return Optional.of(
                     ExtendedSSLSession.class.getMethod(
@@ -41,7 +41,7 @@ final class ChannelBindings {
         }
     }
 
-    /** By type; empty without TLS. */
+    /** Returns the binding data by channel binding type; empty without TLS. */
     static Map<String, byte[]> of(Channel channel) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         if (handler == null) {
@@ -54,22 +54,33 @@ final class ChannelBindings {
         return Map.copyOf(bindings);
     }
 
-    /** RFC 5929, section 4.1: a hash of our certificate. */
+    /**
+     * Computes {@code tls-server-end-point}, the hash of the local certificate (RFC 5929 section
+     * 4.1).
+     */
     private static Optional<byte[]> endPoint(SSLSession session) {
         Certificate[] chain = session.getLocalCertificates();
-        if (chain == null || chain.length == 0 || !(chain[0] instanceof X509Certificate own)) {
+        if (chain == null
+                || chain.length == 0
+                || !(chain[0] instanceof X509Certificate certificate)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(MessageDigest.getInstance(hash(own)).digest(own.getEncoded()));
+            return Optional.of(
+                    MessageDigest.getInstance(hashAlgorithm(certificate))
+                            .digest(certificate.getEncoded()));
         } catch (GeneralSecurityException e) {
-            LOG.debug("No tls-server-end-point for {}", own.getSigAlgName(), e);
+            LOG.debug(
+                    "Cannot compute the tls-server-end-point channel binding for"
+                            + " signature algorithm {}",
+                    certificate.getSigAlgName(),
+                    e);
             return Optional.empty();
         }
     }
 
-    /** That of the certificate's signature, but none weaker than SHA-256. */
-    private static String hash(X509Certificate certificate) {
+    /** Returns the hash algorithm of the certificate's signature, but at least SHA-256. */
+    private static String hashAlgorithm(X509Certificate certificate) {
         String algorithm = certificate.getSigAlgName().toUpperCase(Locale.ROOT);
         if (algorithm.startsWith("SHA384")) {
             return "SHA-384";
@@ -77,17 +88,18 @@ final class ChannelBindings {
         return algorithm.startsWith("SHA512") ? "SHA-512" : "SHA-256";
     }
 
-    /** RFC 9266. */
+    /** Computes {@code tls-exporter} (RFC 9266). */
     private static Optional<byte[]> exporter(SSLSession session) {
-        if (EXPORT.isEmpty()
+        if (EXPORT_METHOD.isEmpty()
                 || !(session instanceof ExtendedSSLSession)
                 || !session.getProtocol().equals("TLSv1.3")) {
             return Optional.empty();
         }
         try {
-            return Optional.of((byte[]) EXPORT.get().invoke(session, LABEL, new byte[0], LENGTH));
+            return Optional.of(
+                    (byte[]) EXPORT_METHOD.get().invoke(session, LABEL, new byte[0], LENGTH));
         } catch (IllegalAccessException | InvocationTargetException e) {
-            LOG.debug("No tls-exporter", e);
+            LOG.debug("Cannot compute the tls-exporter channel binding", e);
             return Optional.empty();
         }
     }

@@ -17,15 +17,18 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Opens connections to other servers. Any thread; nothing blocks. */
+/** Opens outbound TCP and TLS connections. Thread-safe and non-blocking. */
 public final class Dialer {
     private final EventLoops loops;
     private final String name;
     private final @Nullable Tls tls;
 
     /**
-     * @param name by which operators know who dials
-     * @param tls of {@link Tls#ofClient} or {@link Tls#to}
+     * Creates a dialer.
+     *
+     * @param name the listener name reported in the connection info
+     * @param tls a context from {@link Tls#forClient} or {@link Tls#forDestination}; empty for
+     *     plain TCP
      */
     public Dialer(EventLoops loops, String name, Optional<Tls> tls) {
         this.loops = loops;
@@ -36,75 +39,77 @@ public final class Dialer {
     /**
      * Connects to an address.
      *
-     * @param address resolved
-     * @param prepare adds handlers to the channel, on its loop, before it connects; TLS, if any, is
-     *     in the pipeline already
-     * @param failed told, on a loop, why there is no connection
+     * @param address a resolved address
+     * @param initializer adds handlers on the channel's event loop before it connects; the TLS
+     *     handler, if any, is already in the pipeline
+     * @param onFailure called on an event loop if the connection attempt fails
      */
     public void dial(
             InetSocketAddress address,
             Duration timeout,
-            Consumer<Channel> prepare,
-            Consumer<Throwable> failed) {
-        dial(loops.workers(), address, timeout, prepare, failed);
+            Consumer<Channel> initializer,
+            Consumer<Throwable> onFailure) {
+        dial(loops.workers(), address, timeout, initializer, onFailure);
     }
 
-    /** The same, where the connection is to live on that loop. */
+    /** Connects to an address, registering the channel with the given event loop. */
     public void dial(
             NettyLoop loop,
             InetSocketAddress address,
             Duration timeout,
-            Consumer<Channel> prepare,
-            Consumer<Throwable> failed) {
-        dial(loop.eventLoop(), address, timeout, prepare, failed);
+            Consumer<Channel> initializer,
+            Consumer<Throwable> onFailure) {
+        dial(loop.eventLoop(), address, timeout, initializer, onFailure);
     }
 
     private void dial(
             EventLoopGroup group,
             InetSocketAddress address,
             Duration timeout,
-            Consumer<Channel> prepare,
-            Consumer<Throwable> failed) {
-        ChannelFuture connecting =
+            Consumer<Channel> initializer,
+            Consumer<Throwable> onFailure) {
+        ChannelFuture connectFuture =
                 new Bootstrap()
                         .group(group)
                         .channel(loops.socketChannel())
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.SO_KEEPALIVE, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
-                        .handler(new Preparing(prepare))
+                        .handler(new ClientInitializer(initializer))
                         .connect(address);
-        connecting.addListener(
-                done -> {
-                    if (!done.isSuccess()) {
-                        failed.accept(inWords(done.cause()));
+        connectFuture.addListener(
+                future -> {
+                    if (!future.isSuccess()) {
+                        onFailure.accept(withReadableMessage(future.cause()));
                     }
                 });
     }
 
-    private static Throwable inWords(Throwable cause) {
+    private static Throwable withReadableMessage(Throwable cause) {
         return cause instanceof ConnectException
-                ? new ConnectException(Channels.why(cause)).initCause(cause)
+                ? new ConnectException(ChannelTracker.systemErrorMessage(cause)).initCause(cause)
                 : cause;
     }
 
-    /** What is known about a connection; to be asked when its TLS handshake is done. */
-    public ConnectionInfo describe(Channel channel, String transport) {
+    /**
+     * Returns the connection info of a channel. Call only after the TLS handshake has completed.
+     */
+    public ConnectionInfo connectionInfo(Channel channel, String transport) {
         SocketAddress remote = channel.remoteAddress();
         return new ConnectionInfo(
                 transport,
                 name,
-                remote == null ? new InetSocketAddress(0) : loops.plain(remote),
+                remote == null ? new InetSocketAddress(0) : loops.toJdkAddress(remote),
                 tls != null,
                 Tls.peerCertificates(channel),
                 ChannelBindings.of(channel));
     }
 
-    private final class Preparing extends ChannelInitializer<Channel> {
-        private final Consumer<Channel> prepare;
+    private final class ClientInitializer extends ChannelInitializer<Channel> {
+        private final Consumer<Channel> initializer;
 
-        Preparing(Consumer<Channel> prepare) {
-            this.prepare = prepare;
+        ClientInitializer(Consumer<Channel> initializer) {
+            this.initializer = initializer;
         }
 
         @Override
@@ -113,7 +118,7 @@ public final class Dialer {
             if (tls != null) {
                 tls.install(channel);
             }
-            prepare.accept(channel);
+            initializer.accept(channel);
         }
     }
 }

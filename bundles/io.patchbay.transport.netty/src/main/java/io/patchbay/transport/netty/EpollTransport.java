@@ -19,8 +19,8 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 
 /**
- * Linux's epoll. The only class that touches the packages of the native transport: where they are
- * missing, using it fails with a {@link LinkageError}.
+ * The Linux epoll transport. This is the only class that references Netty's native transport
+ * packages; using it throws {@link LinkageError} if they are missing.
  */
 final class EpollTransport implements NativeTransport {
     /**
@@ -29,13 +29,12 @@ final class EpollTransport implements NativeTransport {
      */
     private static final long UNSENT_BYTES_MAX = 64 * 1024;
 
-    /** Whether the native library was found and works here. */
-    static boolean works() {
+    /** Returns whether the native library was loaded and is usable on this system. */
+    static boolean isAvailable() {
         return Epoll.isAvailable();
     }
 
-    /** Why it does not work. */
-    static Throwable obstacle() {
+    static Throwable unavailabilityCause() {
         return Epoll.unavailabilityCause();
     }
 
@@ -70,7 +69,7 @@ final class EpollTransport implements NativeTransport {
     }
 
     @Override
-    public SocketAddress plain(SocketAddress address) {
+    public SocketAddress toJdkAddress(SocketAddress address) {
         return address instanceof DomainSocketAddress unix
                 ? UnixDomainSocketAddress.of(unix.path())
                 : address;

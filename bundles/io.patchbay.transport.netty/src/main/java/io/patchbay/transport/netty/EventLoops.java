@@ -10,7 +10,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import io.netty.util.internal.PlatformDependent;
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.metrics.MetricSource;
 
@@ -33,8 +33,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The event loops on which all connections live: as many threads as configured, each with its own
- * share of the connections. They accept connections as well, so one loop is one thread. Any thread.
+ * The event loops shared by all connections, with one thread each. The same loops also accept
+ * connections, so there is no separate boss group. Thread-safe.
  */
 @Component(
         name = EventLoops.PID,
@@ -61,7 +61,7 @@ public final class EventLoops implements MetricSource {
         int loops() default 0;
 
         @AttributeDefinition(
-                description = "How sockets are reached; auto = epoll where it works, else nio",
+                description = "I/O transport; auto = epoll if available, otherwise nio",
                 options = {
                     @Option(label = "auto", value = "auto"),
                     @Option(label = "epoll", value = "epoll"),
@@ -82,30 +82,31 @@ public final class EventLoops implements MetricSource {
 
     @Activate
     public EventLoops(Map<String, Object> properties) {
-        Settings read = usable(properties);
-        int count = read.integer(LOOPS, 0, LOOPS_MAX);
-        transport = transport(read);
+        Settings config = settingsOrDefaults(properties);
+        int count = config.getInt(LOOPS, 0, LOOPS_MAX);
+        transport = transport(config);
         group = group(count == 0 ? Runtime.getRuntime().availableProcessors() : count, transport);
         group.forEach(
                 executor -> loops.put(executor, new NettyLoop((EventLoop) executor, loops.size())));
-        settings = values(read);
-        unauthenticatedBudget = new MemoryBudget(UNAUTHENTICATED_LIMIT, unauthenticatedLimit(read));
-        LOG.info("{} event loops on {}", loops.size(), transport.name());
+        settings = values(config);
+        unauthenticatedBudget =
+                new MemoryBudget(UNAUTHENTICATED_LIMIT, unauthenticatedLimit(config));
+        LOG.info("Started {} event loops using {}", loops.size(), transport.name());
     }
 
     @Modified
     void modified(Map<String, Object> properties) {
-        Settings read = Settings.of(PID, Config.class, properties);
+        Settings config = Settings.of(PID, Config.class, properties);
         try {
-            if (!settings.equals(values(read))) {
-                LOG.warn("{}: a change takes effect at the next start", read.source());
+            if (!settings.equals(values(config))) {
+                LOG.warn("{}: event loop changes take effect after a restart", config.source());
             }
-        } catch (InvalidSetting e) {
-            LOG.error("{}; the former configuration stays in force", e.getMessage());
+        } catch (InvalidSettingException e) {
+            LOG.error("{}; keeping the previous configuration", e.getMessage());
         }
     }
 
-    /** Stops the threads. Every channel must be closed by then. */
+    /** Stops the threads. All channels must already be closed. */
     @Deactivate
     public synchronized void close() {
         Future<?> stopped = group.shutdownGracefully(0, STOP_TIMEOUT_S, TimeUnit.SECONDS);
@@ -135,85 +136,94 @@ public final class EventLoops implements MetricSource {
                 (double) unauthenticatedBudget.shedCount());
     }
 
-    /** What connections are registered with. */
+    /** Returns the group for connection channels. */
     public EventLoopGroup workers() {
         return group;
     }
 
-    /** What server sockets are registered with. */
+    /** Returns the group for server channels. */
     public EventLoopGroup acceptors() {
         return group;
     }
 
-    /** The number of loops. */
+    /** Returns the number of event loops. */
     public int count() {
         return loops.size();
     }
 
+    /** Returns the server channel class for TCP. */
     public Class<? extends ServerChannel> serverChannel() {
         return transport.serverChannel();
     }
 
-    /** For connections that this router opens. */
+    /** Returns the channel class for outbound connections. */
     public Class<? extends SocketChannel> socketChannel() {
         return transport.socketChannel();
     }
 
-    /** Empty where there are no Unix domain sockets. */
+    /** Returns the server channel class for Unix domain sockets, or empty if unsupported. */
     public Optional<Class<? extends ServerChannel>> unixServerChannel() {
         return Optional.of(transport.unixServerChannel());
     }
 
-    /** The address of a Unix domain socket, of the type that {@link #unixServerChannel} binds. */
+    /** Returns a Unix domain socket address of the type that {@link #unixServerChannel} binds. */
     public SocketAddress unixAddress(Path path) {
         return transport.unixAddress(path);
     }
 
-    /** An address of a channel as a type of the JDK. */
-    public SocketAddress plain(SocketAddress address) {
-        return transport.plain(address);
+    /** Converts a channel's address to the corresponding JDK type. */
+    public SocketAddress toJdkAddress(SocketAddress address) {
+        return transport.toJdkAddress(address);
     }
 
-    /** All of them in turn. */
+    /** Returns the next event loop in round-robin order. */
     public NettyLoop next() {
         return loop(group.next());
     }
 
-    /** The loop of a channel's event loop: always the same for the same. */
+    /**
+     * Returns the unique wrapper of a Netty event loop.
+     *
+     * @throws IllegalArgumentException if the event loop does not belong to this group
+     */
     public NettyLoop loop(EventLoop eventLoop) {
         NettyLoop loop = loops.get(eventLoop);
         if (loop == null) {
-            throw new IllegalArgumentException("not one of these loops: " + eventLoop);
+            throw new IllegalArgumentException(
+                    "Event loop does not belong to this group: " + eventLoop);
         }
         return loop;
     }
 
-    /** The settings, or the default ones: without loops there is no router at all. */
-    private static Settings usable(Map<String, Object> properties) {
-        Settings read = Settings.of(PID, Config.class, properties);
+    /**
+     * Falls back to the defaults if the settings are invalid, because the router cannot run without
+     * event loops.
+     */
+    private static Settings settingsOrDefaults(Map<String, Object> properties) {
+        Settings config = Settings.of(PID, Config.class, properties);
         try {
-            values(read);
-            transport(read);
-            return read;
-        } catch (InvalidSetting e) {
-            LOG.error("{}; the defaults are used", e.getMessage());
+            values(config);
+            transport(config);
+            return config;
+        } catch (InvalidSettingException e) {
+            LOG.error("{}; using the default event loop configuration", e.getMessage());
             return Settings.of(PID, Config.class, Map.of());
         }
     }
 
-    private static Map<String, Object> values(Settings read) {
+    private static Map<String, Object> values(Settings config) {
         return Map.of(
                 LOOPS,
-                read.integer(LOOPS, 0, LOOPS_MAX),
+                config.getInt(LOOPS, 0, LOOPS_MAX),
                 NATIVE,
-                read.choice(NATIVE, "auto", "epoll", "nio"),
+                config.getChoice(NATIVE, "auto", "epoll", "nio"),
                 UNAUTHENTICATED_LIMIT,
-                unauthenticatedLimit(read));
+                unauthenticatedLimit(config));
     }
 
-    private static long unauthenticatedLimit(Settings read) {
-        if (read.number(UNAUTHENTICATED_LIMIT, 0, Long.MAX_VALUE) != 0) {
-            return read.number(UNAUTHENTICATED_LIMIT, UNAUTHENTICATED_LIMIT_MIN, Long.MAX_VALUE);
+    private static long unauthenticatedLimit(Settings config) {
+        if (config.getLong(UNAUTHENTICATED_LIMIT, 0, Long.MAX_VALUE) != 0) {
+            return config.getLong(UNAUTHENTICATED_LIMIT, UNAUTHENTICATED_LIMIT_MIN, Long.MAX_VALUE);
         }
         long heap = Runtime.getRuntime().maxMemory();
         long direct = PlatformDependent.maxDirectMemory();
@@ -226,26 +236,28 @@ public final class EventLoops implements MetricSource {
     }
 
     private static NativeTransport transport(Settings settings) {
-        return switch (settings.choice(NATIVE, "auto", "epoll", "nio")) {
+        return switch (settings.getChoice(NATIVE, "auto", "epoll", "nio")) {
             case "nio" -> new NioTransport();
             case "epoll" -> epoll(settings);
-            default -> epollWorks() ? new EpollTransport() : new NioTransport();
+            default -> isEpollAvailable() ? new EpollTransport() : new NioTransport();
         };
     }
 
     private static NativeTransport epoll(Settings settings) {
-        if (!epollWorks()) {
-            throw settings.invalid(NATIVE, "one that works here: auto or nio");
+        if (!isEpollAvailable()) {
+            throw settings.invalid(NATIVE, "auto or nio, because epoll is unavailable");
         }
         return new EpollTransport();
     }
 
-    private static boolean epollWorks() {
+    private static boolean isEpollAvailable() {
         try {
-            if (EpollTransport.works()) {
+            if (EpollTransport.isAvailable()) {
                 return true;
             }
-            LOG.info("epoll does not work here: {}", EpollTransport.obstacle().toString());
+            LOG.info(
+                    "epoll is unavailable on this system: {}",
+                    EpollTransport.unavailabilityCause().toString());
         } catch (LinkageError missing) {
             LOG.info("epoll is not installed: {}", missing.toString());
         }

@@ -5,34 +5,35 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 
 /**
- * Arrays for frames that come in pieces. Connections of one loop lend them to each other, so that
- * large frames neither allocate nor clear memory; a few are kept, within {@link #BYTES_MAX}. What
- * is lent may hold bytes of others: only what was written to it is to be read. On the loop.
+ * A per-event-loop pool of arrays for partially received frames, which avoids allocating and
+ * zeroing memory for large frames. It retains a few arrays, up to {@link #BYTES_MAX} in total.
+ * Arrays may contain data from other connections, so callers must read only what they wrote.
+ * Confined to the event loop.
  */
 public final class FrameBuffers {
     static final int BYTES_MAX = 2 << 20;
     private static final int COUNT_MAX = 16;
-    private static final int SHORTEST = 8 * 1024;
+    private static final int MIN_POOLED_BYTES = 8 * 1024;
 
     private final byte[][] idle = new byte[COUNT_MAX][];
     private int count;
     private int bytes;
 
     /**
-     * An array with more room in place of one that is full, which is given back.
+     * Returns a larger array and releases the given one to the pool.
      *
-     * @param used how many bytes to take along
-     * @param needed how long it must be
-     * @param enough how long it must be at most; allocated is twice of what is needed at most, for
-     *     this may be but what a peer claims
+     * @param used the number of bytes to copy
+     * @param minCapacity the minimum length of the result
+     * @param expectedSize the expected final length; because it may come from an untrusted header,
+     *     at most twice {@code minCapacity} is allocated
      */
-    public byte[] grow(byte[] array, int used, int needed, int enough) {
-        byte[] grown = borrow(Math.max(needed, enough));
+    public byte[] grow(byte[] array, int used, int minCapacity, int expectedSize) {
+        byte[] grown = borrow(Math.max(minCapacity, expectedSize));
         if (grown == null) {
-            grown = new byte[(int) Math.max(needed, Math.min(2L * needed, enough))];
+            grown = new byte[(int) Math.max(minCapacity, Math.min(2L * minCapacity, expectedSize))];
         }
         System.arraycopy(array, 0, grown, 0, used);
-        giveBack(array);
+        release(array);
         return grown;
     }
 
@@ -48,15 +49,17 @@ public final class FrameBuffers {
         return null;
     }
 
-    /** Nobody uses the array any more. */
-    public void giveBack(byte[] array) {
-        if (array.length >= SHORTEST && count < COUNT_MAX && bytes + array.length <= BYTES_MAX) {
+    /** Offers an array to the pool. The caller must not use it afterwards. */
+    public void release(byte[] array) {
+        if (array.length >= MIN_POOLED_BYTES
+                && count < COUNT_MAX
+                && bytes + array.length <= BYTES_MAX) {
             idle[count++] = array;
             bytes += array.length;
         }
     }
 
-    /** How many bytes are kept for later. */
+    /** Returns the total size of the pooled arrays in bytes. */
     int idleBytes() {
         return Arrays.stream(idle, 0, count).mapToInt(array -> array.length).sum();
     }

@@ -3,71 +3,76 @@ package io.patchbay.transport.netty;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.patchbay.api.transport.Loop.Timer;
+import io.patchbay.api.transport.EventLoopExecutor.Timer;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 
 /**
- * Takes what is read from a channel, for a transport that cuts it into frames. Bytes that cannot be
- * taken yet, of a frame that is not whole or while reading is off, are kept in an array that grows
- * with what has arrived, not with what a header claims. On the loop.
+ * Base class of the transports' frame decoders. It buffers partial frames and input that arrives
+ * while reading is paused. The buffer grows with the bytes received, not with the length that a
+ * header declares. Confined to the event loop.
  */
 public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
-    private static final byte[] NOTHING = {};
+    private static final byte[] EMPTY = {};
 
     /** An authenticated peer that sends this much per frame timeout may continue its message. */
     private static final int PROGRESS_BYTES_MIN = 16 * 1024;
 
     private final NettyConnection connection;
-    private final Traffic.OfLoop traffic;
+    private final TrafficCounters.PerLoop traffic;
     private final Duration frameTimeout;
-    private int finished;
+    private int completedFrames;
     private long bytesSinceCheck;
     private @Nullable Timer frameTimer;
     private @Nullable Heartbeat heartbeat;
 
-    protected byte[] kept = NOTHING;
-    protected int keptLength;
-
-    /** Whether what is kept may hold whole frames, so that what is read must queue behind it. */
-    protected boolean backlog;
+    protected byte[] buffer = EMPTY;
+    protected int bufferedBytes;
 
     /**
-     * @param frameTimeout how long a frame may take to be whole
+     * Whether the buffer may contain complete frames, so that new input must be queued behind them.
+     */
+    protected boolean hasBacklog;
+
+    /**
+     * Creates the handler.
+     *
+     * @param frameTimeout the time allowed for receiving a complete frame
      */
     protected FrameHandler(
-            NettyConnection connection, Traffic.OfLoop traffic, Duration frameTimeout) {
+            NettyConnection connection, TrafficCounters.PerLoop traffic, Duration frameTimeout) {
         this.connection = connection;
         this.traffic = traffic;
         this.frameTimeout = frameTimeout;
     }
 
-    /** Takes or keeps all that was read in one go. */
+    /** Decodes or buffers all bytes of one read. The caller releases {@code in}. */
     protected abstract void read(ByteBuf in);
 
-    /** The peer has not finished in time what it had begun. */
-    protected abstract void late();
+    /** Called when the peer does not complete a frame or message in time. */
+    protected abstract void onFrameTimeout();
 
-    /** What is kept is of no use any more. */
-    protected void forget() {
-        connection.loop().frameBuffers().giveBack(takeKept());
+    /** Discards the buffered input and returns the buffer to the pool. */
+    protected void discardBuffer() {
+        connection.loop().frameBuffers().release(detachBuffer());
     }
 
-    /** Whether something has begun that is not whole. */
-    protected boolean isUnfinished() {
-        return keptLength > 0;
+    /** Returns whether a frame or message has been partially received. */
+    protected boolean hasPartialInput() {
+        return bufferedBytes > 0;
     }
 
     /**
-     * Has a silent peer asked for a sign of life, unless the interval is zero.
+     * Starts pinging the peer when it is idle, unless the interval is zero.
      *
      * @see Heartbeat
      */
-    protected final void beat(Duration interval, Duration timeout, Runnable ping, Runnable giveUp) {
+    protected final void startHeartbeat(
+            Duration interval, Duration timeout, Runnable ping, Runnable onTimeout) {
         if (interval.isPositive()) {
-            heartbeat = new Heartbeat(connection, interval, timeout, ping, giveUp);
+            heartbeat = new Heartbeat(connection, interval, timeout, ping, onTimeout);
         }
     }
 
@@ -78,7 +83,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
             traffic.received(in.readableBytes());
             bytesSinceCheck += in.readableBytes();
             if (heartbeat != null) {
-                heartbeat.heard();
+                heartbeat.onDataReceived();
             }
             read(in);
         } finally {
@@ -88,7 +93,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        forget();
+        discardBuffer();
         if (frameTimer != null) {
             frameTimer.cancel();
         }
@@ -97,70 +102,80 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Keeps more. */
-    protected final void keep(ByteBuf in, int length, int enough) {
-        reserve(keptLength + length, enough);
-        in.readBytes(kept, keptLength, length);
-        keptLength += length;
+    /** Appends bytes to the buffer; {@code expectedSize} is a hint for its final size. */
+    protected final void append(ByteBuf in, int length, int expectedSize) {
+        ensureCapacity(bufferedBytes + length, expectedSize);
+        in.readBytes(buffer, bufferedBytes, length);
+        bufferedBytes += length;
     }
 
-    /** Keeps more. */
-    protected final void keep(byte[] data, int from, int length, int enough) {
-        reserve(keptLength + length, enough);
-        System.arraycopy(data, from, kept, keptLength, length);
-        keptLength += length;
+    /** Appends bytes to the buffer; {@code expectedSize} is a hint for its final size. */
+    protected final void append(byte[] data, int from, int length, int expectedSize) {
+        ensureCapacity(bufferedBytes + length, expectedSize);
+        System.arraycopy(data, from, buffer, bufferedBytes, length);
+        bufferedBytes += length;
     }
 
     /**
-     * @param enough what will be needed at most: a guess to not reserve more
+     * Grows the buffer if necessary.
+     *
+     * @param expectedSize the estimated final size, to avoid over-allocation
      */
-    private void reserve(int needed, int enough) {
-        if (needed > kept.length) {
-            kept = connection.growFrameBuffer(kept, keptLength, needed, enough);
+    private void ensureCapacity(int minCapacity, int expectedSize) {
+        if (minCapacity > buffer.length) {
+            buffer = connection.growFrameBuffer(buffer, bufferedBytes, minCapacity, expectedSize);
         }
     }
 
-    /** Takes the array that holds what is kept; it is to be given back. */
-    protected final byte[] takeKept() {
-        byte[] taken = kept;
-        kept = NOTHING;
-        keptLength = 0;
-        backlog = false;
-        return taken;
+    /**
+     * Removes and returns the buffer. The caller must release it to the loop's {@link
+     * FrameBuffers}.
+     */
+    protected final byte[] detachBuffer() {
+        byte[] detached = buffer;
+        buffer = EMPTY;
+        bufferedBytes = 0;
+        hasBacklog = false;
+        return detached;
     }
 
-    /** Something that had begun is whole. */
-    protected final void finished() {
-        finished++;
+    /** Records a completed frame or message as progress for the frame timeout. */
+    protected final void onFrameComplete() {
+        completedFrames++;
     }
 
     /**
      * Sees to it that what has begun is finished in time. One timer per time-out, not per frame: it
      * is given up after one to two of them in which all was read, unless the peer makes progress.
      */
-    protected final void watch() {
-        if (frameTimer == null && isUnfinished()) {
+    protected final void scheduleFrameTimeout() {
+        if (frameTimer == null && hasPartialInput()) {
             bytesSinceCheck = 0;
-            int begun = finished;
-            int turns = connection.readingTurns();
-            frameTimer = connection.loop().schedule(() -> check(begun, turns), frameTimeout);
+            int completedAtStart = completedFrames;
+            int changesAtStart = connection.readStateChanges();
+            frameTimer =
+                    connection
+                            .loop()
+                            .schedule(
+                                    () -> checkFrameTimeout(completedAtStart, changesAtStart),
+                                    frameTimeout);
         }
     }
 
-    private void check(int begun, int turns) {
+    private void checkFrameTimeout(int completedAtStart, int changesAtStart) {
         frameTimer = null;
-        if (!isUnfinished() || connection.isClosing()) {
+        if (!hasPartialInput() || connection.isClosing()) {
             return;
         }
         boolean progressing =
                 connection.mayExtendTimeouts() && bytesSinceCheck >= PROGRESS_BYTES_MIN;
         if (!progressing
-                && finished == begun
-                && turns == connection.readingTurns()
+                && completedFrames == completedAtStart
+                && changesAtStart == connection.readStateChanges()
                 && connection.isReading()) {
-            late();
+            onFrameTimeout();
         } else {
-            watch();
+            scheduleFrameTimeout();
         }
     }
 }

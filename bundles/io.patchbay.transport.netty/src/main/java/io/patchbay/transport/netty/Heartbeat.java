@@ -1,10 +1,12 @@
 package io.patchbay.transport.netty;
 
-import io.patchbay.api.transport.Loop.Timer;
+import io.patchbay.api.transport.EventLoopExecutor.Timer;
 
 import java.time.Duration;
 
-/** Asks a peer that is silent for a sign of life, and gives up one that stays so. On the loop. */
+/**
+ * Pings an idle peer and closes the connection if it does not respond. Confined to the event loop.
+ */
 public final class Heartbeat {
     /** The bytes that a peer is expected to read from network buffers per timeout. */
     private static final long BYTES_PER_TIMEOUT = 64 * 1024;
@@ -16,9 +18,9 @@ public final class Heartbeat {
     private final Duration interval;
     private final Duration timeout;
     private final Runnable ping;
-    private final Runnable giveUp;
-    private boolean heard;
-    private boolean asked;
+    private final Runnable onTimeout;
+    private boolean dataReceived;
+    private boolean awaitingPong;
     private Timer timer;
     private int readingTurns;
     private long written;
@@ -30,30 +32,32 @@ public final class Heartbeat {
     private long buffered;
 
     /**
-     * @param interval how long the peer may be silent
-     * @param timeout how long it may take to answer
-     * @param ping asks it
-     * @param giveUp closes the connection
+     * Starts the heartbeat.
+     *
+     * @param interval the interval at which the peer is checked for inactivity
+     * @param timeout the time allowed for a response to a ping
+     * @param ping sends a ping
+     * @param onTimeout closes the connection
      */
     public Heartbeat(
             NettyConnection connection,
             Duration interval,
             Duration timeout,
             Runnable ping,
-            Runnable giveUp) {
+            Runnable onTimeout) {
         this.connection = connection;
         this.interval = interval;
         this.timeout = timeout;
         this.ping = ping;
-        this.giveUp = giveUp;
+        this.onTimeout = onTimeout;
         this.timer = connection.loop().schedule(this::check, interval);
     }
 
-    /** Something came from the peer. */
-    public void heard() {
-        heard = true;
-        if (asked) {
-            asked = false;
+    /** Records inbound data. Any data counts as a response to a ping. */
+    public void onDataReceived() {
+        dataReceived = true;
+        if (awaitingPong) {
+            awaitingPong = false;
             timer.cancel();
             timer = connection.loop().schedule(this::check, interval);
         }
@@ -67,26 +71,28 @@ public final class Heartbeat {
         if (connection.isClosing()) {
             return;
         }
-        // While the router does not read, the peer's answer cannot be seen.
+        // A pong cannot be received while reading is paused.
         boolean alive =
-                heard || !connection.isReading() || readingTurns != connection.readingTurns();
-        readingTurns = connection.readingTurns();
+                dataReceived
+                        || !connection.isReading()
+                        || readingTurns != connection.readStateChanges();
+        readingTurns = connection.readStateChanges();
         boolean pingDelayed = sampleProgress();
-        if (!alive && asked) {
+        if (!alive && awaitingPong) {
             if (pingDelayed && connection.mayExtendTimeouts()) {
                 timer = connection.loop().schedule(this::check, timeout);
             } else {
-                giveUp.run();
+                onTimeout.run();
             }
             return;
         }
-        asked = !alive;
-        if (asked) {
+        awaitingPong = !alive;
+        if (awaitingPong) {
             pingOffset = connection.flushedBytes();
             ping.run();
         }
-        heard = false;
-        timer = connection.loop().schedule(this::check, asked ? timeout : interval);
+        dataReceived = false;
+        timer = connection.loop().schedule(this::check, awaitingPong ? timeout : interval);
     }
 
     /**
@@ -95,12 +101,14 @@ public final class Heartbeat {
      */
     private boolean sampleProgress() {
         long now = connection.writtenBytes();
-        long progress = Math.max(0, (asked ? Math.min(now, pingOffset) : now) - written);
+        long progress = Math.max(0, (awaitingPong ? Math.min(now, pingOffset) : now) - written);
         written = now;
         boolean delayed = progress > 0 || buffered >= BYTES_PER_TIMEOUT;
-        if (!asked || progress == 0) {
+        if (!awaitingPong || progress == 0) {
             long elapsed =
-                    asked ? 1 : Math.max(1, interval.toNanos() / Math.max(1, timeout.toNanos()));
+                    awaitingPong
+                            ? 1
+                            : Math.max(1, interval.toNanos() / Math.max(1, timeout.toNanos()));
             buffered = Math.max(0, buffered - elapsed * BYTES_PER_TIMEOUT);
         }
         buffered = Math.min(buffered + progress, EXTRA_TIMEOUTS_MAX * BYTES_PER_TIMEOUT);

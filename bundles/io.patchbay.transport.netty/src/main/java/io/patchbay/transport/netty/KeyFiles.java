@@ -34,49 +34,52 @@ public record KeyFiles(Path certificate, Path key) {
                             .map(X509Certificate.class::cast)
                             .toArray(X509Certificate[]::new);
             if (chain.length == 0) {
-                throw new GeneralSecurityException("there is no certificate");
+                throw new GeneralSecurityException("no certificate found");
             }
             return chain;
         }
     }
 
     /**
-     * @param owner of the certificate
-     * @throws GeneralSecurityException also if the key is for another certificate
+     * Reads the private key.
+     *
+     * @param publicKey the public key of the certificate
+     * @throws GeneralSecurityException if the key is invalid or does not match the certificate
      */
-    PrivateKey readKey(PublicKey owner) throws IOException, GeneralSecurityException {
+    PrivateKey readKey(PublicKey publicKey) throws IOException, GeneralSecurityException {
         Matcher pem = PKCS8.matcher(Files.readString(key, StandardCharsets.ISO_8859_1));
         if (!pem.find()) {
-            throw new GeneralSecurityException("there is no BEGIN PRIVATE KEY");
+            throw new GeneralSecurityException("no BEGIN PRIVATE KEY block found");
         }
         try {
             byte[] encoded = Base64.getMimeDecoder().decode(pem.group(1));
-            PrivateKey read =
-                    KeyFactory.getInstance(owner.getAlgorithm())
+            PrivateKey privateKey =
+                    KeyFactory.getInstance(publicKey.getAlgorithm())
                             .generatePrivate(new PKCS8EncodedKeySpec(encoded));
-            if (!belongTogether(owner, read)) {
-                throw new GeneralSecurityException("it is the key of another certificate");
+            if (!isKeyPair(publicKey, privateKey)) {
+                throw new GeneralSecurityException(
+                        "the private key does not match the certificate");
             }
-            return read;
+            return privateKey;
         } catch (IllegalArgumentException e) {
             throw new GeneralSecurityException(e.getMessage(), e);
         }
     }
 
-    private static boolean belongTogether(PublicKey owner, PrivateKey key)
+    private static boolean isKeyPair(PublicKey publicKey, PrivateKey key)
             throws GeneralSecurityException {
         Signature signature =
                 Signature.getInstance(
-                        switch (owner.getAlgorithm()) {
+                        switch (publicKey.getAlgorithm()) {
                             case "RSA" -> "SHA256withRSA";
                             case "EC" -> "SHA256withECDSA";
-                            default -> owner.getAlgorithm();
+                            default -> publicKey.getAlgorithm();
                         });
         byte[] sample = {1};
         signature.initSign(key);
         signature.update(sample);
         byte[] signed = signature.sign();
-        signature.initVerify(owner);
+        signature.initVerify(publicKey);
         signature.update(sample);
         return signature.verify(signed);
     }

@@ -9,7 +9,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Uri;
 
@@ -32,157 +32,171 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Server sockets and the connections that came in by them. Any thread, but methods that wait must
- * not be called on a loop.
+ * A set of server sockets and their accepted connections. Thread-safe, but blocking methods must
+ * not be called on an event loop.
  */
 public final class Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-    /** Connections over the limit that are kept until they were told so; more are just closed. */
-    private static final int REFUSALS_AT_ONCE = 64;
+    /**
+     * The number of connections over the limit that may await a protocol-level rejection. Further
+     * ones are closed immediately.
+     */
+    private static final int MAX_PENDING_REJECTIONS = 64;
 
     private static final int CLOSE_TIMEOUT_S = 5;
 
-    /** How often it looks for new certificates. */
-    private static final int REFRESH_S = 2;
+    /** The interval between checks for changed certificate files. */
+    private static final int CERTIFICATE_REFRESH_S = 2;
 
     private final EventLoops loops;
     private volatile ListenerSettings settings;
-    private final Acceptor acceptor;
+    private final TransportInitializer initializer;
     private final @Nullable Tls tls;
-    private final Channels connections = new Channels();
-    private final Neighbours neighbours;
+    private final ChannelTracker connections = new ChannelTracker();
+    private final PerAddressLimiter addressLimiter;
     private final List<Channel> servers = new CopyOnWriteArrayList<>();
     private @Nullable UnixSocketFile unixFile;
     private final LongAdder accepted = new LongAdder();
     private final LongAdder dropped = new LongAdder();
-    private final LongAdder strangers = new LongAdder();
-    private @Nullable Future<?> refreshing;
+    private final LongAdder untrusted = new LongAdder();
+    private @Nullable Future<?> refreshTask;
 
-    private Listener(EventLoops loops, ListenerSettings settings, Acceptor acceptor) {
+    private Listener(
+            EventLoops loops, ListenerSettings settings, TransportInitializer initializer) {
         this.loops = loops;
         this.settings = settings;
-        this.acceptor = acceptor;
-        this.neighbours = new Neighbours(settings.connectionsPerAddress());
-        this.tls = settings.tls().map(keys -> Tls.of(settings.source(), keys)).orElse(null);
+        this.initializer = initializer;
+        this.addressLimiter = new PerAddressLimiter(settings.connectionsPerAddress());
+        this.tls = settings.tls().map(keys -> Tls.forServer(settings.source(), keys)).orElse(null);
     }
 
     /**
-     * Opens the server sockets; they listen when this returns.
+     * Creates a listener and blocks until its server sockets are bound.
      *
-     * @throws InvalidSetting naming the key that cannot be used, say a port that is taken
+     * @throws InvalidSettingException if a setting cannot be applied, such as a port that is in use
      */
-    public static Listener open(EventLoops loops, ListenerSettings settings, Acceptor acceptor) {
-        var listener = new Listener(loops, settings, acceptor);
+    public static Listener open(
+            EventLoops loops, ListenerSettings settings, TransportInitializer initializer) {
+        var listener = new Listener(loops, settings, initializer);
         listener.startAccepting();
         return listener;
     }
 
     /**
-     * Opens the server sockets again after {@link #stopAccepting}.
+     * Reopens the server sockets after {@link #stopAccepting}.
      *
-     * @throws InvalidSetting naming the key that cannot be used
+     * @throws InvalidSettingException if a socket cannot be bound
      */
     public synchronized void startAccepting() {
         try {
             settings.port().ifPresent(this::openTcp);
             settings.unixPath().ifPresent(this::openUnix);
-            refreshCertificates();
-        } catch (InvalidSetting e) {
+            scheduleCertificateRefresh();
+        } catch (InvalidSettingException e) {
             stopAccepting();
             throw e;
         }
     }
 
-    /** The files are read by another thread than that of the loop that keeps the time. */
-    private void refreshCertificates() {
+    /**
+     * Schedules certificate reloading. The files are read on a virtual thread, off the event loop.
+     */
+    private void scheduleCertificateRefresh() {
         if (tls != null) {
-            refreshing =
+            refreshTask =
                     loops.workers()
                             .scheduleWithFixedDelay(
                                     () -> Thread.ofVirtual().start(tls::refresh),
-                                    REFRESH_S,
-                                    REFRESH_S,
+                                    CERTIFICATE_REFRESH_S,
+                                    CERTIFICATE_REFRESH_S,
                                     TimeUnit.SECONDS);
         }
     }
 
     /**
-     * Goes over to other settings if no socket has to be opened anew for them. They count for
-     * connections that come. Returns whether it did.
+     * Applies the settings to new connections if they differ only in the connection limit or
+     * trusted proxies.
+     *
+     * @return false, without any change, if the settings require a new listener
      */
-    public boolean adopt(ListenerSettings next) {
-        boolean isPossible = settings.admittingAs(next).equals(next);
-        if (isPossible) {
+    public boolean tryUpdateSettings(ListenerSettings next) {
+        boolean isCompatible = settings.withAdmissionSettingsOf(next).equals(next);
+        if (isCompatible) {
             settings = next;
         }
-        return isPossible;
+        return isCompatible;
     }
 
     public ListenerSettings settings() {
         return settings;
     }
 
-    /** The addresses bound; empty once it has stopped accepting. */
+    /** Returns the bound addresses; empty after {@link #stopAccepting}. */
     public List<SocketAddress> addresses() {
         var addresses = new ArrayList<SocketAddress>();
         for (Channel server : servers) {
-            addresses.add(loops.plain(server.localAddress()));
+            addresses.add(loops.toJdkAddress(server.localAddress()));
         }
         return List.copyOf(addresses);
     }
 
-    /** The number of open connections. */
+    /** Returns the number of open connections. */
     public int connections() {
         return connections.size();
     }
 
-    /** How many connections were accepted, those over the limit included. */
+    /** Returns the total number of accepted connections, including those over the limit. */
     public long accepted() {
         return accepted.sum();
     }
 
-    /** How many connections over one of the limits were closed without an answer. */
+    /** Returns the number of connections closed without a response because of a limit. */
     public long dropped() {
         return dropped.sum();
     }
 
     /**
-     * How many connections were closed because they came past the proxies, or did not begin as
-     * proxies do.
+     * Returns the number of connections closed because they did not come from a trusted proxy or
+     * lacked a valid PROXY header.
      */
-    public long strangers() {
-        return strangers.sum();
+    public long untrusted() {
+        return untrusted.sum();
     }
 
-    /** When the first of its certificates ends; empty without TLS. */
+    /** Returns the earliest certificate expiry; empty without TLS. */
     public Optional<Instant> certificateExpiry() {
         return Optional.ofNullable(tls).map(Tls::expiry);
     }
 
-    /** What is known about a connection; to be asked when its TLS handshake is done. */
-    public ConnectionInfo describe(Channel channel, String transport) {
-        SocketAddress remote = ProxyHeader.client(channel);
+    /**
+     * Returns the connection info of a channel. Call only after the TLS handshake has completed.
+     */
+    public ConnectionInfo connectionInfo(Channel channel, String transport) {
+        SocketAddress remote = ProxyProtocolHandler.clientAddress(channel);
         return new ConnectionInfo(
                 transport,
                 settings.name(),
-                remote == null ? new InetSocketAddress(0) : loops.plain(remote),
+                remote == null ? new InetSocketAddress(0) : loops.toJdkAddress(remote),
                 tls != null,
                 Tls.peerCertificates(channel),
                 ChannelBindings.of(channel));
     }
 
-    /** Closes the server sockets and waits until their ports are free; connections live on. */
+    /**
+     * Closes the server sockets and waits until their ports are free. Existing connections stay
+     * open.
+     */
     public synchronized void stopAccepting() {
-        if (refreshing != null) {
-            refreshing.cancel(false);
-            refreshing = null;
+        if (refreshTask != null) {
+            refreshTask.cancel(false);
+            refreshTask = null;
         }
         List<Channel> closing = List.copyOf(servers);
         servers.clear();
         for (Channel server : closing) {
             server.close().awaitUninterruptibly(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
-            awaitTurn(server.eventLoop());
+            awaitNextIteration(server.eventLoop());
         }
         if (unixFile != null) {
             unixFile.remove();
@@ -191,25 +205,25 @@ public final class Listener {
     }
 
     /**
-     * A selector lets go of a closed socket, and so of its port, the next time that it selects.
-     * What a loop schedules itself runs after that.
+     * Waits for the next loop iteration. A selector releases a closed socket and its port only on
+     * the next select, and a task scheduled from within the loop runs after that.
      */
-    private static void awaitTurn(EventLoop loop) {
+    private static void awaitNextIteration(EventLoop loop) {
         if (!loop.isShuttingDown()) {
-            Promise<Void> turned = loop.newPromise();
-            loop.execute(() -> loop.schedule(() -> turned.setSuccess(null), 0, TimeUnit.SECONDS));
-            turned.awaitUninterruptibly(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
+            Promise<Void> iterated = loop.newPromise();
+            loop.execute(() -> loop.schedule(() -> iterated.setSuccess(null), 0, TimeUnit.SECONDS));
+            iterated.awaitUninterruptibly(CLOSE_TIMEOUT_S, TimeUnit.SECONDS);
         }
     }
 
     /**
-     * Stops accepting, asks all connections by {@link ShutDown} to end, and closes those that have
-     * not ended in time.
+     * Stops accepting, fires {@link ShutdownEvent} on all connections, and forcibly closes those
+     * still open after the grace period. Blocks.
      */
-    public void close(Uri reason, Duration grace) {
+    public void close(Uri reason, Duration gracePeriod) {
         stopAccepting();
-        connections.shutDown(reason, grace);
-        LOG.info("{} is closed", settings.name());
+        connections.shutDown(reason, gracePeriod);
+        LOG.info("Listener {} is closed", settings.name());
     }
 
     private void openTcp(int port) {
@@ -224,41 +238,50 @@ public final class Listener {
                         .childOption(ChannelOption.SO_KEEPALIVE, true);
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw cannotBind(bound.cause(), port);
+            throw bindError(bound.cause(), port);
         }
-        opened(bound.channel(), tls == null ? "tcp" : "tls");
+        onBound(bound.channel(), tls == null ? "tcp" : "tls");
     }
 
     private void openUnix(Path path) {
         Class<? extends ServerChannel> type =
                 loops.unixServerChannel()
-                        .orElseThrow(() -> invalid("unix.path", path, "none on this system"));
+                        .orElseThrow(
+                                () ->
+                                        invalid(
+                                                "unix.path",
+                                                path,
+                                                "an empty value, because this system does not support"
+                                                        + " Unix domain sockets"));
         var file = new UnixSocketFile(path);
         try {
             file.removeStale();
         } catch (IOException e) {
-            throw invalid("unix.path", path, "a free path (" + e.getMessage() + ")");
+            throw invalid("unix.path", path, "an unused path (" + e.getMessage() + ")");
         }
         ChannelFuture bound = bootstrap(type).bind(loops.unixAddress(path)).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw invalid("unix.path", path, "a path to bind (" + why(bound.cause()) + ")");
+            throw invalid(
+                    "unix.path",
+                    path,
+                    "a path that can be bound (" + errorMessage(bound.cause()) + ")");
         }
         unixFile = file;
-        opened(bound.channel(), "unix");
+        onBound(bound.channel(), "unix");
         try {
-            file.restrict(settings.unixPermissions());
+            file.setPermissions(settings.unixPermissions());
         } catch (IOException e) {
             throw invalid("unix.permissions", settings.unixPermissions(), e.toString());
         }
     }
 
-    private void opened(Channel server, String kind) {
+    private void onBound(Channel server, String kind) {
         servers.add(server);
-        LOG.info("{} listens on {} ({})", settings.name(), readable(server), kind);
+        LOG.info("{} listens on {} ({})", settings.name(), formatAddress(server), kind);
     }
 
-    private String readable(Channel server) {
-        SocketAddress address = loops.plain(server.localAddress());
+    private String formatAddress(Channel server) {
+        SocketAddress address = loops.toJdkAddress(server.localAddress());
         return address instanceof InetSocketAddress inet
                 ? settings.host() + ":" + inet.getPort()
                 : address.toString();
@@ -269,22 +292,22 @@ public final class Listener {
                 .group(loops.acceptors(), loops.workers())
                 .channel(type)
                 .option(ChannelOption.SO_BACKLOG, settings.backlog())
-                .childHandler(new Children());
+                .childHandler(new ChildInitializer());
     }
 
-    private InvalidSetting cannotBind(Throwable cause, int port) {
-        String why = why(cause);
-        return why.contains("in use") || why.contains("ermission")
-                ? invalid("port", port, "a free port that may be bound (" + why + ")")
-                : invalid("host", settings.host(), "an address of this machine (" + why + ")");
+    private InvalidSettingException bindError(Throwable cause, int port) {
+        String message = errorMessage(cause);
+        return message.contains("in use") || message.contains("ermission")
+                ? invalid("port", port, "a free port that may be bound (" + message + ")")
+                : invalid("host", settings.host(), "an address of this machine (" + message + ")");
     }
 
-    private static String why(Throwable cause) {
-        return Channels.why(cause).toLowerCase(Locale.ROOT);
+    private static String errorMessage(Throwable cause) {
+        return ChannelTracker.systemErrorMessage(cause).toLowerCase(Locale.ROOT);
     }
 
-    private InvalidSetting invalid(String key, Object value, String expectation) {
-        return new InvalidSetting(settings.source(), key, value, expectation);
+    private InvalidSettingException invalid(String key, Object value, String expectation) {
+        return new InvalidSettingException(settings.source(), key, value, expectation);
     }
 
     private void accept(Channel channel) {
@@ -292,36 +315,38 @@ public final class Listener {
         connections.add(channel);
         int max = settings.connectionsMax() == 0 ? Integer.MAX_VALUE : settings.connectionsMax();
         int excess = connections.size() - max;
-        if (excess > REFUSALS_AT_ONCE || !isAmongFew(channel)) {
+        if (excess > MAX_PENDING_REJECTIONS || !admitByAddress(channel)) {
             dropped.increment();
-            Channels.closeNow(channel);
+            ChannelTracker.closeNow(channel);
             return;
         }
         ChannelMemory.install(channel, loops, tls != null);
         if (settings.proxyProtocol()) {
-            if (!settings.proxies().contains(loops.plain(channel.remoteAddress()))) {
-                strangers.increment();
-                Channels.closeNow(channel);
+            if (!settings.proxies().contains(loops.toJdkAddress(channel.remoteAddress()))) {
+                untrusted.increment();
+                ChannelTracker.closeNow(channel);
                 return;
             }
-            ProxyHeader.install(channel, strangers::increment);
+            ProxyProtocolHandler.install(channel, untrusted::increment);
         }
         if (tls != null) {
             tls.install(channel);
         }
-        acceptor.accept(this, channel, excess > 0);
+        initializer.initChannel(this, channel, excess > 0);
     }
 
-    /** Proxies speak for many. */
-    private boolean isAmongFew(Channel channel) {
+    /**
+     * Applies the per-address limit. Trusted proxies are exempt because they serve many clients.
+     */
+    private boolean admitByAddress(Channel channel) {
         if (settings.connectionsPerAddress() == 0) {
             return true;
         }
-        SocketAddress client = loops.plain(channel.remoteAddress());
-        return settings.proxies().contains(client) || neighbours.admit(channel, client);
+        SocketAddress client = loops.toJdkAddress(channel.remoteAddress());
+        return settings.proxies().contains(client) || addressLimiter.admit(channel, client);
     }
 
-    private final class Children extends ChannelInitializer<Channel> {
+    private final class ChildInitializer extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
             loops.exposeWriteProgress(channel);

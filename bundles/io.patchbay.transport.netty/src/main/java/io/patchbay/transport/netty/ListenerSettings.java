@@ -1,6 +1,6 @@
 package io.patchbay.transport.netty;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 
 import java.nio.file.Path;
@@ -12,20 +12,22 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Where and how to listen. Two that are equal need no new listener.
+ * The socket settings of a {@link Listener}. Equal settings do not require a new listener.
  *
- * @param name by which operators know the listener, say {@code rawsocket-default}
- * @param source the configuration file, for messages
- * @param host address to bind, all of the machine's for {@code 0.0.0.0}
- * @param port TCP port, 0 for any free one, empty for none
- * @param unixPath Unix domain socket to listen on as well
- * @param unixPermissions of that socket
- * @param backlog connections that the operating system queues until they are accepted
- * @param connectionsMax connections open at the same time; 0 = no limit
- * @param connectionsPerAddress those of one client's address, proxies excepted; 0 = no limit
- * @param proxies who may tell for whom it speaks
- * @param proxyProtocol whether all connections come from such proxies, and begin with the address
- *     of the client (PROXY protocol, version 1 or 2)
+ * @param name the name shown to operators, such as {@code rawsocket-default}
+ * @param source the configuration file name, for error messages
+ * @param host the address to bind; {@code 0.0.0.0} for all interfaces
+ * @param port the TCP port; 0 for any free port, empty to disable TCP
+ * @param unixPath the path of an additional Unix domain socket
+ * @param unixPermissions the file permissions of that socket
+ * @param backlog the length of the operating system's accept queue
+ * @param connectionsMax the maximum number of concurrent connections; 0 for no limit
+ * @param connectionsPerAddress the maximum per client address, except trusted proxies; 0 for no
+ *     limit
+ * @param tls the TLS settings; empty for cleartext
+ * @param proxies the proxies trusted to report the client address
+ * @param proxyProtocol whether every connection must come from a trusted proxy and start with a
+ *     PROXY protocol header (version 1 or 2)
  */
 public record ListenerSettings(
         String name,
@@ -38,7 +40,7 @@ public record ListenerSettings(
         int connectionsMax,
         int connectionsPerAddress,
         Optional<TlsSettings> tls,
-        Networks proxies,
+        TrustedProxies proxies,
         boolean proxyProtocol) {
 
     /** The longest path that fits the socket address of all systems. */
@@ -46,7 +48,7 @@ public record ListenerSettings(
 
     private static final int PORT_MAX = 65_535;
 
-    /** Of a listener that no proxy is in front of, and that takes any number from one address. */
+    /** Creates settings without trusted proxies or a per-address limit. */
     public ListenerSettings(
             String name,
             String source,
@@ -68,21 +70,27 @@ public record ListenerSettings(
                 connectionsMax,
                 0,
                 tls,
-                Networks.NONE,
+                TrustedProxies.NONE,
                 false);
     }
 
-    /** The same, where clients choose one of these protocols over TLS (RFC 7301). */
-    public ListenerSettings speaking(List<String> protocols) {
-        return with(connectionsMax, tls.map(keys -> keys.speaking(protocols)), proxies);
+    /** Returns a copy that offers the given protocols through ALPN (RFC 7301) if TLS is enabled. */
+    public ListenerSettings withAlpnProtocols(List<String> protocols) {
+        return with(
+                connectionsMax,
+                tls.map(tlsSettings -> tlsSettings.withAlpnProtocols(protocols)),
+                proxies);
     }
 
-    /** The same with the limit and the proxies of others, which sockets need not know. */
-    ListenerSettings admittingAs(ListenerSettings other) {
+    /**
+     * Returns a copy with the other's connection limit and trusted proxies, which need no rebind.
+     */
+    ListenerSettings withAdmissionSettingsOf(ListenerSettings other) {
         return with(other.connectionsMax, tls, other.proxies);
     }
 
-    private ListenerSettings with(int most, Optional<TlsSettings> keys, Networks trusted) {
+    private ListenerSettings with(
+            int maxConnections, Optional<TlsSettings> tlsSettings, TrustedProxies trusted) {
         return new ListenerSettings(
                 name,
                 source,
@@ -91,9 +99,9 @@ public record ListenerSettings(
                 unixPath,
                 unixPermissions,
                 backlog,
-                most,
+                maxConnections,
                 connectionsPerAddress,
-                keys,
+                tlsSettings,
                 trusted,
                 proxyProtocol);
     }
@@ -101,49 +109,51 @@ public record ListenerSettings(
     /**
      * Reads the keys {@code host}, {@code port}, {@code unix.path}, {@code unix.permissions},
      * {@code backlog}, {@code connections.max}, {@code connections.per.address.max}, {@code
-     * proxy.*} and {@code tls.*}, which the definition must list.
+     * proxy.*} and {@code tls.*}, which the component's configuration type must declare.
      *
-     * @throws InvalidSetting naming the key that cannot be used
+     * @throws InvalidSettingException if a value is invalid
      */
     public static ListenerSettings of(String name, Settings settings) {
-        int port = settings.integer("port", -1, PORT_MAX);
-        Optional<Path> unixPath = settings.path("unix.path");
+        int port = settings.getInt("port", -1, PORT_MAX);
+        Optional<Path> unixPath = settings.getPath("unix.path");
         if (port < 0 && unixPath.isEmpty()) {
-            throw settings.invalid("port", "0 to " + PORT_MAX + " as there is no unix.path");
+            throw settings.invalid("port", "0 to " + PORT_MAX + " when unix.path is not set");
         }
         if (unixPath.isPresent() && unixPath.get().toString().length() > UNIX_PATH_MAX) {
             throw settings.invalid("unix.path", "at most " + UNIX_PATH_MAX + " characters");
         }
-        Networks proxies = Networks.of(settings, "proxy.trusted");
-        boolean proxyProtocol = settings.flag("proxy.protocol");
+        TrustedProxies proxies = TrustedProxies.of(settings, "proxy.trusted");
+        boolean proxyProtocol = settings.getBoolean("proxy.protocol");
         if (proxyProtocol && proxies.isEmpty()) {
             throw settings.invalid("proxy.trusted", "the addresses of the proxies, or unix");
         }
         return new ListenerSettings(
                 name,
                 settings.source(),
-                settings.text("host"),
-                port < 0 ? OptionalInt.empty() : OptionalInt.of(moved(port)),
+                settings.getString("host"),
+                port < 0 ? OptionalInt.empty() : OptionalInt.of(applyPortOffset(port)),
                 unixPath,
                 permissions(settings),
-                settings.integer("backlog", 1, PORT_MAX),
-                settings.integer("connections.max", 0, Integer.MAX_VALUE),
-                settings.integer("connections.per.address.max", 0, Integer.MAX_VALUE),
+                settings.getInt("backlog", 1, PORT_MAX),
+                settings.getInt("connections.max", 0, Integer.MAX_VALUE),
+                settings.getInt("connections.per.address.max", 0, Integer.MAX_VALUE),
                 TlsSettings.of(settings),
                 proxies,
                 proxyProtocol);
     }
 
     /**
-     * Where a listener for that port listens: all ports of a router are moved by the system
-     * property {@code patchbay.port.offset}, so that several run on one machine with one
-     * configuration.
+     * Adds the system property {@code patchbay.port.offset} to a nonzero port, so that several
+     * routers can run on one machine with the same configuration.
      */
-    public static int moved(int port) {
+    public static int applyPortOffset(int port) {
         return port == 0 ? 0 : port + Integer.getInteger("patchbay.port.offset", 0);
     }
 
-    /** Whether both want the same TCP port or socket file, so that one must go first. */
+    /**
+     * Returns whether both settings use the same TCP port or socket file and cannot be bound
+     * together.
+     */
     public boolean collidesWith(ListenerSettings other) {
         boolean samePort = port.isPresent() && port.getAsInt() != 0 && port.equals(other.port);
         return samePort || (unixPath.isPresent() && unixPath.equals(other.unixPath));
@@ -151,7 +161,7 @@ public record ListenerSettings(
 
     private static Set<PosixFilePermission> permissions(Settings settings) {
         try {
-            return PosixFilePermissions.fromString(settings.text("unix.permissions"));
+            return PosixFilePermissions.fromString(settings.getString("unix.permissions"));
         } catch (IllegalArgumentException e) {
             throw settings.invalid("unix.permissions", "nine characters like rw-rw----");
         }

@@ -8,7 +8,7 @@ import io.netty.channel.socket.SocketChannel;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 
-/** A way to reach the operating system's sockets. */
+/** A Netty I/O transport: epoll or NIO. */
 sealed interface NativeTransport permits EpollTransport, NioTransport {
     String name();
 
@@ -22,8 +22,8 @@ sealed interface NativeTransport permits EpollTransport, NioTransport {
 
     SocketAddress unixAddress(Path path);
 
-    /** The address as a type of the JDK. */
-    SocketAddress plain(SocketAddress address);
+    /** Converts a channel's address to the corresponding JDK type. */
+    SocketAddress toJdkAddress(SocketAddress address);
 
     /** Configures a new channel so that its writes complete at the pace of a slow reader. */
     void exposeWriteProgress(Channel channel);

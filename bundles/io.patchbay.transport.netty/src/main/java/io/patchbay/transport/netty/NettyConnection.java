@@ -8,9 +8,9 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Loop.Timer;
-import io.patchbay.api.transport.Peer;
+import io.patchbay.api.transport.EventLoopExecutor.Timer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,29 +18,31 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * A connection over a channel. It gathers what is sent in one turn of the loop in one buffer; a
- * transport adds how a message is framed and delivers to {@link #peer} what it reads. Idle, it
- * holds no buffer. All methods that do not say otherwise are called on the loop.
+ * Base class of connections over a Netty channel. It coalesces the messages sent during one event
+ * loop iteration into one buffer, and holds no buffer while idle. A transport adds the framing and
+ * delivers inbound messages to {@link #handler()}. Confined to the event loop unless noted
+ * otherwise.
  *
- * <p>The transport calls {@link #attach} once the router has accepted the connection, and {@link
- * #disconnected} when the channel is inactive; it delivers only while {@link #isReading}.
+ * <p>The transport must call {@link #attach} once the router has accepted the connection and {@link
+ * #onDisconnected} when the channel becomes inactive. It may deliver messages only while {@link
+ * #isReading} is true.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // handlers learn what became of an operation
+@SuppressWarnings("FutureReturnValueIgnored") // outcomes reach the pipeline's handlers
 public abstract class NettyConnection implements Connection {
-    /** How long a peer may take to receive its last bytes and to close its side. */
+    /** The time that a peer has to receive the remaining bytes and close its side. */
     public static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Extends the close timeout, repeatedly, for a peer that is still reading its backlog. */
     private static final Duration CLOSE_EXTENSION = Duration.ofSeconds(10);
 
-    /** What {@link #writeHeader} writes at most. */
+    /** The maximum number of bytes that {@link #writeHeader} may write. */
     protected static final int HEADER_BYTES_MAX = 16;
 
     private static final int BATCH_BYTES_MIN = 512;
 
     /**
-     * A batch over this size is handed over and another one begun: growing would copy, and larger
-     * buffers cost the allocator ten times as much.
+     * The size at which a batch is written and a new one started. Growing a buffer would copy it,
+     * and larger buffers are ten times as expensive to allocate.
      */
     private static final int BATCH_BYTES_MAX = 16 * 1024;
 
@@ -49,25 +51,27 @@ public abstract class NettyConnection implements Connection {
     private final ConnectionInfo info;
     private final int maxMessageBytes;
     private final WriteProgress progress = new WriteProgress();
-    private @Nullable Peer peer;
+    private @Nullable ConnectionHandler handler;
     private @Nullable ByteBuf batch;
     private @Nullable Timer closeTimer;
     private int batchBytes = BATCH_BYTES_MIN;
-    private boolean dirty;
+    private boolean flushScheduled;
     private boolean awaitingDrain;
-    private boolean peerReads = true;
-    private boolean held;
+    private boolean handlerReading = true;
+    private boolean pausedByTransport;
     private boolean reading = true;
-    private int readingTurns;
-    private boolean resuming;
+    private int readStateChanges;
+    private boolean resumeScheduled;
     private boolean closing;
-    private boolean trusted;
+    private boolean authenticated;
 
     /** Stays set after GOODBYE, so that a slow reader still receives its backlog. */
     private boolean hasAuthenticated;
 
     /**
-     * @param maxMessageBytes the largest message that the peer accepts
+     * Creates a connection.
+     *
+     * @param maxMessageBytes the maximum message size that the peer accepts
      */
     protected NettyConnection(
             Channel channel, NettyLoop loop, ConnectionInfo info, int maxMessageBytes) {
@@ -77,44 +81,47 @@ public abstract class NettyConnection implements Connection {
         this.maxMessageBytes = maxMessageBytes;
     }
 
-    /** Writes what precedes a message of that length in bytes. */
+    /** Writes the frame header for a message of the given length in bytes. */
     protected abstract void writeHeader(ByteBuf out, int messageLength);
 
-    /** Called once as closing begins, to write a last frame by {@link #room}. */
-    protected void farewell(CloseReason reason) {}
+    /** Called once when closing starts. May write a final frame to {@link #outputBuffer}. */
+    protected void writeCloseFrame(CloseReason reason) {}
 
     /**
-     * Called once all has left after {@link #close}. Ends the output, and lets the peer close: a
-     * socket that is closed with input unread would destroy what the peer has not received yet.
+     * Shuts down the output once all data has been written after {@link #close}. The peer is left
+     * to close the socket, because closing it with unread input could discard data still in flight.
      */
-    protected void hangUp() {
+    protected void closeOutput() {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {
             shutDownOutput();
         } else {
-            tls.closeOutbound().addListener(done -> shutDownOutput());
+            tls.closeOutbound().addListener(future -> shutDownOutput());
         }
     }
 
     /**
-     * Called when reading is on again, before the channel is read.
+     * Delivers buffered input when reading resumes, before the channel is read again.
      *
-     * @return whether all that was read before and not delivered is delivered now
+     * @return whether all buffered messages have been delivered
      */
-    protected boolean catchUp() {
+    protected boolean drainBacklog() {
         return true;
     }
 
-    /** {@link #pendingBytes} has fallen to zero. */
-    protected void drained() {
-        if (peer != null) {
-            peer.drained();
+    /** Called when {@link #pendingBytes} reaches zero. */
+    protected void onDrained() {
+        if (handler != null) {
+            handler.drained();
         }
     }
 
-    /** Whom messages are delivered to; null until the router has accepted the connection. */
-    public final @Nullable Peer peer() {
-        return peer;
+    /**
+     * Returns the handler of inbound messages, or null before {@link #attach} and after a
+     * disconnect.
+     */
+    public final @Nullable ConnectionHandler handler() {
+        return handler;
     }
 
     public final Channel channel() {
@@ -137,21 +144,21 @@ public abstract class NettyConnection implements Connection {
     }
 
     @Override
-    public final void trust() {
-        trusted = true;
+    public final void markAuthenticated() {
+        authenticated = true;
         hasAuthenticated = true;
         ChannelMemory.of(channel).trust();
     }
 
     @Override
     public final void distrust() {
-        trusted = false;
+        authenticated = false;
         ChannelMemory.of(channel).distrust();
     }
 
     @Override
     public final boolean reserveMemory(long bytes) {
-        return trusted || ChannelMemory.of(channel).addInput(bytes);
+        return authenticated || ChannelMemory.of(channel).addInput(bytes);
     }
 
     @Override
@@ -164,38 +171,43 @@ public abstract class NettyConnection implements Connection {
      * gets no pooled array, which could be much larger than the input it is charged for.
      */
     public final byte[] growFrameBuffer(byte[] array, int used, int needed, int enough) {
-        return trusted
+        return authenticated
                 ? loop.frameBuffers().grow(array, used, needed, enough)
                 : Arrays.copyOf(array, Math.max(needed, Math.min(2 * needed, enough)));
     }
 
     /**
-     * How long a message from the peer may be at the moment.
+     * Returns the current maximum inbound message size in bytes, which is capped before
+     * authentication.
      *
-     * @param limit what is configured
+     * @param limit the configured maximum
      */
-    public final int accepted(int limit) {
-        return trusted ? limit : Math.min(limit, GREETING_BYTES);
+    public final int inboundLimit(int limit) {
+        return authenticated ? limit : Math.min(limit, MAX_PRE_AUTH_MESSAGE_BYTES);
     }
 
-    /** The router has accepted the connection. */
-    public final void attach(Peer accepted) {
-        peer = accepted;
+    /** Sets the handler once the router has accepted the connection. */
+    public final void attach(ConnectionHandler newHandler) {
+        handler = newHandler;
     }
 
-    /** Whether messages may be delivered now; if not, the transport keeps them. */
+    /** Returns whether messages may be delivered now. If not, the transport must buffer them. */
     public final boolean isReading() {
         return reading && !closing;
     }
 
     /**
-     * How often reading was stopped or resumed: equal at both ends of a time in which it never was.
+     * Returns how often reading was paused or resumed. Compare two values to detect a change in
+     * between.
      */
-    public final int readingTurns() {
-        return readingTurns;
+    public final int readStateChanges() {
+        return readStateChanges;
     }
 
-    /** Whether {@link #close} was called: what still comes in is to be dropped. */
+    /**
+     * Returns whether the connection is closing or closed, so that inbound messages must be
+     * discarded.
+     */
     public final boolean isClosing() {
         return closing;
     }
@@ -206,25 +218,28 @@ public abstract class NettyConnection implements Connection {
             return;
         }
         int length = headLength + tailLength;
-        ByteBuf out = room(HEADER_BYTES_MAX + length);
+        ByteBuf out = outputBuffer(HEADER_BYTES_MAX + length);
         writeHeader(out, length);
         out.writeBytes(head, 0, headLength);
         out.writeBytes(tail, tailOffset, tailLength);
     }
 
-    /** Where the next frame of about that many bytes is to be written; flushed after this turn. */
-    protected final ByteBuf room(int bytes) {
+    /**
+     * Returns the buffer for the next frame of about the given size. It is flushed at the end of
+     * this event loop iteration.
+     */
+    protected final ByteBuf outputBuffer(int bytes) {
         ByteBuf out = batch;
         if (out != null && out.readableBytes() + bytes > BATCH_BYTES_MAX) {
-            handOver(out);
+            writeBatch(out);
             out = null;
         }
         if (out == null) {
             out = channel.alloc().directBuffer(Math.max(batchBytes, bytes));
             batch = out;
         }
-        if (!dirty) {
-            dirty = true;
+        if (!flushScheduled) {
+            flushScheduled = true;
             loop.flushLater(this);
         }
         return out;
@@ -233,8 +248,8 @@ public abstract class NettyConnection implements Connection {
     @Override
     public final long pendingBytes() {
         ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
-        long handedOver = outbound == null ? 0 : outbound.totalPendingWriteBytes();
-        return batch == null ? handedOver : handedOver + batch.readableBytes();
+        long channelBytes = outbound == null ? 0 : outbound.totalPendingWriteBytes();
+        return batch == null ? channelBytes : channelBytes + batch.readableBytes();
     }
 
     @Override
@@ -254,14 +269,17 @@ public abstract class NettyConnection implements Connection {
     }
 
     @Override
-    public final void setReading(boolean on) {
-        peerReads = on;
+    public final void setReading(boolean enabled) {
+        handlerReading = enabled;
         updateReading();
     }
 
-    /** Stops or resumes reading for the transport's own reasons, whatever the router wants. */
-    protected final void hold(boolean on) {
-        held = on;
+    /**
+     * Pauses reading on behalf of the transport, or lifts that pause, independently of {@link
+     * #setReading}.
+     */
+    protected final void setPausedByTransport(boolean paused) {
+        pausedByTransport = paused;
         updateReading();
     }
 
@@ -270,7 +288,7 @@ public abstract class NettyConnection implements Connection {
         if (closing) {
             return;
         }
-        farewell(reason);
+        writeCloseFrame(reason);
         closing = true;
         updateReading();
         if (hasAuthenticated
@@ -279,8 +297,8 @@ public abstract class NettyConnection implements Connection {
         } else {
             closeTimer = loop.schedule(this::abort, CLOSE_TIMEOUT);
         }
-        if (!dirty) {
-            dirty = true;
+        if (!flushScheduled) {
+            flushScheduled = true;
             loop.flushLater(this);
         }
     }
@@ -299,14 +317,17 @@ public abstract class NettyConnection implements Connection {
                         timeout);
     }
 
-    /** Closes at once: what is pending is lost, and nothing more is delivered. */
+    /** Closes immediately, discarding pending output. No further messages are delivered. */
     public final void abort() {
         closing = true;
-        Channels.closeNow(channel);
+        ChannelTracker.closeNow(channel);
     }
 
-    /** The channel is inactive. */
-    public final void disconnected() {
+    /**
+     * Releases resources and notifies the handler. Must be called when the channel becomes
+     * inactive.
+     */
+    public final void onDisconnected() {
         closing = true;
         if (batch != null) {
             batch.release();
@@ -315,27 +336,27 @@ public abstract class NettyConnection implements Connection {
         if (closeTimer != null) {
             closeTimer.cancel();
         }
-        if (peer != null) {
-            peer.closed();
-            peer = null;
+        if (handler != null) {
+            handler.closed();
+            handler = null;
         }
     }
 
-    /** Writes what was sent in this turn; called by the loop. */
+    /** Flushes the messages sent during this iteration. Called by {@link NettyLoop}. */
     final void flush() {
-        dirty = false;
+        flushScheduled = false;
         if (!channel.isActive()) {
             return;
         }
         if (batch != null) {
-            handOver(batch);
+            writeBatch(batch);
         }
         channel.flush();
         progress.sample(channel);
-        settle();
+        checkDrained();
     }
 
-    private void handOver(ByteBuf out) {
+    private void writeBatch(ByteBuf out) {
         int bytes = out.readableBytes();
         batchBytes = Math.clamp((batchBytes + bytes) / 2, BATCH_BYTES_MIN, BATCH_BYTES_MAX);
         batch = null;
@@ -344,30 +365,31 @@ public abstract class NettyConnection implements Connection {
         progress.sample(channel);
     }
 
-    private void settle() {
+    private void checkDrained() {
         if (pendingBytes() == 0) {
-            allHasLeft();
+            onAllWritten();
         } else if (!awaitingDrain) {
             awaitingDrain = true;
-            // Completes when all before it was taken. The channel still counts it then: look later.
+            // The empty write completes after all earlier ones. The channel still counts it as
+            // pending in the listener, so check in a later task.
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                    .addListener(done -> loop.execute(this::drainAwaited));
+                    .addListener(future -> loop.execute(this::onDrainMarkerWritten));
         }
     }
 
-    private void drainAwaited() {
+    private void onDrainMarkerWritten() {
         awaitingDrain = false;
         if (channel.isActive()) {
-            settle();
+            checkDrained();
         }
     }
 
-    private void allHasLeft() {
+    private void onAllWritten() {
         try {
             if (closing) {
-                hangUp();
+                closeOutput();
             } else {
-                drained();
+                onDrained();
             }
         } catch (RuntimeException e) {
             channel.pipeline().fireExceptionCaught(e);
@@ -383,24 +405,24 @@ public abstract class NettyConnection implements Connection {
     }
 
     private void updateReading() {
-        boolean on = closing || (peerReads && !held);
-        if (on == reading) {
+        boolean enabled = closing || (handlerReading && !pausedByTransport);
+        if (enabled == reading) {
             return;
         }
-        reading = on;
-        readingTurns++;
-        if (!on) {
+        reading = enabled;
+        readStateChanges++;
+        if (!enabled) {
             channel.config().setAutoRead(false);
-        } else if (!resuming) {
-            resuming = true;
+        } else if (!resumeScheduled) {
+            resumeScheduled = true;
             loop.execute(this::resume);
         }
     }
 
     private void resume() {
-        resuming = false;
+        resumeScheduled = false;
         try {
-            if (reading && (closing || catchUp()) && reading) {
+            if (reading && (closing || drainBacklog()) && reading) {
                 channel.config().setAutoRead(true);
             }
         } catch (RuntimeException e) {

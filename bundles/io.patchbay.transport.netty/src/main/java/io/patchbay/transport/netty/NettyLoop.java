@@ -2,7 +2,7 @@ package io.patchbay.transport.netty;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.RecvByteBufAllocator;
-import io.patchbay.api.transport.Loop;
+import io.patchbay.api.transport.EventLoopExecutor;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,10 +12,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One of the {@link EventLoops}. What connections write is flushed once per turn of the loop: a
- * turn reads every connection that is ready, and flushing comes after that.
+ * One of the {@link EventLoops}. It flushes its connections once per iteration, after all ready
+ * connections have been read.
  */
-public final class NettyLoop implements Loop {
+public final class NettyLoop implements EventLoopExecutor {
     /** The length of {@link #scratch}. */
     public static final int SCRATCH_BYTES = 64 * 1024;
 
@@ -23,7 +23,7 @@ public final class NettyLoop implements Loop {
     private final int index;
     private final byte[] scratch = new byte[SCRATCH_BYTES];
     private final FrameBuffers frameBuffers = new FrameBuffers();
-    private final ReadBuffers readBuffers = new ReadBuffers();
+    private final SharedReadBufferAllocator readBuffers = new SharedReadBufferAllocator();
     private final Runnable flush = this::flush;
     private List<NettyConnection> dirty = new ArrayList<>();
     private List<NettyConnection> flushing = new ArrayList<>();
@@ -60,40 +60,41 @@ public final class NettyLoop implements Loop {
         return () -> future.cancel(false);
     }
 
-    /** What channels of this loop are registered with. */
+    /** Returns the underlying Netty event loop. */
     EventLoop eventLoop() {
         return eventLoop;
     }
 
-    /** From 0 to {@link EventLoops#count} - 1. Any thread. */
+    /** Returns this loop's index, from 0 to {@link EventLoops#count} - 1. Thread-safe. */
     public int index() {
         return index;
     }
 
     /**
-     * An array for whoever runs on this loop, valid until it returns. Transports copy each inbound
-     * message here to deliver it. On the loop.
+     * Returns a shared scratch array whose content is valid only until the calling task returns.
+     * Transports copy inbound messages into it for delivery. Must be called on the event loop.
      */
     public byte[] scratch() {
         return scratch;
     }
 
-    /** Arrays for frames that are not whole yet. On the loop. */
+    /** Returns the pool of arrays for partial frames. Must be called on the event loop. */
     public FrameBuffers frameBuffers() {
         return frameBuffers;
     }
 
     /**
-     * For channels of this loop whose first handler gives every buffer back before it returns from
-     * {@code channelRead}: all of them read into one buffer. Not with TLS or Netty's decoders,
-     * which keep buffers. To be set before the first read.
+     * Returns an allocator that lets this loop's channels share one read buffer. Set it before the
+     * first read, and only if the first handler releases every buffer before {@code channelRead}
+     * returns. It is unsuitable for TLS and Netty's decoders, which retain buffers.
      */
     public RecvByteBufAllocator readBuffers() {
         return readBuffers;
     }
 
     /**
-     * Flushes that connection at the end of this turn. On the loop; once per connection and turn.
+     * Schedules a flush at the end of this iteration. Call on the event loop, at most once per
+     * connection and iteration.
      */
     void flushLater(NettyConnection connection) {
         if (dirty.isEmpty()) {
@@ -102,7 +103,7 @@ public final class NettyLoop implements Loop {
         dirty.add(connection);
     }
 
-    /** Gives its memory back once its thread has ended. */
+    /** Releases the read buffer after the loop's thread has terminated. */
     void release() {
         readBuffers.release();
     }

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** What the JDK has; works everywhere. */
+/** The JDK NIO transport, available on all platforms. */
 final class NioTransport implements NativeTransport {
     @Override
     public String name() {
@@ -53,7 +53,7 @@ final class NioTransport implements NativeTransport {
     }
 
     @Override
-    public SocketAddress plain(SocketAddress address) {
+    public SocketAddress toJdkAddress(SocketAddress address) {
         return address;
     }
 

@@ -1,7 +1,7 @@
 package io.patchbay.transport.netty;
 
 import io.patchbay.api.config.FileWatch;
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,8 +29,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * The certificates of a server. A client gets the one for the name that it asks for (SNI, RFC 6066
- * section 3), else the first. New files count for connections that come. Any thread.
+ * A key manager that selects the server certificate by SNI (RFC 6066 section 3), defaulting to the
+ * first one. Reloaded certificates apply to new connections. Thread-safe.
  */
 final class ServerKeys extends X509ExtendedKeyManager {
     private static final Logger LOG = LoggerFactory.getLogger(ServerKeys.class);
@@ -38,7 +38,7 @@ final class ServerKeys extends X509ExtendedKeyManager {
 
     private record Entry(
             String alias, List<String> names, X509Certificate[] chain, PrivateKey key) {
-        boolean isFor(String host) {
+        boolean matchesHost(String host) {
             int dot = host.indexOf('.');
             String wildcard = dot < 0 ? host : "*" + host.substring(dot);
             return names.contains(host) || names.contains(wildcard);
@@ -49,12 +49,14 @@ final class ServerKeys extends X509ExtendedKeyManager {
     private final List<KeyFiles> files;
     private final FileWatch watch;
     private volatile List<Entry> entries;
-    private volatile List<Entry> former = List.of();
+    private volatile List<Entry> previous = List.of();
     private int generation;
 
     /**
-     * @param source the configuration file, for messages
-     * @throws InvalidSetting if a file cannot be used
+     * Loads the certificates and keys.
+     *
+     * @param source the configuration file name, for error messages
+     * @throws InvalidSettingException if a file is unreadable or invalid
      */
     ServerKeys(String source, List<KeyFiles> files) {
         this.source = source;
@@ -62,28 +64,30 @@ final class ServerKeys extends X509ExtendedKeyManager {
         this.watch =
                 new FileWatch(
                         files.stream()
-                                .flatMap(one -> Stream.of(one.certificate(), one.key()))
+                                .flatMap(
+                                        keyFiles ->
+                                                Stream.of(keyFiles.certificate(), keyFiles.key()))
                                 .toList());
         watch.hasChanged();
         this.entries = read();
     }
 
-    /** Looks whether there are new files, and uses them if they fit. Blocks. */
+    /** Reloads the files if they changed, keeping the current certificates on failure. Blocks. */
     synchronized void refresh() {
         if (!watch.hasChanged()) {
             return;
         }
         try {
             List<Entry> next = read();
-            former = entries;
+            previous = entries;
             entries = next;
-            LOG.info("{}: uses the new certificate, good until {}", source, expiry());
-        } catch (InvalidSetting e) {
-            LOG.error("{}; the former certificate stays in use", e.getMessage());
+            LOG.info("{}: reloaded TLS certificates, valid until {}", source, expiry());
+        } catch (InvalidSettingException e) {
+            LOG.error("{}; keeping the previous TLS certificates", e.getMessage());
         }
     }
 
-    /** When the first of them ends. */
+    /** Returns the earliest certificate expiry. */
     Instant expiry() {
         return entries.stream()
                 .map(entry -> entry.chain[0].getNotAfter().toInstant())
@@ -93,47 +97,48 @@ final class ServerKeys extends X509ExtendedKeyManager {
 
     private List<Entry> read() {
         generation++;
-        var all = new ArrayList<Entry>();
-        for (KeyFiles one : files) {
-            all.add(read(one, generation + "." + all.size()));
+        var loaded = new ArrayList<Entry>();
+        for (KeyFiles keyFiles : files) {
+            loaded.add(read(keyFiles, generation + "." + loaded.size()));
         }
-        return List.copyOf(all);
+        return List.copyOf(loaded);
     }
 
-    private Entry read(KeyFiles one, String alias) {
+    private Entry read(KeyFiles keyFiles, String alias) {
         X509Certificate[] chain;
         try {
-            chain = one.readCertificates();
+            chain = keyFiles.readCertificates();
         } catch (IOException | GeneralSecurityException e) {
-            throw invalid("tls.certificate.file", one.certificate(), e);
+            throw invalid("tls.certificate.file", keyFiles.certificate(), e);
         }
         try {
-            PrivateKey key = one.readKey(chain[0].getPublicKey());
+            PrivateKey key = keyFiles.readKey(chain[0].getPublicKey());
             return new Entry(alias, names(chain[0]), chain, key);
         } catch (IOException | GeneralSecurityException e) {
-            throw invalid("tls.key.file", one.key(), e);
+            throw invalid("tls.key.file", keyFiles.key(), e);
         }
     }
 
-    private InvalidSetting invalid(String key, Path file, Exception why) {
-        return new InvalidSetting(source, key, file, "valid PEM (" + why.getMessage() + ")");
+    private InvalidSettingException invalid(String key, Path file, Exception cause) {
+        return new InvalidSettingException(
+                source, key, file, "valid PEM (" + cause.getMessage() + ")");
     }
 
     private static List<String> names(X509Certificate certificate)
             throws CertificateParsingException {
         var names = new ArrayList<String>();
         var alternatives = certificate.getSubjectAlternativeNames();
-        for (List<?> one : alternatives == null ? List.<List<?>>of() : alternatives) {
-            if (one.get(0).equals(DNS_NAME)) {
-                names.add(one.get(1).toString().toLowerCase(Locale.ROOT));
+        for (List<?> alternative : alternatives == null ? List.<List<?>>of() : alternatives) {
+            if (alternative.get(0).equals(DNS_NAME)) {
+                names.add(alternative.get(1).toString().toLowerCase(Locale.ROOT));
             }
         }
         return List.copyOf(names);
     }
 
     private Optional<Entry> entry(@Nullable String alias) {
-        for (List<Entry> some : List.of(entries, former)) {
-            for (Entry entry : some) {
+        for (List<Entry> candidates : List.of(entries, previous)) {
+            for (Entry entry : candidates) {
                 if (entry.alias.equals(alias)) {
                     return Optional.of(entry);
                 }
@@ -145,18 +150,18 @@ final class ServerKeys extends X509ExtendedKeyManager {
     @Override
     public @Nullable String chooseEngineServerAlias(
             String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
-        List<Entry> all = entries;
+        List<Entry> loaded = entries;
         String host = host(engine);
-        List<Entry> fitting = all.stream().filter(entry -> entry.isFor(host)).toList();
-        return (fitting.isEmpty() ? all.subList(0, 1) : fitting)
+        List<Entry> matching = loaded.stream().filter(entry -> entry.matchesHost(host)).toList();
+        return (matching.isEmpty() ? loaded.subList(0, 1) : matching)
                 .stream()
-                        .filter(entry -> isOf(keyType, entry))
+                        .filter(entry -> hasKeyType(keyType, entry))
                         .map(Entry::alias)
                         .findFirst()
                         .orElse(null);
     }
 
-    private static boolean isOf(String keyType, Entry entry) {
+    private static boolean hasKeyType(String keyType, Entry entry) {
         String algorithm = entry.chain[0].getPublicKey().getAlgorithm();
         return keyType.equals(algorithm) || keyType.startsWith(algorithm + "_");
     }

@@ -11,8 +11,8 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.patchbay.api.config.InvalidSetting;
-import io.patchbay.api.transport.Destination;
+import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.transport.ConnectOptions;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,46 +27,47 @@ import java.util.List;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** TLS by the JDK's provider. Any thread. */
+/** A server or client TLS context that uses the JDK provider. Thread-safe. */
 public final class Tls {
-    private static final Closing CLOSING = new Closing();
+    private static final CloseNotifyHandler CLOSE_NOTIFY_HANDLER = new CloseNotifyHandler();
 
     private final SslContext context;
     private final @Nullable ServerKeys keys;
 
-    /** Who is asked for by name; null if nobody is. */
-    private final @Nullable Destination server;
+    /** The destination for SNI and host name verification, or null if there is none. */
+    private final @Nullable ConnectOptions server;
 
-    private Tls(SslContext context, @Nullable ServerKeys keys, @Nullable Destination server) {
+    private Tls(SslContext context, @Nullable ServerKeys keys, @Nullable ConnectOptions server) {
         this.context = context;
         this.keys = keys;
         this.server = server;
     }
 
     /**
-     * For server sockets. Reads the files.
+     * Creates a server context. Blocks while reading the PEM files.
      *
-     * @param source the configuration file, for messages
-     * @throws InvalidSetting if one cannot be used
+     * @param source the configuration file name, for error messages
+     * @throws InvalidSettingException if a file is unreadable or invalid
      */
-    public static Tls of(String source, TlsSettings settings) {
+    public static Tls forServer(String source, TlsSettings settings) {
         checkFiles(source, settings);
         var keys = new ServerKeys(source, settings.keys());
         SslContextBuilder builder = SslContextBuilder.forServer(keys);
         if (!settings.applicationProtocols().isEmpty()) {
-            builder.applicationProtocolConfig(negotiating(settings.applicationProtocols()));
+            builder.applicationProtocolConfig(alpnConfig(settings.applicationProtocols()));
         }
-        return new Tls(built(builder, source, settings), keys, null);
+        return new Tls(build(builder, source, settings), keys, null);
     }
 
     /**
-     * For connections to servers whose certificates are of the authorities for client certificates;
-     * who the server is, is for the caller to see. Shows the own certificate. Reads the files.
+     * Creates a client context for mutual TLS that presents the configured certificate and trusts
+     * the client CAs. Host name verification is disabled, so the caller must check the server's
+     * identity. Blocks while reading the PEM files.
      *
-     * @param source the configuration file, for messages
-     * @throws InvalidSetting if one cannot be used
+     * @param source the configuration file name, for error messages
+     * @throws InvalidSettingException if a file is unreadable or invalid
      */
-    public static Tls ofClient(String source, TlsSettings settings) {
+    public static Tls forClient(String source, TlsSettings settings) {
         checkFiles(source, settings);
         SslContextBuilder builder = SslContextBuilder.forClient();
         try {
@@ -75,30 +76,31 @@ public final class Tls {
             throw invalid(source, "tls.key.file", settings.key(), e);
         }
         builder.endpointIdentificationAlgorithm(null);
-        return new Tls(built(builder, source, settings), null, null);
+        return new Tls(build(builder, source, settings), null, null);
     }
 
     /**
-     * For one connection to a server that is known by name. Reads the files.
+     * Creates a client context for a connection to the given host. Blocks while reading the PEM
+     * files.
      *
-     * @throws SSLException if one cannot be used
+     * @throws SSLException if a file is unreadable or invalid
      */
-    public static Tls to(Destination server, Destination.Tls settings) throws SSLException {
+    public static Tls forDestination(ConnectOptions server, ConnectOptions.Tls settings)
+            throws SSLException {
         SslContextBuilder builder =
                 SslContextBuilder.forClient()
                         .sslProvider(SslProvider.JDK)
                         .protocols(settings.versions());
         try {
-            settings.authorities().ifPresent(ca -> builder.trustManager(ca.toFile()));
+            settings.trustedCertificates().ifPresent(ca -> builder.trustManager(ca.toFile()));
             if (settings.certificate().isPresent() && settings.key().isPresent()) {
                 builder.keyManager(
                         settings.certificate().get().toFile(), settings.key().get().toFile());
             }
         } catch (IllegalArgumentException e) {
-            throw new SSLException(
-                    "one of the PEM files cannot be used (" + e.getMessage() + ")", e);
+            throw new SSLException("Cannot load a PEM file (" + e.getMessage() + ")", e);
         }
-        if (!settings.isVerified()) {
+        if (!settings.verifyPeer()) {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
             builder.endpointIdentificationAlgorithm(null);
         }
@@ -107,15 +109,15 @@ public final class Tls {
 
     private static void checkFiles(String source, TlsSettings settings) {
         for (KeyFiles files : settings.keys()) {
-            readable(source, "tls.certificate.file", files.certificate());
-            readable(source, "tls.key.file", files.key());
+            requireReadable(source, "tls.certificate.file", files.certificate());
+            requireReadable(source, "tls.key.file", files.key());
         }
-        settings.clientCa().ifPresent(ca -> readable(source, "tls.client.ca.file", ca));
+        settings.clientCa().ifPresent(ca -> requireReadable(source, "tls.client.ca.file", ca));
     }
 
-    private static SslContext built(
+    private static SslContext build(
             SslContextBuilder builder, String source, TlsSettings settings) {
-        trust(builder, source, settings);
+        configureTrust(builder, source, settings);
         try {
             return builder.sslProvider(SslProvider.JDK)
                     .clientAuth(settings.clientAuth())
@@ -126,8 +128,10 @@ public final class Tls {
         }
     }
 
-    /** The client may leave the choice to us; who knows none of these speaks the oldest. */
-    private static ApplicationProtocolConfig negotiating(List<String> protocols) {
+    /**
+     * Configures ALPN so that a client without a matching protocol falls back to the default one.
+     */
+    private static ApplicationProtocolConfig alpnConfig(List<String> protocols) {
         return new ApplicationProtocolConfig(
                 ApplicationProtocolConfig.Protocol.ALPN,
                 ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
@@ -135,32 +139,33 @@ public final class Tls {
                 protocols);
     }
 
-    /** Uses certificates whose files have changed, for clients that come. Blocks. */
+    /** Reloads changed certificate files for new connections. Blocks. */
     void refresh() {
         if (keys != null) {
             keys.refresh();
         }
     }
 
-    /** When the first certificate ends that clients are shown. */
+    /** Returns the earliest expiry of the server certificates. */
     Instant expiry() {
         return keys == null ? Instant.MAX : keys.expiry();
     }
 
     /**
-     * Puts TLS in front of the channel's handlers; a handshake may take ten seconds. A client that
-     * closes its side of TLS is treated as one that closes its side of TCP: it may wait for ours.
+     * Adds TLS to the pipeline, ahead of the transport's handlers, with a ten-second handshake
+     * timeout. A {@code close_notify} closes the channel like a TCP half-close, because the peer
+     * may be waiting for ours.
      */
     void install(Channel channel) {
         SslHandler handler =
                 server == null
                         ? context.newHandler(channel.alloc())
                         : context.newHandler(channel.alloc(), server.host(), server.port());
-        channel.pipeline().addLast(handler, CLOSING);
+        channel.pipeline().addLast(handler, CLOSE_NOTIFY_HANDLER);
     }
 
     @Sharable
-    private static final class Closing extends ChannelInboundHandlerAdapter {
+    private static final class CloseNotifyHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event)
                 throws Exception {
@@ -171,23 +176,25 @@ public final class Tls {
         }
     }
 
-    /** The client's certificates; empty if it gave none, or without TLS. */
+    /** Returns the peer's certificate chain; empty if it presented none or TLS is not used. */
     static List<X509Certificate> peerCertificates(Channel channel) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         var chain = new ArrayList<X509Certificate>();
         if (handler != null) {
             try {
-                for (Certificate one : handler.engine().getSession().getPeerCertificates()) {
-                    chain.add((X509Certificate) one);
+                for (Certificate certificate :
+                        handler.engine().getSession().getPeerCertificates()) {
+                    chain.add((X509Certificate) certificate);
                 }
-            } catch (SSLPeerUnverifiedException none) {
+            } catch (SSLPeerUnverifiedException e) {
                 return List.of();
             }
         }
         return List.copyOf(chain);
     }
 
-    private static void trust(SslContextBuilder builder, String source, TlsSettings settings) {
+    private static void configureTrust(
+            SslContextBuilder builder, String source, TlsSettings settings) {
         try {
             settings.clientCa().ifPresent(ca -> builder.trustManager(ca.toFile()));
         } catch (IllegalArgumentException e) {
@@ -195,14 +202,16 @@ public final class Tls {
         }
     }
 
-    private static void readable(String source, String key, Path file) {
+    private static void requireReadable(String source, String key, Path file) {
         if (!Files.isReadable(file)) {
-            throw new InvalidSetting(source, key, file, "a PEM file that can be read");
+            throw new InvalidSettingException(source, key, file, "a readable PEM file");
         }
     }
 
-    private static InvalidSetting invalid(String source, String key, Path file, Exception why) {
-        Throwable cause = why.getCause() == null ? why : why.getCause();
-        return new InvalidSetting(source, key, file, "valid PEM (" + cause.getMessage() + ")");
+    private static InvalidSettingException invalid(
+            String source, String key, Path file, Exception error) {
+        Throwable cause = error.getCause() == null ? error : error.getCause();
+        return new InvalidSettingException(
+                source, key, file, "valid PEM (" + cause.getMessage() + ")");
     }
 }

@@ -10,14 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The keys {@code tls.*} of a listener.
+ * The {@code tls.*} settings of a listener.
  *
- * @param keys at least one; a client gets the one whose names include the host that it asks for,
- *     else the first
- * @param clientCa PEM file with the authorities that client certificates are checked against
- * @param protocols versions of TLS
- * @param applicationProtocols what clients may choose, by the names of RFC 7301; empty if there is
- *     no choice
+ * @param keys one or more certificates with their keys, selected by SNI; the first is the default
+ * @param clientCa the PEM file with the CAs trusted for client certificates
+ * @param protocols the enabled TLS versions
+ * @param applicationProtocols the ALPN protocol names (RFC 7301); empty to disable ALPN
  */
 public record TlsSettings(
         List<KeyFiles> keys,
@@ -32,7 +30,7 @@ public record TlsSettings(
     private static final String CLIENT_AUTH = "tls.client.auth";
     private static final String PROTOCOLS = "tls.protocols";
 
-    /** With one certificate, for a protocol that is not negotiated. */
+    /** Creates settings with one certificate and no ALPN. */
     public TlsSettings(
             Path certificate,
             Path key,
@@ -42,22 +40,22 @@ public record TlsSettings(
         this(List.of(new KeyFiles(certificate, key)), clientCa, clientAuth, protocols, List.of());
     }
 
-    /** The first one. */
+    /** Returns the path of the first certificate. */
     public Path certificate() {
         return keys.get(0).certificate();
     }
 
-    /** That of the first certificate. */
+    /** Returns the path of the first certificate's private key. */
     public Path key() {
         return keys.get(0).key();
     }
 
-    /** The same, where clients choose one of these protocols, by their names of RFC 7301. */
-    TlsSettings speaking(List<String> names) {
+    /** Returns a copy that offers the given protocols through ALPN (RFC 7301). */
+    TlsSettings withAlpnProtocols(List<String> names) {
         return new TlsSettings(keys, clientCa, clientAuth, protocols, names);
     }
 
-    /** Empty if neither a certificate nor a key is given. */
+    /** Parses the settings. Returns empty if neither a certificate nor a key is configured. */
     static Optional<TlsSettings> of(Settings settings) {
         List<Path> certificates = paths(settings, CERTIFICATE);
         List<Path> keys = paths(settings, KEY);
@@ -65,10 +63,10 @@ public record TlsSettings(
             return Optional.empty();
         }
         if (certificates.isEmpty()) {
-            throw settings.invalid(CERTIFICATE, "a PEM file, as there is a " + KEY);
+            throw settings.invalid(CERTIFICATE, "a PEM file, because " + KEY + " is set");
         }
         if (certificates.size() != keys.size()) {
-            throw settings.invalid(KEY, "a PEM file for each of " + CERTIFICATE);
+            throw settings.invalid(KEY, "a PEM file for each entry of " + CERTIFICATE);
         }
         var pairs = new ArrayList<KeyFiles>();
         for (int i = 0; i < keys.size(); i++) {
@@ -77,7 +75,7 @@ public record TlsSettings(
         return Optional.of(
                 new TlsSettings(
                         List.copyOf(pairs),
-                        settings.path(CLIENT_CA),
+                        settings.getPath(CLIENT_CA),
                         clientAuth(settings),
                         protocols(settings),
                         List.of()));
@@ -85,7 +83,7 @@ public record TlsSettings(
 
     private static List<Path> paths(Settings settings, String key) {
         try {
-            return settings.list(key).stream().map(Path::of).toList();
+            return settings.getStringList(key).stream().map(Path::of).toList();
         } catch (InvalidPathException e) {
             throw settings.invalid(key, "paths (" + e.getReason() + ")");
         }
@@ -93,19 +91,19 @@ public record TlsSettings(
 
     private static ClientAuth clientAuth(Settings settings) {
         ClientAuth auth =
-                switch (settings.choice(CLIENT_AUTH, "none", "want", "need")) {
+                switch (settings.getChoice(CLIENT_AUTH, "none", "want", "need")) {
                     case "want" -> ClientAuth.OPTIONAL;
                     case "need" -> ClientAuth.REQUIRE;
                     default -> ClientAuth.NONE;
                 };
-        if (auth != ClientAuth.NONE && settings.path(CLIENT_CA).isEmpty()) {
-            throw settings.invalid(CLIENT_CA, "a PEM file, as " + CLIENT_AUTH + " asks for one");
+        if (auth != ClientAuth.NONE && settings.getPath(CLIENT_CA).isEmpty()) {
+            throw settings.invalid(CLIENT_CA, "a PEM file, because " + CLIENT_AUTH + " is enabled");
         }
         return auth;
     }
 
     private static List<String> protocols(Settings settings) {
-        List<String> protocols = settings.list(PROTOCOLS);
+        List<String> protocols = settings.getStringList(PROTOCOLS);
         if (protocols.isEmpty() || !List.of("TLSv1.3", "TLSv1.2").containsAll(protocols)) {
             throw settings.invalid(PROTOCOLS, "TLSv1.3, TLSv1.2 or both");
         }

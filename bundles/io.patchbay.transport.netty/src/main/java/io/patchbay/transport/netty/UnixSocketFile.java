@@ -13,29 +13,32 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Set;
 
-/** The file of a Unix domain socket, which outlives a process that was killed. */
+/** The file of a Unix domain socket, which remains on disk if the process is killed. */
 record UnixSocketFile(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger(UnixSocketFile.class);
 
-    /** Removes the socket that nobody listens on any more. Throws if anything else is there. */
+    /** Deletes a stale socket file. Throws if the socket is in use or the file is not a socket. */
     void removeStale() throws IOException {
         if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             return;
         }
         if (!attributes().isOther()) {
-            throw new IOException("a file that is no socket is there");
+            throw new IOException("the file exists and is not a socket");
         }
-        if (isServed()) {
+        if (isInUse()) {
             throw new IOException("address already in use");
         }
         Files.delete(path);
     }
 
-    void restrict(Set<PosixFilePermission> permissions) throws IOException {
+    void setPermissions(Set<PosixFilePermission> permissions) throws IOException {
         try {
             Files.setPosixFilePermissions(path, permissions);
         } catch (UnsupportedOperationException noPosix) {
-            LOG.warn("{}: permissions cannot be set on this system", path);
+            LOG.warn(
+                    "Cannot set permissions of socket file {}: POSIX permissions are"
+                            + " not supported",
+                    path);
         }
     }
 
@@ -43,7 +46,7 @@ record UnixSocketFile(Path path) {
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {
-            LOG.warn("{} is left behind: {}", path, e.toString());
+            LOG.warn("Failed to delete socket file {}: {}", path, e.toString());
         }
     }
 
@@ -51,10 +54,10 @@ record UnixSocketFile(Path path) {
         return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     }
 
-    private boolean isServed() {
+    private boolean isInUse() {
         try (var probe = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
             return probe.isConnected();
-        } catch (IOException refused) {
+        } catch (IOException e) {
             return false;
         }
     }

@@ -1,7 +1,7 @@
 /**
- * Event loops, listeners and TLS that the transports share.
+ * Shared Netty infrastructure: event loops, listeners and TLS.
  *
- * <p>For transports and the HTTP listeners.
+ * <p>Exported for the transports and HTTP listeners.
  */
 @Export
 @Version("1.0.0")

@@ -17,18 +17,18 @@ import java.util.concurrent.TimeUnit;
 @Timeout(30)
 class EventLoopsTest {
     @Test
-    void thereIsOneLoopPerProcessorUnlessConfigured() {
-        var all = new EventLoops(Map.of());
+    void defaultsToOneLoopPerProcessor() {
+        var defaults = new EventLoops(Map.of());
         var three = new EventLoops(Map.of("loops", "3", "native", "nio"));
 
-        assertThat(all.count()).isEqualTo(Runtime.getRuntime().availableProcessors());
+        assertThat(defaults.count()).isEqualTo(Runtime.getRuntime().availableProcessors());
         assertThat(three.count()).isEqualTo(3);
-        all.close();
+        defaults.close();
         three.close();
     }
 
     @Test
-    void aLoopIsAlwaysTheSameAndHasItsIndex() {
+    void returnsStableIndexedWrapperPerEventLoop() {
         var loops = new EventLoops(Map.of("loops", 2));
         EventLoop first = loops.workers().next();
         EventLoop second = loops.workers().next();
@@ -41,7 +41,7 @@ class EventLoopsTest {
     }
 
     @Test
-    void loopsAreTakenInTurn() {
+    void selectsLoopsRoundRobin() {
         var loops = new EventLoops(Map.of("loops", 2));
 
         assertThat(loops.next()).isNotSameAs(loops.next());
@@ -49,7 +49,7 @@ class EventLoopsTest {
     }
 
     @Test
-    void tasksRunOnTheLoopAndMayBeCancelled() throws Exception {
+    void runsScheduledTasksOnLoopUnlessCanceled() throws Exception {
         var loops = new EventLoops(Map.of("loops", 1));
         NettyLoop loop = loops.loop(loops.workers().next());
         var ran = new CompletableFuture<Boolean>();
@@ -65,18 +65,18 @@ class EventLoopsTest {
     }
 
     @Test
-    void badSettingsGiveWayToTheDefaults() {
+    void fallsBackToDefaultsOnInvalidSettings() {
         var loops = new EventLoops(Map.of("loops", "many"));
-        var others = new EventLoops(Map.of("loops", "1", "native", "kqueue"));
+        var invalidTransport = new EventLoops(Map.of("loops", "1", "native", "kqueue"));
 
         assertThat(loops.count()).isEqualTo(Runtime.getRuntime().availableProcessors());
-        assertThat(others.count()).isEqualTo(Runtime.getRuntime().availableProcessors());
+        assertThat(invalidTransport.count()).isEqualTo(Runtime.getRuntime().availableProcessors());
         loops.close();
-        others.close();
+        invalidTransport.close();
     }
 
     @Test
-    void badSettingsLeaveTheLoopsRunning() {
+    void keepsLoopsRunningAfterReconfiguration() {
         var loops = new EventLoops(Map.of("loops", 1));
 
         loops.modified(Map.of("loops", "many"));

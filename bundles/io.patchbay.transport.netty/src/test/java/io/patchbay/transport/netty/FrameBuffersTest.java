@@ -5,51 +5,51 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class FrameBuffersTest {
-    private static final int LONG = 64 * 1024;
+    private static final int SIZE = 64 * 1024;
     private static final byte[] START = {1, 2, 3};
 
     private final FrameBuffers buffers = new FrameBuffers();
 
     @Test
-    void lendsAnArrayThatWasGivenBack() {
-        byte[] first = buffers.grow(START, START.length, LONG, LONG);
+    void reusesReleasedArray() {
+        byte[] first = buffers.grow(START, START.length, SIZE, SIZE);
 
-        buffers.giveBack(first);
+        buffers.release(first);
 
-        assertThat(buffers.grow(new byte[0], 0, 4, LONG)).isSameAs(first);
-        assertThat(buffers.grow(new byte[0], 0, LONG, LONG)).isNotSameAs(first);
+        assertThat(buffers.grow(new byte[0], 0, 4, SIZE)).isSameAs(first);
+        assertThat(buffers.grow(new byte[0], 0, SIZE, SIZE)).isNotSameAs(first);
     }
 
     @Test
-    void takesAlongWhatWasUsed() {
-        buffers.giveBack(new byte[LONG]);
+    void copiesUsedBytesWhenGrowing() {
+        buffers.release(new byte[SIZE]);
 
-        byte[] grown = buffers.grow(START, 2, LONG, LONG);
+        byte[] grown = buffers.grow(START, 2, SIZE, SIZE);
 
         assertThat(grown).startsWith(1, 2, 0);
     }
 
     @Test
-    void givesBackWhatHasBecomeTooShort() {
-        byte[] grown = buffers.grow(new byte[LONG], 1, 2 * LONG, 2 * LONG);
+    void releasesOldArrayWhenGrowing() {
+        byte[] grown = buffers.grow(new byte[SIZE], 1, 2 * SIZE, 2 * SIZE);
 
-        assertThat(grown).hasSize(2 * LONG);
-        assertThat(buffers.idleBytes()).isEqualTo(LONG);
+        assertThat(grown).hasSize(2 * SIZE);
+        assertThat(buffers.idleBytes()).isEqualTo(SIZE);
     }
 
     @Test
-    void allocatesNoMoreThanTwiceOfWhatHasCome() {
+    void allocatesAtMostTwiceTheRequiredCapacity() {
         assertThat(buffers.grow(new byte[0], 0, 1000, 1 << 24)).hasSize(2000);
         assertThat(buffers.grow(new byte[0], 0, 1000, 1200)).hasSize(1200);
         assertThat(buffers.grow(new byte[0], 0, 1000, 0)).hasSize(1000);
     }
 
     @Test
-    void keepsNoMoreThanItsShare() {
+    void limitsPoolSize() {
         for (int i = 0; i < 1000; i++) {
-            buffers.giveBack(new byte[300_000]);
+            buffers.release(new byte[300_000]);
         }
-        buffers.giveBack(new byte[FrameBuffers.BYTES_MAX + 1]);
+        buffers.release(new byte[FrameBuffers.BYTES_MAX + 1]);
 
         assertThat(buffers.idleBytes()).isPositive().isLessThanOrEqualTo(FrameBuffers.BYTES_MAX);
     }

@@ -40,7 +40,7 @@ class ListenerTest {
     }
 
     @Test
-    void anyFreePortIsToldAndReachable() throws IOException {
+    void bindsAndReportsEphemeralPort() throws IOException {
         Listener listener = open(0);
 
         try (Socket client = connect(listener)) {
@@ -51,7 +51,7 @@ class ListenerTest {
     }
 
     @Test
-    void connectionsOverTheLimitAreToldSoAndThenDropped() throws IOException {
+    void flagsThenDropsConnectionsOverLimit() throws IOException {
         Listener listener = open(2);
         List<Socket> clients = new ArrayList<>();
         for (int i = 0; i < 2 + 64 + 10; i++) {
@@ -59,8 +59,8 @@ class ListenerTest {
         }
         await().until(() -> listener.accepted() == clients.size());
 
-        assertThat(accepted).filteredOn(tooMany -> !tooMany).hasSize(2);
-        assertThat(accepted).filteredOn(tooMany -> tooMany).hasSize(64);
+        assertThat(accepted).filteredOn(overLimit -> !overLimit).hasSize(2);
+        assertThat(accepted).filteredOn(overLimit -> overLimit).hasSize(64);
         assertThat(listener.dropped()).isEqualTo(10);
         for (Socket client : clients) {
             client.close();
@@ -70,7 +70,7 @@ class ListenerTest {
     }
 
     @Test
-    void stoppedListenersKeepTheirConnectionsAndMayStartAgain() throws IOException {
+    void keepsConnectionsAcrossStopAndRestart() throws IOException {
         Listener listener = open(0);
         try (Socket client = connect(listener)) {
             assertThat(client.getInputStream().read()).isEqualTo('x');
@@ -88,7 +88,7 @@ class ListenerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"epoll", "nio"})
-    void thePortIsFreeOnceItHasStopped(String transport) throws IOException {
+    void releasesPortOnStop(String transport) throws IOException {
         int port;
         try (var socket = new ServerSocket(0)) {
             port = socket.getLocalPort();
@@ -105,33 +105,33 @@ class ListenerTest {
     }
 
     @Test
-    void handlersAreAskedToEndAndThoseThatDoNotAreClosed() throws IOException {
+    void forciblyClosesConnectionsAfterGracePeriod() throws IOException {
         Listener listener = open(0);
-        try (Socket willing = connect(listener);
-                Socket stubborn = connect(listener)) {
-            willing.getInputStream().read();
-            stubborn.getInputStream().read();
-            willing.getOutputStream().write('w');
+        try (Socket closedEarly = connect(listener);
+                Socket stillOpen = connect(listener)) {
+            closedEarly.getInputStream().read();
+            stillOpen.getInputStream().read();
+            closedEarly.getOutputStream().write('w');
             await().until(() -> listener.connections() == 1);
 
             listener.close(WampError.SYSTEM_SHUTDOWN, Duration.ofMillis(50));
 
             assertThat(listener.connections()).isZero();
-            assertThat(stubborn.getInputStream().read()).isEqualTo(-1);
+            assertThat(stillOpen.getInputStream().read()).isEqualTo(-1);
         }
     }
 
     @Test
-    void anAddressHasItsShareOfTheConnections() throws IOException {
+    void enforcesPerAddressLimit() throws IOException {
         Listener listener = open(loops, 0, 2, 0);
         try (Socket first = connect(listener);
                 Socket second = connect(listener);
                 Socket third = connect(listener);
-                Socket neighbour = connect(listener, "127.0.0.2")) {
+                Socket otherAddress = connect(listener, "127.0.0.2")) {
             assertThat(first.getInputStream().read()).isEqualTo('x');
             assertThat(second.getInputStream().read()).isEqualTo('x');
             assertThat(third.getInputStream().read()).isEqualTo(-1);
-            assertThat(neighbour.getInputStream().read()).isEqualTo('x');
+            assertThat(otherAddress.getInputStream().read()).isEqualTo('x');
             assertThat(listener.dropped()).isEqualTo(1);
 
             first.close();
@@ -169,19 +169,19 @@ class ListenerTest {
                         connectionsMax,
                         perAddress,
                         Optional.empty(),
-                        Networks.NONE,
+                        TrustedProxies.NONE,
                         false);
         return Listener.open(
                 loops,
                 settings,
-                (listener, channel, tooMany) -> {
-                    accepted.add(tooMany);
-                    channel.pipeline().addLast(new Greeter());
+                (listener, channel, overLimit) -> {
+                    accepted.add(overLimit);
+                    channel.pipeline().addLast(new StubHandler());
                 });
     }
 
-    /** Says x, closes when it reads w, and does not listen to {@link ShutDown}. */
-    private static final class Greeter extends ChannelInboundHandlerAdapter {
+    /** A handler that sends {@code x}, closes on any input and ignores {@link ShutdownEvent}. */
+    private static final class StubHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void channelActive(ChannelHandlerContext context) {
             context.writeAndFlush(context.alloc().buffer(1).writeByte('x'));

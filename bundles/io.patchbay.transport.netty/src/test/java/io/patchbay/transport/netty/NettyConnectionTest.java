@@ -8,8 +8,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Peer;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;
@@ -19,12 +19,12 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** In one thread: a turn of the loop ends when the test runs its tasks. */
+/** Single-threaded tests in which running the pending tasks ends an event loop iteration. */
 class NettyConnectionTest {
     private final List<String> calls = new ArrayList<>();
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final NettyLoop loop = new NettyLoop(channel.eventLoop(), 0);
-    private final Counted connection = new Counted();
+    private final LengthPrefixedConnection connection = new LengthPrefixedConnection();
 
     @AfterEach
     void close() {
@@ -33,37 +33,37 @@ class NettyConnectionTest {
     }
 
     @Test
-    void whatIsSentInOneTurnLeavesInOneWrite() {
+    void coalescesMessagesOfOneIteration() {
         connection.send(new byte[] {1, 9}, 1, new byte[] {9, 2, 3, 9}, 1, 2);
         connection.send(new byte[] {4}, 1, new byte[0], 0, 0);
 
         assertThat(connection.pendingBytes()).isEqualTo(6);
         assertThat(channel.<ByteBuf>readOutbound()).isNull();
         channel.runPendingTasks();
-        assertLeft(3, 1, 2, 3, 1, 4);
+        assertWritten(3, 1, 2, 3, 1, 4);
         assertThat(channel.<ByteBuf>readOutbound()).isNull();
         assertThat(connection.pendingBytes()).isZero();
     }
 
     @Test
-    void bigBatchesAreSplitWithoutDisorder() {
+    void splitsLargeBatchesInOrder() {
         for (int i = 0; i < 3; i++) {
             connection.send(new byte[50_000], 50_000, new byte[] {(byte) i}, 0, 1);
         }
         channel.runPendingTasks();
 
-        int left = 0;
+        int written = 0;
         for (ByteBuf out = channel.readOutbound(); out != null; out = channel.readOutbound()) {
             assertThat(out.readableBytes()).isLessThan(64 * 1024);
-            assertThat(out.getByte(out.writerIndex() - 1)).isEqualTo((byte) left++);
+            assertThat(out.getByte(out.writerIndex() - 1)).isEqualTo((byte) written++);
             out.release();
         }
-        assertThat(left).isEqualTo(3);
+        assertThat(written).isEqualTo(3);
     }
 
     @Test
-    void thePeerIsToldWhenAllHasLeft() {
-        connection.attach(new Noting());
+    void notifiesHandlerWhenDrained() {
+        connection.attach(new RecordingHandler());
 
         connection.send(new byte[] {1}, 1, new byte[0], 0, 0);
         assertThat(calls).isEmpty();
@@ -73,24 +73,24 @@ class NettyConnectionTest {
     }
 
     @Test
-    void closeWritesTheLastFrameBehindWhatIsPending() {
+    void writesCloseFrameAfterPendingMessages() {
         connection.send(new byte[] {1}, 1, new byte[0], 0, 0);
         connection.close(CloseReason.NORMAL);
         connection.send(new byte[] {2}, 1, new byte[0], 0, 0);
         connection.close(CloseReason.TOO_SLOW);
         channel.runPendingTasks();
 
-        assertLeft(1, 1, 'N');
+        assertWritten(1, 1, 'N');
         assertThat(channel.isActive()).isFalse();
     }
 
     @Test
-    void whatIsPendingWhenTheChannelDiesIsGivenBack() {
-        connection.attach(new Noting());
+    void releasesPendingBufferOnDisconnect() {
+        connection.attach(new RecordingHandler());
         connection.send(new byte[] {1}, 1, new byte[0], 0, 0);
-        ByteBuf batch = connection.room(1);
+        ByteBuf batch = connection.outputBuffer(1);
 
-        connection.disconnected();
+        connection.onDisconnected();
         channel.close();
         channel.runPendingTasks();
 
@@ -99,42 +99,42 @@ class NettyConnectionTest {
     }
 
     @Test
-    void readingResumesInALaterTurnAndAfterCatchingUp() {
+    void resumesReadingAsynchronouslyAfterDrainingBacklog() {
         connection.setReading(false);
         assertThat(channel.config().isAutoRead()).isFalse();
         assertThat(connection.isReading()).isFalse();
 
-        connection.behind = true;
+        connection.hasBacklog = true;
         connection.setReading(true);
         assertThat(channel.config().isAutoRead()).isFalse();
         channel.runPendingTasks();
         assertThat(channel.config().isAutoRead()).isFalse();
 
         connection.setReading(false);
-        connection.behind = false;
+        connection.hasBacklog = false;
         connection.setReading(true);
         channel.runPendingTasks();
         assertThat(channel.config().isAutoRead()).isTrue();
     }
 
     @Test
-    void theTransportHoldsReadingWhateverTheRouterWants() {
-        connection.hold(true);
+    void transportPauseOverridesSetReading() {
+        connection.setPausedByTransport(true);
         connection.setReading(false);
         connection.setReading(true);
         channel.runPendingTasks();
         assertThat(channel.config().isAutoRead()).isFalse();
 
-        connection.hold(false);
+        connection.setPausedByTransport(false);
         channel.runPendingTasks();
         assertThat(channel.config().isAutoRead()).isTrue();
     }
 
     @Test
-    void anErrorOfTheRouterReachesTheHandlers() {
-        channel.pipeline().addLast(new Noting());
-        connection.attach(new Noting());
-        connection.fails = true;
+    void propagatesDrainFailureToPipeline() {
+        channel.pipeline().addLast(new RecordingHandler());
+        connection.attach(new RecordingHandler());
+        connection.failOnDrain = true;
 
         connection.send(new byte[] {1}, 1, new byte[0], 0, 0);
         channel.runPendingTasks();
@@ -143,22 +143,22 @@ class NettyConnectionTest {
     }
 
     @Test
-    void connectionsOfALoopReadIntoOneBuffer() {
-        var one = loop.readBuffers().newHandle();
-        var other = loop.readBuffers().newHandle();
-        ByteBuf first = one.allocate(channel.alloc());
+    void sharesReadBufferWithinLoop() {
+        var firstHandle = loop.readBuffers().newHandle();
+        var secondHandle = loop.readBuffers().newHandle();
+        ByteBuf first = firstHandle.allocate(channel.alloc());
         first.writeInt(7).release();
-        ByteBuf second = other.allocate(channel.alloc());
+        ByteBuf second = secondHandle.allocate(channel.alloc());
 
         assertThat(second).isSameAs(first);
         assertThat(second.readableBytes()).isZero();
-        ByteBuf whileKept = other.allocate(channel.alloc());
-        assertThat(whileKept).isNotSameAs(second);
+        ByteBuf whileRetained = secondHandle.allocate(channel.alloc());
+        assertThat(whileRetained).isNotSameAs(second);
         second.release();
-        whileKept.release();
+        whileRetained.release();
     }
 
-    private void assertLeft(int... octets) {
+    private void assertWritten(int... octets) {
         byte[] expected = new byte[octets.length];
         for (int i = 0; i < octets.length; i++) {
             expected[i] = (byte) octets[i];
@@ -168,12 +168,14 @@ class NettyConnectionTest {
         out.release();
     }
 
-    /** A frame is one octet of length; the last one is the initial of the reason. */
-    private final class Counted extends NettyConnection {
-        private boolean behind;
-        private boolean fails;
+    /**
+     * A connection with a one-byte length prefix whose close frame is the reason's first letter.
+     */
+    private final class LengthPrefixedConnection extends NettyConnection {
+        private boolean hasBacklog;
+        private boolean failOnDrain;
 
-        Counted() {
+        LengthPrefixedConnection() {
             super(
                     channel,
                     loop,
@@ -187,32 +189,33 @@ class NettyConnectionTest {
         }
 
         @Override
-        protected void farewell(CloseReason reason) {
-            room(1).writeByte(reason.name().charAt(0));
+        protected void writeCloseFrame(CloseReason reason) {
+            outputBuffer(1).writeByte(reason.name().charAt(0));
         }
 
         @Override
-        protected boolean catchUp() {
-            return !behind;
+        protected boolean drainBacklog() {
+            return !hasBacklog;
         }
 
         @Override
-        protected void drained() {
-            if (fails) {
+        protected void onDrained() {
+            if (failOnDrain) {
                 throw new IllegalStateException("thrown by the test");
             }
-            super.drained();
+            super.onDrained();
         }
     }
 
-    private final class Noting extends ChannelInboundHandlerAdapter implements Peer {
+    private final class RecordingHandler extends ChannelInboundHandlerAdapter
+            implements ConnectionHandler {
         @Override
         public void receive(byte[] data, int offset, int length) {
             calls.add("receive");
         }
 
         @Override
-        public void violated(String what) {
+        public void onProtocolViolation(String reason) {
             calls.add("violated");
         }
 

@@ -117,7 +117,7 @@ class SlowPeerTest {
 
     @Test
     void orderlyCloseWaitsWhileThePeerReads() {
-        connection.trust();
+        connection.markAuthenticated();
         send(1_000_000);
         connection.close(CloseReason.NORMAL);
         run(60, 10_000);
@@ -131,26 +131,26 @@ class SlowPeerTest {
     void uploadTimeoutDependsOnProgress(
             boolean authenticated, int bytesPerSecond, boolean expected) {
         if (authenticated) {
-            connection.trust();
+            connection.markAuthenticated();
         }
         var loops = new EventLoops(Map.of("loops", 1));
-        Traffic.OfLoop traffic = new Traffic(loops).of(loop);
+        TrafficCounters.PerLoop traffic = new TrafficCounters(loops).forLoop(loop);
         loops.close();
         channel.pipeline()
                 .addLast(
                         new FrameHandler(connection, traffic, TIMEOUT) {
                             @Override
                             protected void read(ByteBuf in) {
-                                watch();
+                                scheduleFrameTimeout();
                             }
 
                             @Override
-                            protected boolean isUnfinished() {
+                            protected boolean hasPartialInput() {
                                 return true;
                             }
 
                             @Override
-                            protected void late() {
+                            protected void onFrameTimeout() {
                                 timedOut = true;
                             }
                         });
@@ -162,7 +162,7 @@ class SlowPeerTest {
     }
 
     private void startHeartbeat() {
-        connection.trust();
+        connection.markAuthenticated();
         new Heartbeat(
                 connection, TIMEOUT.multipliedBy(3), TIMEOUT, () -> send(2), () -> timedOut = true);
     }

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.patchbay.api.transport.Loop.Timer;
+import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.transport.netty.NettyLoop;
 
 import org.jspecify.annotations.Nullable;
@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * The client's side of the handshake, which then makes room for the {@link FrameReader}.
- * Specification: "RawSocket Transport", "Handshake".
+ * Performs the client side of the handshake, then replaces itself with the {@link
+ * RawSocketFrameReader}. Specification: "RawSocket Transport", "Handshake".
  */
 final class ClientHandshake extends ChannelInboundHandlerAdapter {
     private static final int OCTETS = 4;
@@ -23,36 +23,40 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
     private final NettyLoop loop;
     private final RawSocketSettings settings;
     private final int serializerId;
-    private final Opening opening;
-    private final Consumer<Throwable> failed;
+    private final ConnectionFactory connectionFactory;
+    private final Consumer<Throwable> onFailure;
     private int octets;
     private int reply;
     private boolean isDone;
     private @Nullable Timer timer;
 
-    /** Makes the connection that has been agreed upon. */
+    /** Creates the connection after a successful handshake. */
     @FunctionalInterface
-    interface Opening {
+    interface ConnectionFactory {
         /**
-         * @param peerLimit the largest message that the other side accepts, in bytes
+         * Creates the connection.
+         *
+         * @param peerLimit the maximum message size that the server accepts, in bytes
          */
         RawSocketConnection open(Channel channel, int peerLimit);
     }
 
     /**
-     * @param failed told if there will be no connection, but not if none was ever made
+     * Creates the handler.
+     *
+     * @param onFailure called if the handshake fails, but not if the TCP connection attempt fails
      */
     ClientHandshake(
             NettyLoop loop,
             RawSocketSettings settings,
             int serializerId,
-            Opening opening,
-            Consumer<Throwable> failed) {
+            ConnectionFactory connectionFactory,
+            Consumer<Throwable> onFailure) {
         this.loop = loop;
         this.settings = settings;
         this.serializerId = serializerId;
-        this.opening = opening;
-        this.failed = failed;
+        this.connectionFactory = connectionFactory;
+        this.onFailure = onFailure;
     }
 
     @Override
@@ -60,7 +64,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
     public void channelActive(ChannelHandlerContext context) {
         timer =
                 loop.schedule(
-                        () -> fail(context, new IOException("no handshake in time")),
+                        () -> fail(context, new IOException("RawSocket handshake timed out")),
                         settings.handshakeTimeout());
         int request = MAGIC << 24 | settings.lengthNibble() << 20 | serializerId << 16;
         context.writeAndFlush(context.alloc().buffer(OCTETS).writeInt(request));
@@ -75,33 +79,41 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
                 octets++;
             }
             if (octets == OCTETS && !isDone) {
-                agree(context, in);
+                handleReply(context, in);
             }
         } finally {
             in.release();
         }
     }
 
-    private void agree(ChannelHandlerContext context, ByteBuf rest) {
+    private void handleReply(ChannelHandlerContext context, ByteBuf remaining) {
         if (reply >>> 24 != MAGIC) {
-            fail(context, new IOException("the other side does not speak WAMP over raw sockets"));
+            fail(
+                    context,
+                    new IOException(
+                            "Invalid handshake reply; the server is not a WAMP RawSocket endpoint"));
             return;
         }
         if ((reply >>> 16 & 0xf) != serializerId) {
-            fail(context, new IOException("refused with code " + (reply >>> 20 & 0xf)));
+            fail(
+                    context,
+                    new IOException(
+                            "RawSocket handshake rejected with code " + (reply >>> 20 & 0xf)));
             return;
         }
         finish();
         int peerLimit = Frame.LENGTH_MIN << (reply >>> 20 & 0xf);
-        RawSocketConnection connection = opening.open(context.channel(), peerLimit);
+        RawSocketConnection connection = connectionFactory.open(context.channel(), peerLimit);
         context.pipeline().replace(this, null, connection.reader());
-        // What came behind the four octets is for the reader.
-        context.fireChannelRead(rest.retain());
+        // Pass any bytes after the handshake to the frame reader.
+        context.fireChannelRead(remaining.retain());
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        fail(context, new IOException("the other side hung up"));
+        fail(
+                context,
+                new IOException("The server closed the connection during the RawSocket handshake"));
     }
 
     @Override
@@ -116,12 +128,12 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do when it is closed
+    @SuppressWarnings("FutureReturnValueIgnored") // the result of closing is irrelevant
     private void fail(ChannelHandlerContext context, Throwable cause) {
         if (!isDone) {
             finish();
             context.close();
-            failed.accept(cause);
+            onFailure.accept(cause);
         }
     }
 }

@@ -1,13 +1,13 @@
 package io.patchbay.transport.rawsocket;
 
 /**
- * The four octets before each message: {@code RRRR XTTT} and a length of 24 bits, where X stands
- * for a length of exactly 2^24. Specification: "RawSocket Transport", "Framing".
+ * Encodes and decodes the four-octet frame header: {@code RRRR XTTT} and a 24-bit length, where X
+ * denotes a length of exactly 2^24. Specification: "RawSocket Transport", "Framing".
  */
 final class Frame {
     static final int HEADER_BYTES = 4;
 
-    /** The smallest and the largest message length that a handshake can agree on. */
+    /** The smallest message size limit that a handshake can negotiate. */
     static final int LENGTH_MIN = 1 << 9;
 
     static final int LENGTH_MAX = 1 << 24;
@@ -37,9 +37,9 @@ final class Frame {
         return (header & EXTRA_BIT) == 0 ? header & LENGTH_MASK : LENGTH_MAX;
     }
 
-    /** Whether the header is one that the specification defines. */
-    static boolean isDefined(int header) {
-        boolean extraAlone = (header & EXTRA_BIT) == 0 || (header & LENGTH_MASK) == 0;
-        return (header & RESERVED_MASK) == 0 && type(header) <= PONG && extraAlone;
+    /** Returns whether the header conforms to the specification. */
+    static boolean isValid(int header) {
+        boolean isLengthValid = (header & EXTRA_BIT) == 0 || (header & LENGTH_MASK) == 0;
+        return (header & RESERVED_MASK) == 0 && type(header) <= PONG && isLengthValid;
     }
 }

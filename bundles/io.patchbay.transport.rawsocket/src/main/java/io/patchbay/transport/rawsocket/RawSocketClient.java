@@ -3,15 +3,15 @@ package io.patchbay.transport.rawsocket;
 import io.netty.channel.Channel;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.ClientTransport;
+import io.patchbay.api.transport.ConnectOptions;
 import io.patchbay.api.transport.Connection;
-import io.patchbay.api.transport.Destination;
-import io.patchbay.api.transport.Loop;
-import io.patchbay.api.transport.Peer;
-import io.patchbay.transport.netty.Counters;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.transport.netty.Dialer;
 import io.patchbay.transport.netty.EventLoops;
 import io.patchbay.transport.netty.NettyLoop;
 import io.patchbay.transport.netty.Tls;
+import io.patchbay.transport.netty.TransportCounters;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -28,63 +28,63 @@ import java.util.function.Function;
 @Component(name = "io.patchbay.transport.rawsocket.client", service = ClientTransport.class)
 public final class RawSocketClient implements ClientTransport {
     private final EventLoops loops;
-    private final Counters counters;
+    private final TransportCounters counters;
 
     @Activate
     public RawSocketClient(@Reference EventLoops loops) {
         this.loops = loops;
-        this.counters = new Counters(loops, "rawsocket");
+        this.counters = new TransportCounters(loops, "rawsocket");
     }
 
     @Override
-    public Loop loop() {
+    public EventLoopExecutor loop() {
         return loops.next();
     }
 
     @Override
     public void connect(
-            Destination destination,
+            ConnectOptions destination,
             Serializer serializer,
-            Loop loop,
-            Function<Connection, Peer> opened,
-            Consumer<Throwable> failed) {
-        // The name service and the files of TLS may take their time.
+            EventLoopExecutor loop,
+            Function<Connection, ConnectionHandler> onOpen,
+            Consumer<Throwable> onFailure) {
+        // The DNS lookup and reading the TLS files may block.
         Thread.ofVirtual()
                 .name("patchbay-rawsocket-dial")
-                .start(() -> dial(destination, serializer, (NettyLoop) loop, opened, failed));
+                .start(() -> dial(destination, serializer, (NettyLoop) loop, onOpen, onFailure));
     }
 
     private void dial(
-            Destination destination,
+            ConnectOptions destination,
             Serializer serializer,
             NettyLoop loop,
-            Function<Connection, Peer> opened,
-            Consumer<Throwable> failed) {
+            Function<Connection, ConnectionHandler> onOpen,
+            Consumer<Throwable> onFailure) {
         try {
             var address =
                     new InetSocketAddress(
                             InetAddress.getByName(destination.host()), destination.port());
             Optional<Tls> tls =
                     destination.tls().isPresent()
-                            ? Optional.of(Tls.to(destination, destination.tls().get()))
+                            ? Optional.of(Tls.forDestination(destination, destination.tls().get()))
                             : Optional.empty();
             var dialer = new Dialer(loops, "client", tls);
-            var greeting =
+            var handshake =
                     new ClientHandshake(
                             loop,
                             RawSocketSettings.of(destination),
                             serializer.rawSocketId(),
                             (channel, peerLimit) ->
-                                    open(channel, peerLimit, dialer, destination, opened),
-                            failed);
+                                    open(channel, peerLimit, dialer, destination, onOpen),
+                            onFailure);
             dialer.dial(
                     loop,
                     address,
                     destination.timeout(),
-                    channel -> channel.pipeline().addLast(greeting),
-                    failed);
+                    channel -> channel.pipeline().addLast(handshake),
+                    onFailure);
         } catch (IOException | RuntimeException e) {
-            loop.execute(() -> failed.accept(e));
+            loop.execute(() -> onFailure.accept(e));
         }
     }
 
@@ -92,18 +92,18 @@ public final class RawSocketClient implements ClientTransport {
             Channel channel,
             int peerLimit,
             Dialer dialer,
-            Destination destination,
-            Function<Connection, Peer> opened) {
+            ConnectOptions destination,
+            Function<Connection, ConnectionHandler> onOpen) {
         var connection =
                 new RawSocketConnection(
                         channel,
                         loops.loop(channel.eventLoop()),
-                        dialer.describe(channel, "rawsocket"),
+                        dialer.connectionInfo(channel, "rawsocket"),
                         peerLimit,
                         RawSocketSettings.of(destination),
                         counters);
-        connection.trust(); // it is the one that was called
-        connection.attach(opened.apply(connection));
+        connection.markAuthenticated(); // outbound: no pre-authentication limit
+        connection.attach(onOpen.apply(connection));
         return connection;
     }
 }

@@ -3,20 +3,23 @@ package io.patchbay.transport.rawsocket;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.transport.netty.Counters;
 import io.patchbay.transport.netty.NettyConnection;
 import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.Traffic;
+import io.patchbay.transport.netty.TrafficCounters;
+import io.patchbay.transport.netty.TransportCounters;
 
-/** A connection behind the handshake. On its loop. */
+/** An established RawSocket connection. Confined to the event loop. */
 final class RawSocketConnection extends NettyConnection {
-    /** Over this, no more PINGs are read until the peer has read its PONGs. */
+    /**
+     * Reading pauses if pending output exceeds this size after a PONG, until the output has
+     * drained.
+     */
     private static final int PENDING_PONGS_BYTES_MAX = 64 * 1024;
 
     private static final int MAGIC = 0x7f;
 
-    private final Traffic.OfLoop traffic;
-    private final FrameReader reader;
+    private final TrafficCounters.PerLoop traffic;
+    private final RawSocketFrameReader reader;
 
     RawSocketConnection(
             Channel channel,
@@ -24,31 +27,30 @@ final class RawSocketConnection extends NettyConnection {
             ConnectionInfo info,
             int maxMessageBytes,
             RawSocketSettings settings,
-            Counters counters) {
+            TransportCounters counters) {
         super(channel, loop, info, maxMessageBytes);
-        this.traffic = counters.traffic().of(loop);
-        this.reader = new FrameReader(this, settings, counters);
+        this.traffic = counters.traffic().forLoop(loop);
+        this.reader = new RawSocketFrameReader(this, settings, counters);
     }
 
-    /** The handler that reads what comes after the handshake. */
-    FrameReader reader() {
+    /** Returns the handler that decodes input after the handshake. */
+    RawSocketFrameReader reader() {
         return reader;
     }
 
-    /** Answers the handshake. */
-    void reply(int highNibble, int lowNibble) {
-        room(Integer.BYTES).writeInt(MAGIC << 24 | highNibble << 20 | lowNibble << 16);
+    void writeHandshakeReply(int highNibble, int lowNibble) {
+        outputBuffer(Integer.BYTES).writeInt(MAGIC << 24 | highNibble << 20 | lowNibble << 16);
     }
 
     void ping() {
         writeFrame(Frame.PING, 0);
     }
 
-    /** Echoes a PING. A peer that does not read its PONGs is not read from either. */
+    /** Responds to a PING. Pauses reading if the peer does not read the PONGs. */
     void pong(byte[] payload, int offset, int length) {
         writeFrame(Frame.PONG, length).writeBytes(payload, offset, length);
         if (pendingBytes() > PENDING_PONGS_BYTES_MAX) {
-            hold(true);
+            setPausedByTransport(true);
         }
     }
 
@@ -59,18 +61,18 @@ final class RawSocketConnection extends NettyConnection {
     }
 
     @Override
-    protected void drained() {
-        hold(false);
-        super.drained();
+    protected void onDrained() {
+        setPausedByTransport(false);
+        super.onDrained();
     }
 
     @Override
-    protected boolean catchUp() {
-        return reader.catchUp();
+    protected boolean drainBacklog() {
+        return reader.drainBacklog();
     }
 
     private ByteBuf writeFrame(int type, int length) {
-        ByteBuf out = room(Frame.HEADER_BYTES + length);
+        ByteBuf out = outputBuffer(Frame.HEADER_BYTES + length);
         out.writeInt(Frame.header(type, length));
         traffic.sent(Frame.HEADER_BYTES + length);
         return out;

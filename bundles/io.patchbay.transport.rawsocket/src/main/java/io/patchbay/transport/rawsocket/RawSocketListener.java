@@ -1,15 +1,15 @@
 package io.patchbay.transport.rawsocket;
 
 import io.netty.channel.Channel;
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.api.transport.RouterDoor;
-import io.patchbay.transport.netty.Counters;
+import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.transport.netty.EventLoops;
 import io.patchbay.transport.netty.Listener;
 import io.patchbay.transport.netty.ListenerSettings;
 import io.patchbay.transport.netty.NettyLoop;
+import io.patchbay.transport.netty.TransportCounters;
 import io.patchbay.wamp.WampError;
 
 import org.slf4j.Logger;
@@ -20,56 +20,57 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Listens for raw socket connections, as its settings say. Any thread unless said otherwise. */
+/** A reconfigurable listener for RawSocket connections. Thread-safe unless noted otherwise. */
 final class RawSocketListener {
     private static final Logger LOG = LoggerFactory.getLogger(RawSocketListener.class);
 
-    /** How long sessions may take to end when the listener closes. */
-    private static final Duration GRACE = Duration.ofSeconds(2);
+    /** The time allowed for sessions to end when the listener closes. */
+    private static final Duration SHUTDOWN_GRACE_PERIOD = Duration.ofSeconds(2);
 
     private final EventLoops loops;
-    private final RouterDoor door;
-    private final Counters counters;
+    private final ConnectionAcceptor acceptor;
+    private final TransportCounters counters;
     private long droppedBefore;
     private volatile RawSocketSettings settings;
     private volatile Listener listener;
 
     /**
-     * Listens when this returns.
+     * Creates the listener and blocks until it is bound.
      *
-     * @throws InvalidSetting naming the key that cannot be used, say a port that is taken
+     * @throws InvalidSettingException if a setting cannot be applied, such as a port that is in use
      */
-    RawSocketListener(EventLoops loops, RouterDoor door, RawSocketSettings settings) {
+    RawSocketListener(EventLoops loops, ConnectionAcceptor acceptor, RawSocketSettings settings) {
         this.loops = loops;
-        this.door = door;
-        this.counters = new Counters(loops, "rawsocket", Refusal.values());
+        this.acceptor = acceptor;
+        this.counters = new TransportCounters(loops, "rawsocket", HandshakeError.values());
         this.settings = settings;
         this.listener = Listener.open(loops, settings.listener(), this::accept);
     }
 
     /**
-     * Applies new settings. Limits and times count for connections that come; if the address or
-     * what belongs to it changes, the listener moves and its sessions end.
+     * Applies new settings. The message limit and timeouts apply to new connections. Any change to
+     * the {@link ListenerSettings} rebinds the listener and closes its sessions.
      *
-     * @throws InvalidSetting if they cannot be used; then all is as before
+     * @throws InvalidSettingException if the settings cannot be applied; the previous ones then
+     *     stay active
      */
     synchronized void reconfigure(RawSocketSettings next) {
-        RawSocketSettings former = settings;
+        RawSocketSettings previous = settings;
         settings = next;
-        if (!next.listener().equals(former.listener())) {
+        if (!next.listener().equals(previous.listener())) {
             try {
-                move(next.listener());
-            } catch (InvalidSetting e) {
-                settings = former;
+                rebind(next.listener());
+            } catch (InvalidSettingException e) {
+                settings = previous;
                 throw e;
             }
-        } else if (!next.equals(former)) {
-            LOG.info("{}: new limits and times count for connections that come", name());
+        } else if (!next.equals(previous)) {
+            LOG.info("{}: updated limits and timeouts apply to new connections", name());
         }
     }
 
     synchronized void close() {
-        listener.close(WampError.SYSTEM_SHUTDOWN, GRACE);
+        listener.close(WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD);
     }
 
     String name() {
@@ -89,21 +90,21 @@ final class RawSocketListener {
         counters.collect(sink, name(), listener.connections(), dropped);
     }
 
-    Counters counters() {
+    TransportCounters counters() {
         return counters;
     }
 
-    RouterDoor door() {
-        return door;
+    ConnectionAcceptor acceptor() {
+        return acceptor;
     }
 
     NettyLoop loop(Channel channel) {
         return loops.loop(channel.eventLoop());
     }
 
-    /** The serializer of that number, if it is there now. */
+    /** Returns the serializer with the given RawSocket ID, if it is currently registered. */
     Optional<Serializer> serializer(int rawSocketId) {
-        for (Serializer serializer : door.serializers()) {
+        for (Serializer serializer : acceptor.serializers()) {
             if (serializer.rawSocketId() == rawSocketId) {
                 return Optional.of(serializer);
             }
@@ -111,18 +112,18 @@ final class RawSocketListener {
         return Optional.empty();
     }
 
-    private void move(ListenerSettings next) {
+    private void rebind(ListenerSettings next) {
         Listener old = listener;
         listener = next.collidesWith(old.settings()) ? replace(old, next) : open(next);
         droppedBefore += old.dropped();
-        old.close(WampError.SYSTEM_SHUTDOWN, GRACE);
+        old.close(WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD);
     }
 
     private Listener replace(Listener old, ListenerSettings next) {
         old.stopAccepting();
         try {
             return open(next);
-        } catch (InvalidSetting e) {
+        } catch (InvalidSettingException e) {
             old.startAccepting();
             throw e;
         }
@@ -132,11 +133,11 @@ final class RawSocketListener {
         return Listener.open(loops, next, this::accept);
     }
 
-    private void accept(Listener by, Channel channel, boolean tooMany) {
+    private void accept(Listener acceptedBy, Channel channel, boolean overLimit) {
         counters.accepted();
-        if (by.settings().tls().isEmpty()) {
+        if (acceptedBy.settings().tls().isEmpty()) {
             channel.config().setRecvByteBufAllocator(loop(channel).readBuffers());
         }
-        channel.pipeline().addLast(new Handshake(this, by, settings, tooMany));
+        channel.pipeline().addLast(new ServerHandshake(this, acceptedBy, settings, overLimit));
     }
 }

@@ -1,8 +1,8 @@
 package io.patchbay.transport.rawsocket;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
-import io.patchbay.api.transport.Destination;
+import io.patchbay.api.transport.ConnectOptions;
 import io.patchbay.transport.netty.ListenerSettings;
 
 import java.time.Duration;
@@ -11,10 +11,10 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * A valid configuration.
+ * The validated RawSocket configuration.
  *
- * @param messageLimitBytes the largest message that is accepted, a power of two
- * @param pingInterval of silence, zero for no PING
+ * @param messageLimitBytes the maximum inbound message size, a power of two
+ * @param pingInterval the idle time before a PING is sent; zero disables pings
  */
 record RawSocketSettings(
         ListenerSettings listener,
@@ -38,7 +38,9 @@ record RawSocketSettings(
                     Optional.empty());
 
     /**
-     * @throws InvalidSetting naming the key that cannot be used
+     * Parses and validates the settings.
+     *
+     * @throws InvalidSettingException if a value is invalid
      */
     static RawSocketSettings of(String name, Settings settings) {
         return new RawSocketSettings(
@@ -50,8 +52,8 @@ record RawSocketSettings(
                 millis(settings, "ping.timeout.ms", 1));
     }
 
-    /** Of a connection that this router opens. */
-    static RawSocketSettings of(Destination destination) {
+    /** Returns the settings for an outbound connection. */
+    static RawSocketSettings of(ConnectOptions destination) {
         return new RawSocketSettings(
                 NO_LISTENER,
                 destination.messageLimitBytes(),
@@ -61,14 +63,14 @@ record RawSocketSettings(
                 destination.pingTimeout());
     }
 
-    /** The limit as the handshake tells it: 2^(9 + n) bytes. */
+    /** Returns the handshake encoding n of the message limit, which is 2^(9 + n) bytes. */
     int lengthNibble() {
         return Integer.numberOfTrailingZeros(messageLimitBytes / Frame.LENGTH_MIN);
     }
 
     private static int messageLimit(Settings settings) {
         String key = "message.limit.bytes";
-        int bytes = settings.integer(key, Frame.LENGTH_MIN, Frame.LENGTH_MAX);
+        int bytes = settings.getInt(key, Frame.LENGTH_MIN, Frame.LENGTH_MAX);
         if (Integer.bitCount(bytes) != 1) {
             throw settings.invalid(key, "a power of two from 512 to 16777216");
         }
@@ -76,6 +78,6 @@ record RawSocketSettings(
     }
 
     private static Duration millis(Settings settings, String key, int min) {
-        return Duration.ofMillis(settings.integer(key, min, DAY_MS));
+        return Duration.ofMillis(settings.getInt(key, min, DAY_MS));
     }
 }

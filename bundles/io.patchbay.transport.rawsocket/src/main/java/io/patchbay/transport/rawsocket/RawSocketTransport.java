@@ -1,10 +1,10 @@
 package io.patchbay.transport.rawsocket;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.transport.RouterDoor;
+import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.transport.netty.EventLoops;
 
@@ -27,7 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A listener for WAMP over raw sockets; each configuration of the factory PID is another one. */
+/**
+ * The RawSocket transport component. Each configuration of the factory PID creates one listener.
+ */
 @Component(
         name = RawSocketTransport.PID,
         configurationPid = RawSocketTransport.PID,
@@ -45,39 +47,41 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
         @AttributeDefinition(description = "Address to listen on")
         String host() default "0.0.0.0";
 
-        @AttributeDefinition(description = "TCP port; 0 = any free one, -1 = none")
+        @AttributeDefinition(description = "TCP port; 0 = any free port, -1 = no TCP")
         int port() default 18082;
 
-        @AttributeDefinition(description = "Unix domain socket to listen on as well; empty = none")
+        @AttributeDefinition(description = "Path of an additional Unix domain socket; empty = none")
         String unix_path() default "";
 
-        @AttributeDefinition(description = "Who may connect to the Unix domain socket")
+        @AttributeDefinition(description = "File permissions of the Unix domain socket")
         String unix_permissions() default "rw-rw----";
 
-        @AttributeDefinition(description = "Connections that wait to be accepted")
+        @AttributeDefinition(description = "Maximum length of the accept queue")
         int backlog() default 1024;
 
-        @AttributeDefinition(description = "Connections open at the same time; 0 = no limit")
+        @AttributeDefinition(description = "Maximum concurrent connections; 0 = no limit")
         int connections_max() default 100_000;
 
         @AttributeDefinition(
-                description = "Those of one address, unless it is a trusted proxy; 0 = no limit")
+                description =
+                        "Maximum connections per client address, except trusted"
+                                + " proxies; 0 = no limit")
         int connections_per_address_max() default 0;
 
         @AttributeDefinition(
-                description = "Largest message accepted, a power of two from 512 to 16777216")
+                description = "Maximum inbound message size, a power of two from 512 to 16777216")
         int message_limit_bytes() default 16_777_216;
 
-        @AttributeDefinition(description = "What a handshake may take")
+        @AttributeDefinition(description = "Handshake timeout")
         int handshake_timeout_ms() default 5_000;
 
-        @AttributeDefinition(description = "After so long a message that was begun must be whole")
+        @AttributeDefinition(description = "Timeout for receiving a complete message")
         int frame_timeout_ms() default 60_000;
 
-        @AttributeDefinition(description = "A silent peer is sent a PING after so long; 0 = never")
+        @AttributeDefinition(description = "Idle time before a PING is sent; 0 = never")
         int ping_interval_ms() default 0;
 
-        @AttributeDefinition(description = "How long a peer may take to answer a PING")
+        @AttributeDefinition(description = "Timeout for the response to a PING")
         int ping_timeout_ms() default 10_000;
 
         @AttributeDefinition(description = "PEM file with the certificate chain; empty = no TLS")
@@ -86,11 +90,11 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
         @AttributeDefinition(description = "PEM file with the private key, PKCS#8")
         String tls_key_file() default "";
 
-        @AttributeDefinition(description = "PEM file with the authorities for client certificates")
+        @AttributeDefinition(description = "PEM file with the CAs trusted for client certificates")
         String tls_client_ca_file() default "";
 
         @AttributeDefinition(
-                description = "Whether clients show certificates",
+                description = "Client certificate authentication mode",
                 options = {
                     @Option(label = "none", value = "none"),
                     @Option(label = "want", value = "want"),
@@ -98,63 +102,65 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
                 })
         String tls_client_auth() default "none";
 
-        @AttributeDefinition(description = "Versions of TLS that are spoken")
+        @AttributeDefinition(description = "Enabled TLS versions")
         String tls_protocols() default "TLSv1.3,TLSv1.2";
 
-        @AttributeDefinition(description = "Addresses of proxies that may tell for whom they speak")
+        @AttributeDefinition(description = "Addresses or CIDR ranges of trusted proxies")
         String proxy_trusted() default "";
 
-        @AttributeDefinition(
-                description = "Whether connections begin with the address by the PROXY protocol")
+        @AttributeDefinition(description = "Whether to require a PROXY protocol header")
         boolean proxy_protocol() default false;
     }
 
     private final EventLoops loops;
-    private final RouterDoor door;
+    private final ConnectionAcceptor acceptor;
     private volatile String name = "";
     private volatile @Nullable RawSocketListener listener;
-    private volatile String problem = "";
+    private volatile String configError = "";
 
     /**
-     * With a configuration that cannot be used nothing is opened until it was changed. No exception
-     * is thrown then, for it would be thrown and logged again for everybody who asks for a service.
+     * Activates the component. With an invalid configuration, the listener stays closed until it is
+     * corrected. No exception is thrown, because activation would fail and be logged again on every
+     * service lookup.
      */
     @Activate
     public RawSocketTransport(
             @Reference EventLoops loops,
-            @Reference RouterDoor door,
+            @Reference ConnectionAcceptor acceptor,
             Map<String, Object> properties) {
         this.loops = loops;
-        this.door = door;
+        this.acceptor = acceptor;
         modified(properties);
     }
 
-    /** What is wrong is told once; then the former configuration stays in force. */
+    /**
+     * Applies a configuration. If it is invalid, logs the error once and keeps the previous one.
+     */
     @Modified
     synchronized void modified(Map<String, Object> properties) {
-        RawSocketListener open = listener;
-        // The instance that runs without a configuration becomes that of the first one.
+        RawSocketListener activeListener = listener;
+        // The instance started without a configuration is reused for the first one.
         name = "rawsocket-" + Settings.instance(PID, properties);
         try {
             var next = RawSocketSettings.of(name, Settings.of(PID, Config.class, properties));
-            if (open == null) {
-                listener = new RawSocketListener(loops, door, next);
+            if (activeListener == null) {
+                listener = new RawSocketListener(loops, acceptor, next);
             } else {
-                open.reconfigure(next);
+                activeListener.reconfigure(next);
             }
-            problem = "";
-        } catch (InvalidSetting e) {
-            String former = open == null ? "" : "; the former configuration stays in force";
-            LOG.error("{}{}", e.getMessage(), former);
-            problem = e.getMessage();
+            configError = "";
+        } catch (InvalidSettingException e) {
+            String suffix = activeListener == null ? "" : "; keeping the previous configuration";
+            LOG.error("Invalid configuration: {}{}", e.getMessage(), suffix);
+            configError = e.getMessage();
         }
     }
 
     @Deactivate
     synchronized void deactivate() {
-        RawSocketListener open = listener;
-        if (open != null) {
-            open.close();
+        RawSocketListener activeListener = listener;
+        if (activeListener != null) {
+            activeListener.close();
         }
     }
 
@@ -165,31 +171,34 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
 
     @Override
     public List<SocketAddress> addresses() {
-        RawSocketListener open = listener;
-        return open == null ? List.of() : open.addresses();
+        RawSocketListener activeListener = listener;
+        return activeListener == null ? List.of() : activeListener.addresses();
     }
 
     @Override
     public void stopAccepting() {
-        RawSocketListener open = listener;
-        if (open != null) {
-            open.stopAccepting();
+        RawSocketListener activeListener = listener;
+        if (activeListener != null) {
+            activeListener.stopAccepting();
         }
     }
 
     @Override
     public void collect(Sink sink) {
-        RawSocketListener open = listener;
-        if (open != null) {
-            open.collect(sink);
+        RawSocketListener activeListener = listener;
+        if (activeListener != null) {
+            activeListener.collect(sink);
         }
     }
 
-    /** A listener that is open is ready, also if what it was changed to cannot be used. */
+    /**
+     * Reports ready while the listener is bound, even if the last configuration update was invalid.
+     */
     @Override
     public Optional<String> waitingFor() {
         return addresses().isEmpty()
-                ? Optional.of(name + " to listen" + (problem.isEmpty() ? "" : ": " + problem))
+                ? Optional.of(
+                        name + " to listen" + (configError.isEmpty() ? "" : ": " + configError))
                 : Optional.empty();
     }
 }

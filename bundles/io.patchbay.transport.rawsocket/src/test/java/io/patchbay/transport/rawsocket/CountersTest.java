@@ -19,7 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 @Timeout(60)
 class CountersTest {
     private final RecordingRouter router = new RecordingRouter(OpaqueSerializer.MSGPACK);
-    private final Started server = new Started(router, "connections.max", "2");
+    private final RawSocketTestServer server =
+            new RawSocketTestServer(router, "connections.max", "2");
 
     @AfterEach
     void close() {
@@ -27,11 +28,11 @@ class CountersTest {
     }
 
     @Test
-    void whatHappensIsCounted() throws IOException {
+    void countsConnectionsTrafficAndViolations() throws IOException {
         router.echo();
-        try (RawClient good = RawClient.ready(server.address());
-                RawClient bad = RawClient.silent(server.address());
-                RawClient third = RawClient.silent(server.address())) {
+        try (RawClient good = RawClient.connectAndHandshake(server.address());
+                RawClient bad = RawClient.connect(server.address());
+                RawClient third = RawClient.connect(server.address())) {
             good.send(new byte[] {1, 2, 3});
             good.receive();
             third.assertRefused(4);
@@ -54,7 +55,7 @@ class CountersTest {
     }
 
     @Test
-    void aListenerThatListensIsReady() {
+    void isReadyOnlyWhileListening() {
         assertThat(server.transport().waitingFor()).isEmpty();
         server.transport().stopAccepting();
 

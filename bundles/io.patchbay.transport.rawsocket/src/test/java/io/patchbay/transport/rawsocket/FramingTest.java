@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.Connection;
 import io.patchbay.testkit.OpaqueSerializer;
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.RecordingRouter;
 
 import org.junit.jupiter.api.AfterEach;
@@ -26,7 +26,7 @@ class FramingTest {
     private static final int MIB = 1 << 20;
 
     private final RecordingRouter router = new RecordingRouter(OpaqueSerializer.MSGPACK);
-    private Started server = new Started(router);
+    private RawSocketTestServer server = new RawSocketTestServer(router);
 
     @AfterEach
     void close() {
@@ -34,14 +34,14 @@ class FramingTest {
     }
 
     @Test
-    void framesMayBeCutAnywhere() throws IOException {
+    void decodesFramesSplitAtAnyOffset() throws IOException {
         byte[] script = script();
-        for (int cut = 1; cut < script.length; cut++) {
-            try (RawClient client = RawClient.ready(server.address())) {
-                RecordingPeer peer = router.nextPeer();
-                client.write(Arrays.copyOf(script, cut));
-                peer.onLoop(Connection::pendingBytes); // so that it is read in two
-                client.write(Arrays.copyOfRange(script, cut, script.length));
+        for (int splitIndex = 1; splitIndex < script.length; splitIndex++) {
+            try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+                RecordingConnectionHandler peer = router.nextHandler();
+                client.write(Arrays.copyOf(script, splitIndex));
+                peer.onLoop(Connection::pendingBytes); // forces two separate reads
+                client.write(Arrays.copyOfRange(script, splitIndex, script.length));
 
                 assertScriptDelivered(peer, client);
             }
@@ -49,9 +49,9 @@ class FramingTest {
     }
 
     @Test
-    void framesMayComeOctetByOctet() throws IOException {
-        try (RawClient client = RawClient.ready(server.address())) {
-            RecordingPeer peer = router.nextPeer();
+    void decodesFramesSentByteByByte() throws IOException {
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            RecordingConnectionHandler peer = router.nextHandler();
             for (byte octet : script()) {
                 client.write(octet);
                 peer.onLoop(Connection::pendingBytes);
@@ -62,10 +62,10 @@ class FramingTest {
     }
 
     @Test
-    void cutsBetweenLargeFramesDoNotMatter() throws IOException {
+    void echoesLargeFramesOfRandomSize() throws IOException {
         router.echo();
         var random = new Random(42);
-        try (RawClient client = RawClient.ready(server.address())) {
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             for (int i = 0; i < 200; i++) {
                 byte[] message = new byte[random.nextInt(200_000)];
                 random.nextBytes(message);
@@ -76,24 +76,24 @@ class FramingTest {
     }
 
     @Test
-    void emptyMessagesAreMessages() throws IOException {
-        try (RawClient client = RawClient.ready(server.address())) {
+    void deliversEmptyMessage() throws IOException {
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.write(0, 0, 0, 0);
 
-            assertThat(router.nextPeer().nextMessage()).isEmpty();
+            assertThat(router.nextHandler().nextMessage()).isEmpty();
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {16 * MIB - 1, 16 * MIB})
-    void theLargestMessagesPass(int length) throws IOException {
+    void transfersMaximumSizeMessages(int length) throws IOException {
         byte[] message = new byte[length];
         new Random(7).nextBytes(message);
         int header = length == 16 * MIB ? EXACTLY_16_MIB : length;
-        try (RawClient client = RawClient.ready(server.address())) {
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.write(RawClient.frame(header, message));
 
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             assertThat(peer.nextMessage()).isEqualTo(message);
             peer.send(message);
             assertThat(client.readInt()).isEqualTo(header);
@@ -104,34 +104,34 @@ class FramingTest {
     @ParameterizedTest
     @ValueSource(
             ints = {
-                0x03000001, 0x04000000, 0x05000001, 0x06000001, 0x07000001, // types
+                0x03000001, 0x04000000, 0x05000001, 0x06000001, 0x07000001, // reserved types
                 0x10000001, 0x20000001, 0x40000001, 0x80000001, 0xf0000000, // reserved bits
-                0x08000001, 0x08ffffff // a length beside the bit for 16 MiB
+                0x08000001, 0x08ffffff // nonzero length with the 16 MiB bit
             })
-    void undefinedHeadersFailTheConnection(int header) throws IOException {
-        try (RawClient client = RawClient.ready(server.address())) {
+    void closesConnectionOnInvalidHeader(int header) throws IOException {
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.send(new byte[] {1});
             client.write(RawClient.frame(header, new byte[] {2, 3}));
 
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             assertThat(peer.nextMessage()).containsExactly(1);
             assertThat(peer.nextViolation()).contains("reserved");
             client.assertClosed();
             client.close();
             peer.awaitClosed();
-            assertThat(peer.waitingMessages()).isZero();
+            assertThat(peer.queuedMessages()).isZero();
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, PING, PONG})
-    void framesOverTheLimitFailTheConnectionAtTheirHeader(int type) throws IOException {
+    void rejectsOversizedFrameFromHeaderAlone(int type) throws IOException {
         restart("message.limit.bytes", "512");
-        try (RawClient client = RawClient.ready(server.address())) {
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.send(new byte[512]);
             client.write(RawClient.frame(type | 513, new byte[0]));
 
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             assertThat(peer.nextMessage()).hasSize(512);
             assertThat(peer.nextViolation()).contains("512 bytes");
             client.assertClosed();
@@ -139,33 +139,33 @@ class FramingTest {
     }
 
     @Test
-    void whoHasNotShownWhoItIsMaySendNothingLong() throws IOException {
-        router.distrust();
-        try (RawClient client = RawClient.ready(server.address())) {
-            client.send(new byte[Connection.GREETING_BYTES]);
-            RecordingPeer peer = router.nextPeer();
-            assertThat(peer.nextMessage()).hasSize(Connection.GREETING_BYTES);
+    void limitsMessageSizeBeforeAuthentication() throws IOException {
+        router.leaveUnauthenticated();
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            client.send(new byte[Connection.MAX_PRE_AUTH_MESSAGE_BYTES]);
+            RecordingConnectionHandler peer = router.nextHandler();
+            assertThat(peer.nextMessage()).hasSize(Connection.MAX_PRE_AUTH_MESSAGE_BYTES);
 
-            client.write(RawClient.frame(Connection.GREETING_BYTES + 1, new byte[0]));
+            client.write(RawClient.frame(Connection.MAX_PRE_AUTH_MESSAGE_BYTES + 1, new byte[0]));
 
             assertThat(peer.nextViolation()).contains("over the limit of 131072 bytes");
         }
     }
 
     @Test
-    void sixteenMebibytesAreOverASmallerLimit() throws IOException {
+    void rejects16MiBFrameWhenLimitIsLower() throws IOException {
         restart("message.limit.bytes", "8388608");
-        try (RawClient client = RawClient.ready(server.address())) {
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.write(RawClient.frame(EXACTLY_16_MIB, new byte[0]));
 
-            assertThat(router.nextPeer().nextViolation()).contains("8388608 bytes");
+            assertThat(router.nextHandler().nextViolation()).contains("8388608 bytes");
         }
     }
 
     @Test
-    void whatThePeerSaysOnAViolationStillArrives() throws IOException {
+    void flushesPendingOutputAfterViolation() throws IOException {
         router.echo();
-        try (RawClient client = RawClient.ready(server.address())) {
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.send(new byte[] {1});
             client.write(RawClient.frame(0x10000000, new byte[100_000]));
 
@@ -176,25 +176,25 @@ class FramingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 9})
-    void framesThatAreNeverFinishedAreGivenUp(int octets) throws IOException {
+    void timesOutIncompleteFrame(int octets) throws IOException {
         restart("frame.timeout.ms", "50");
-        try (RawClient client = RawClient.ready(server.address())) {
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.write(Arrays.copyOf(RawClient.frame(MIB, new byte[16]), octets));
 
-            RecordingPeer peer = router.nextPeer();
-            assertThat(peer.nextViolation()).contains("not finished in time");
+            RecordingConnectionHandler peer = router.nextHandler();
+            assertThat(peer.nextViolation()).contains("timed out");
             client.assertClosed();
         }
     }
 
     @Test
-    void idleConnectionsAreNotGivenUp() throws IOException {
+    void doesNotApplyFrameTimeoutToIdleConnection() throws IOException {
         restart("frame.timeout.ms", "500");
-        try (RawClient client = RawClient.ready(server.address())) {
-            RecordingPeer peer = router.nextPeer();
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            RecordingConnectionHandler peer = router.nextHandler();
             client.write(0, 0);
             client.write(0, 1, 42);
-            try (RawClient slow = RawClient.ready(server.address())) {
+            try (RawClient slow = RawClient.connectAndHandshake(server.address())) {
                 slow.write(0, 0);
                 slow.assertClosed();
             }
@@ -206,9 +206,9 @@ class FramingTest {
     }
 
     @Test
-    void pingsAreEchoedExactlyAndInOrder() throws IOException {
+    void echoesPingPayloadsInOrder() throws IOException {
         router.echo();
-        try (RawClient client = RawClient.ready(server.address())) {
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.write(RawClient.frame(PING, new byte[0]));
             client.send(new byte[] {5});
             client.write(RawClient.frame(PING | 3, new byte[] {1, 2, 3}));
@@ -221,10 +221,10 @@ class FramingTest {
     }
 
     @Test
-    void aPingOf16MiBIsEchoed() throws IOException {
+    void echoes16MiBPing() throws IOException {
         byte[] payload = new byte[16 * MIB];
         new Random(8).nextBytes(payload);
-        try (RawClient client = RawClient.ready(server.address())) {
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.write(RawClient.frame(PING | EXACTLY_16_MIB, payload));
 
             assertThat(client.readInt()).isEqualTo(PONG | EXACTLY_16_MIB);
@@ -233,16 +233,16 @@ class FramingTest {
     }
 
     @Test
-    void pongsNobodyAskedForAreIgnored() throws IOException {
-        try (RawClient client = RawClient.ready(server.address())) {
+    void ignoresUnsolicitedPong() throws IOException {
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
             client.write(RawClient.frame(PONG | 2, new byte[] {1, 2}));
             client.send(new byte[] {9});
 
-            assertThat(router.nextPeer().nextMessage()).containsExactly(9);
+            assertThat(router.nextHandler().nextMessage()).containsExactly(9);
         }
     }
 
-    /** Two messages, a PING and a third message. */
+    /** Encodes two messages, a PING and a third message. */
     private static byte[] script() throws IOException {
         var script = new ByteArrayOutputStream();
         script.write(RawClient.frame(1, new byte[] {1}));
@@ -252,7 +252,7 @@ class FramingTest {
         return script.toByteArray();
     }
 
-    private static void assertScriptDelivered(RecordingPeer peer, RawClient client)
+    private static void assertScriptDelivered(RecordingConnectionHandler peer, RawClient client)
             throws IOException {
         assertThat(peer.nextMessage()).containsExactly(1);
         assertThat(peer.nextMessage()).isEmpty();
@@ -263,6 +263,6 @@ class FramingTest {
 
     private void restart(String... settings) {
         server.close();
-        server = new Started(router, settings);
+        server = new RawSocketTestServer(router, settings);
     }
 }

@@ -10,7 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.netty.buffer.ByteBufAllocator;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.testkit.OpaqueSerializer;
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.RecordingRouter;
 
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +23,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Random;
 
-/** Many connections that say almost the right thing, and peers that react in every way. */
+/** Fuzzes the transport with mutated frames while handlers echo, pause or close. */
 @Timeout(180)
 class MutationTest {
     private static final int CONNECTIONS = 1_000;
@@ -33,27 +33,28 @@ class MutationTest {
     private final Random random = new Random(20_261_122);
 
     @BeforeEach
-    void listenToLogs() {
+    void captureLogs() {
         logged.start();
         root().addAppender(logged);
     }
 
     @AfterEach
-    void forgetLogs() {
+    void stopCapturingLogs() {
         root().detachAppender(logged);
     }
 
     @Test
-    void noneIsStuckOrThrowsOrLeaksABuffer() throws IOException {
+    void survivesMutatedInputWithoutHangsErrorsOrLeaks() throws IOException {
         var router = new RecordingRouter(OpaqueSerializer.MSGPACK);
         router.onMessage(MutationTest::react);
         try (var server =
-                new Started(router, "frame.timeout.ms", "200", "message.limit.bytes", "65536")) {
+                new RawSocketTestServer(
+                        router, "frame.timeout.ms", "200", "message.limit.bytes", "65536")) {
             for (int i = 0; i < CONNECTIONS; i++) {
-                talk(server);
+                sendMutatedFrames(server);
             }
-            for (int i = router.waitingPeers(); i > 0; i--) {
-                router.nextPeer().awaitClosed();
+            for (int i = router.queuedHandlers(); i > 0; i--) {
+                router.nextHandler().awaitClosed();
             }
         }
 
@@ -61,32 +62,32 @@ class MutationTest {
         assertNoLeak();
     }
 
-    private void talk(Started server) throws IOException {
-        try (RawClient client = RawClient.silent(server.address())) {
-            client.write(mutated(new byte[] {0x7f, (byte) 0xf2, 0, 0}, 40));
+    private void sendMutatedFrames(RawSocketTestServer server) throws IOException {
+        try (RawClient client = RawClient.connect(server.address())) {
+            client.write(mutate(new byte[] {0x7f, (byte) 0xf2, 0, 0}, 40));
             for (int frames = random.nextInt(FRAMES_MAX); frames > 0; frames--) {
                 int type = random.nextInt(3);
                 byte[] payload = new byte[random.nextInt(random.nextInt(20) == 0 ? 70_000 : 100)];
                 random.nextBytes(payload);
                 byte[] frame = RawClient.frame(type << 24 | payload.length, payload);
-                client.write(mutated(frame, 60));
+                client.write(mutate(frame, 60));
             }
         } catch (IOException closed) {
-            // As it should for most of them.
+            // Expected for most connections.
         }
     }
 
-    /** One of so many has a bit flipped; as many are cut. */
-    private byte[] mutated(byte[] bytes, int oneOf) {
-        if (random.nextInt(oneOf) == 0) {
+    /** Flips a bit and truncates the data, each with a probability of {@code 1 / oneIn}. */
+    private byte[] mutate(byte[] bytes, int oneIn) {
+        if (random.nextInt(oneIn) == 0) {
             bytes[random.nextInt(Math.min(bytes.length, 4))] ^= (byte) (1 << random.nextInt(8));
         }
-        return random.nextInt(oneOf) == 0
+        return random.nextInt(oneIn) == 0
                 ? Arrays.copyOf(bytes, random.nextInt(bytes.length))
                 : bytes;
     }
 
-    private static void react(RecordingPeer peer, byte[] message) {
+    private static void react(RecordingConnectionHandler peer, byte[] message) {
         switch (message.length % 7) {
             case 0 -> peer.connection().send(message, message.length, message, 0, 0);
             case 1 -> {
@@ -106,7 +107,7 @@ class MutationTest {
     private void assertNoLeak() {
         for (int i = 0; i < 10; i++) {
             System.gc();
-            // A buffer that was collected before it was given back is told of by the next ones.
+            // Netty reports leaked buffers during later allocations.
             ByteBufAllocator.DEFAULT.directBuffer(1).release();
         }
         assertThat(logged.list).filteredOn(event -> event.getMessage().contains("LEAK")).isEmpty();

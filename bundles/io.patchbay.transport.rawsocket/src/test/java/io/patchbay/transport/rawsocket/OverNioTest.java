@@ -1,6 +1,6 @@
 package io.patchbay.transport.rawsocket;
 
-/** The contract with the JDK's sockets instead of epoll. */
+/** Runs the transport contract with NIO instead of epoll. */
 class OverNioTest extends RawSocketTransportTest {
     @Override
     String[] settings() {

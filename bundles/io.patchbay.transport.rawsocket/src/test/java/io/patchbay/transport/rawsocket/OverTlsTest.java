@@ -3,7 +3,7 @@ package io.patchbay.transport.rawsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.testkit.TestIdentity;
+import io.patchbay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,18 +27,18 @@ import java.util.List;
 
 import javax.net.ssl.SSLSocket;
 
-/** The contract over TLS, and what is special about it. */
+/** Runs the transport contract over TLS, plus TLS-specific tests. */
 class OverTlsTest extends RawSocketTransportTest {
-    @TempDir static Path folder;
-    private static TestIdentity server;
-    private static TestIdentity alice;
-    private static TestIdentity mallory;
+    @TempDir static Path directory;
+    private static TestCertificate server;
+    private static TestCertificate alice;
+    private static TestCertificate mallory;
 
     @BeforeAll
     static void createIdentities() throws Exception {
-        server = TestIdentity.create(folder, "server");
-        alice = TestIdentity.create(folder, "alice");
-        mallory = TestIdentity.create(folder, "mallory");
+        server = TestCertificate.create(directory, "server");
+        alice = TestCertificate.create(directory, "alice");
+        mallory = TestCertificate.create(directory, "mallory");
     }
 
     @Override
@@ -47,15 +47,15 @@ class OverTlsTest extends RawSocketTransportTest {
     }
 
     @Override
-    RawClient silent(SocketAddress address) throws IOException {
+    RawClient connectWithoutHandshake(SocketAddress address) throws IOException {
         return RawClient.over(socket(address, alice));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
-    void speaksTheConfiguredVersionsOnly(String version) throws IOException {
-        try (var only = new Started(router, tls("tls.protocols", version));
-                SSLSocket socket = socket(only.address(), alice)) {
+    void negotiatesConfiguredTlsVersion(String version) throws IOException {
+        try (var tlsServer = new RawSocketTestServer(router, tls("tls.protocols", version));
+                SSLSocket socket = socket(tlsServer.address(), alice)) {
             socket.startHandshake();
 
             assertThat(socket.getSession().getProtocol()).isEqualTo(version);
@@ -63,9 +63,9 @@ class OverTlsTest extends RawSocketTransportTest {
     }
 
     @Test
-    void connectionsAreTellingThatTheyAreSecure() throws IOException {
-        try (RawClient client = silent(address()).handshake()) {
-            var info = router.nextPeer().connection().info();
+    void reportsConnectionAsSecure() throws IOException {
+        try (RawClient client = connectWithoutHandshake(address()).handshake()) {
+            var info = router.nextHandler().connection().info();
 
             assertThat(info.secure()).isTrue();
             assertThat(info.peerCertificates()).isEmpty();
@@ -74,10 +74,10 @@ class OverTlsTest extends RawSocketTransportTest {
     }
 
     @Test
-    void connectionsAreBoundToTheServersCertificate() throws Exception {
+    void providesServerEndPointChannelBinding() throws Exception {
         byte[] certificate = server.store().getCertificate("server").getEncoded();
-        try (RawClient client = silent(address()).handshake()) {
-            var info = router.nextPeer().connection().info();
+        try (RawClient client = connectWithoutHandshake(address()).handshake()) {
+            var info = router.nextHandler().connection().info();
 
             assertThat(info.channelBinding("tls-server-end-point"))
                     .hasValue(MessageDigest.getInstance("SHA-384").digest(certificate));
@@ -85,30 +85,35 @@ class OverTlsTest extends RawSocketTransportTest {
         }
     }
 
-    /** What the client finds out by itself is tested where clients are that can. */
+    /** Agreement with the client's value is tested elsewhere, with clients that can compute it. */
     @Test
     @EnabledForJreRange(minVersion = 25)
-    void eachConnectionIsBoundToAChannelOfItsOwn() throws IOException {
-        try (RawClient one = silent(address()).handshake();
-                RawClient other = silent(address()).handshake()) {
+    void providesUniqueExporterBindingPerConnection() throws IOException {
+        try (RawClient firstClient = connectWithoutHandshake(address()).handshake();
+                RawClient secondClient = connectWithoutHandshake(address()).handshake()) {
             byte[] first = exporter();
             byte[] second = exporter();
 
             assertThat(first).hasSize(32).isNotEqualTo(second);
-            assertThat(one).isNotSameAs(other);
+            assertThat(firstClient).isNotSameAs(secondClient);
         }
     }
 
     private byte[] exporter() {
-        return router.nextPeer().connection().info().channelBinding("tls-exporter").orElseThrow();
+        return router.nextHandler()
+                .connection()
+                .info()
+                .channelBinding("tls-exporter")
+                .orElseThrow();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"want", "need"})
-    void theClientsCertificateIsTold(String auth) throws Exception {
-        try (var strict = new Started(router, mutual(auth));
-                RawClient client = RawClient.over(socket(strict.address(), alice)).handshake()) {
-            var info = router.nextPeer().connection().info();
+    void exposesClientCertificate(String auth) throws Exception {
+        try (var mutualTlsServer = new RawSocketTestServer(router, mutual(auth));
+                RawClient client =
+                        RawClient.over(socket(mutualTlsServer.address(), alice)).handshake()) {
+            var info = router.nextHandler().connection().info();
 
             assertThat(info.peerCertificates())
                     .containsExactly((X509Certificate) alice.store().getCertificate("alice"));
@@ -117,71 +122,72 @@ class OverTlsTest extends RawSocketTransportTest {
     }
 
     @Test
-    void aCertificateOfAnotherAuthorityIsRefused() {
-        try (var strict = new Started(router, mutual("need"))) {
+    void rejectsCertificateFromUntrustedCa() {
+        try (var mutualTlsServer = new RawSocketTestServer(router, mutual("need"))) {
             assertThatThrownBy(
                             () ->
-                                    RawClient.over(socket(strict.address(), mallory))
+                                    RawClient.over(socket(mutualTlsServer.address(), mallory))
                                             .handshake()
                                             .close())
                     .isInstanceOf(IOException.class);
-            assertThat(router.waitingPeers()).isZero();
+            assertThat(router.queuedHandlers()).isZero();
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
-    void aClientThatClosesItsSideOfTlsIsClosed(String version) throws IOException {
-        try (var only = new Started(router, tls("tls.protocols", version));
-                SSLSocket socket = socket(only.address(), alice)) {
+    void closesConnectionOnCloseNotify(String version) throws IOException {
+        try (var tlsServer = new RawSocketTestServer(router, tls("tls.protocols", version));
+                SSLSocket socket = socket(tlsServer.address(), alice)) {
             RawClient client = RawClient.over(socket).handshake();
 
             socket.shutdownOutput();
 
             client.awaitClosed();
-            router.nextPeer().awaitClosed();
+            router.nextHandler().awaitClosed();
         }
     }
 
     @Test
-    void plainTextIsClosedQuietly() throws IOException {
-        try (RawClient client = RawClient.silent(address())) {
+    void closesPlaintextConnection() throws IOException {
+        try (RawClient client = RawClient.connect(address())) {
             client.write(0x7f, 0xf2, 0, 0, 0, 0, 0, 0);
 
             client.awaitClosed();
-            assertThat(router.waitingPeers()).isZero();
+            assertThat(router.queuedHandlers()).isZero();
         }
     }
 
     @ParameterizedTest
     @CsvSource({
-        "tls.certificate.file, /none, a PEM file that can be read",
-        "tls.key.file, /none, a PEM file that can be read",
+        "tls.certificate.file, /none, a readable PEM file",
+        "tls.key.file, /none, a readable PEM file",
         "tls.key.file, '', a PEM file",
         "tls.client.auth, maybe, 'one of none, want, need'",
         "tls.protocols, SSLv3, 'TLSv1.3, TLSv1.2 or both'"
     })
-    void badSettingsAreExplained(String key, String value, String expectation) {
-        assertThat(Started.problem(router, tls(key, value)))
+    void reportsInvalidTlsSettings(String key, String value, String expectation) {
+        assertThat(RawSocketTestServer.startupError(router, tls(key, value)))
                 .startsWith("rawsocket-test to listen: io.patchbay.transport.rawsocket-test.cfg: ")
                 .contains(key + " = " + value + ": expected " + expectation);
     }
 
     @Test
-    void aBrokenKeyIsExplained() throws IOException {
-        Path broken = Files.writeString(folder.resolve("broken.key"), "no key");
+    void reportsInvalidKeyFile() throws IOException {
+        Path broken = Files.writeString(directory.resolve("broken.key"), "no key");
 
-        assertThat(Started.problem(router, tls("tls.key.file", broken.toString())))
+        assertThat(RawSocketTestServer.startupError(router, tls("tls.key.file", broken.toString())))
                 .contains("tls.key.file = " + broken + ": expected valid PEM");
     }
 
     @Test
-    void askingForCertificatesNeedsAnAuthority() {
-        assertThat(Started.problem(router, tls("tls.client.auth", "need")))
+    void clientAuthRequiresCaFile() {
+        assertThat(RawSocketTestServer.startupError(router, tls("tls.client.auth", "need")))
                 .contains("tls.client.ca.file");
     }
 
-    private static SSLSocket socket(SocketAddress address, TestIdentity client) throws IOException {
+    private static SSLSocket socket(SocketAddress address, TestCertificate client)
+            throws IOException {
         try {
             return (SSLSocket)
                     client.trusting(server)
@@ -198,7 +204,7 @@ class OverTlsTest extends RawSocketTransportTest {
         return tls("tls.client.auth", auth, "tls.client.ca.file", alice.certificate().toString());
     }
 
-    private static String[] tls(String... more) {
+    private static String[] tls(String... extraSettings) {
         var settings =
                 new ArrayList<>(
                         List.of(
@@ -206,7 +212,7 @@ class OverTlsTest extends RawSocketTransportTest {
                                 server.certificate().toString(),
                                 "tls.key.file",
                                 server.key().toString()));
-        settings.addAll(List.of(more));
+        settings.addAll(List.of(extraSettings));
         return settings.toArray(String[]::new);
     }
 }

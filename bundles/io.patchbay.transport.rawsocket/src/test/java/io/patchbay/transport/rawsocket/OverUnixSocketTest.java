@@ -17,10 +17,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** The contract over a Unix domain socket, and what is special about its file. */
+/** Runs the transport contract over a Unix domain socket, plus tests of the socket file. */
 @DisabledOnOs(OS.WINDOWS)
 class OverUnixSocketTest extends RawSocketTransportTest {
-    @TempDir Path folder;
+    @TempDir Path directory;
 
     @Override
     String[] settings() {
@@ -29,14 +29,14 @@ class OverUnixSocketTest extends RawSocketTransportTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"auto", "nio"})
-    void theFileHasItsPermissionsAndGoesWithTheListener(String io) throws IOException {
-        Path file = folder.resolve("own.sock");
-        try (var server = new Started(router, settings(io, "own.sock"));
-                RawClient client = RawClient.ready(server.address())) {
+    void setsPermissionsAndDeletesFileOnClose(String io) throws IOException {
+        Path file = directory.resolve("own.sock");
+        try (var server = new RawSocketTestServer(router, settings(io, "own.sock"));
+                RawClient client = RawClient.connectAndHandshake(server.address())) {
             assertThat(server.address()).isEqualTo(UnixDomainSocketAddress.of(file));
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                     .isEqualTo("rw-rw----");
-            var info = router.nextPeer().connection().info();
+            var info = router.nextHandler().connection().info();
             assertThat(info.remote()).isInstanceOf(UnixDomainSocketAddress.class);
             assertThat(info.address()).isEmpty();
             assertThat(client).isNotNull();
@@ -45,26 +45,26 @@ class OverUnixSocketTest extends RawSocketTransportTest {
     }
 
     @Test
-    void aFileThatAKilledProcessLeftIsReplaced() throws IOException {
-        Path file = folder.resolve("stale.sock");
-        try (var left = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            left.bind(UnixDomainSocketAddress.of(file));
+    void replacesStaleSocketFile() throws IOException {
+        Path file = directory.resolve("stale.sock");
+        try (var stale = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            stale.bind(UnixDomainSocketAddress.of(file));
         }
         assertThat(file).exists();
 
-        try (var server = new Started(router, settings("auto", "stale.sock"));
-                RawClient client = RawClient.ready(server.address())) {
+        try (var server = new RawSocketTestServer(router, settings("auto", "stale.sock"));
+                RawClient client = RawClient.connectAndHandshake(server.address())) {
             assertThat(client).isNotNull();
         }
     }
 
     @Test
-    void aSocketThatIsServedIsLeftAlone() throws IOException {
-        Path file = folder.resolve("busy.sock");
+    void preservesSocketFileInUse() throws IOException {
+        Path file = directory.resolve("busy.sock");
         try (var other = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             other.bind(UnixDomainSocketAddress.of(file));
 
-            assertThat(Started.problem(router, settings("auto", "busy.sock")))
+            assertThat(RawSocketTestServer.startupError(router, settings("auto", "busy.sock")))
                     .contains("unix.path = " + file)
                     .contains("already in use");
             assertThat(file).exists();
@@ -72,19 +72,22 @@ class OverUnixSocketTest extends RawSocketTransportTest {
     }
 
     @Test
-    void aFileThatIsNoSocketIsLeftAlone() throws IOException {
-        Path file = Files.writeString(folder.resolve("note.sock"), "precious");
+    void preservesRegularFileAtSocketPath() throws IOException {
+        Path file = Files.writeString(directory.resolve("note.sock"), "precious");
 
-        assertThat(Started.problem(router, settings("auto", "note.sock"))).contains("no socket");
+        assertThat(RawSocketTestServer.startupError(router, settings("auto", "note.sock")))
+                .contains("not a socket");
         assertThat(file).hasContent("precious");
     }
 
     @Test
-    void tcpAndUnixMayBeServedAtOnce() throws IOException {
-        String path = folder.resolve("both.sock").toString();
-        try (var server = new Started(router, "unix.path", path);
-                RawClient tcp = RawClient.ready(server.transport().addresses().get(0));
-                RawClient unix = RawClient.ready(server.transport().addresses().get(1))) {
+    void listensOnTcpAndUnixSocketTogether() throws IOException {
+        String path = directory.resolve("both.sock").toString();
+        try (var server = new RawSocketTestServer(router, "unix.path", path);
+                RawClient tcp =
+                        RawClient.connectAndHandshake(server.transport().addresses().get(0));
+                RawClient unix =
+                        RawClient.connectAndHandshake(server.transport().addresses().get(1))) {
             assertThat(tcp).isNotNull();
             assertThat(unix).isNotNull();
         }
@@ -92,7 +95,7 @@ class OverUnixSocketTest extends RawSocketTransportTest {
 
     private String[] settings(String io, String file) {
         return new String[] {
-            "native", io, "port", "-1", "unix.path", folder.resolve(file).toString()
+            "native", io, "port", "-1", "unix.path", directory.resolve(file).toString()
         };
     }
 }

@@ -22,9 +22,9 @@ import java.nio.channels.SocketChannel;
 
 import javax.net.ssl.SSLException;
 
-/** A client that sends whatever bytes a test wants to. */
+/** A RawSocket test client that can send arbitrary bytes. */
 final class RawClient implements Client {
-    private static final int PATIENCE_MS = 10_000;
+    private static final int TIMEOUT_MS = 10_000;
 
     private final Closeable socket;
     private final OutputStream out;
@@ -37,7 +37,7 @@ final class RawClient implements Client {
     }
 
     static RawClient over(Socket socket) throws IOException {
-        socket.setSoTimeout(PATIENCE_MS);
+        socket.setSoTimeout(TIMEOUT_MS);
         socket.setTcpNoDelay(true);
         return new RawClient(socket, socket.getOutputStream(), socket.getInputStream());
     }
@@ -48,7 +48,7 @@ final class RawClient implements Client {
     }
 
     /** Connects and sends nothing. */
-    static RawClient silent(SocketAddress address) throws IOException {
+    static RawClient connect(SocketAddress address) throws IOException {
         if (address instanceof UnixDomainSocketAddress) {
             return over(SocketChannel.open(address));
         }
@@ -57,8 +57,8 @@ final class RawClient implements Client {
     }
 
     /** Connects with a handshake for msgpack and messages of up to 16 MiB. */
-    static RawClient ready(SocketAddress address) throws IOException {
-        return silent(address).handshake();
+    static RawClient connectAndHandshake(SocketAddress address) throws IOException {
+        return connect(address).handshake();
     }
 
     RawClient handshake() throws IOException {
@@ -67,7 +67,7 @@ final class RawClient implements Client {
         return this;
     }
 
-    /** Asks for msgpack: the reply has this error, and the connection is closed. */
+    /** Requests msgpack and asserts that the server replies with the error code and closes. */
     void assertRefused(int error) throws IOException {
         write(0x7f, 0xf2, 0, 0);
         assertThat(readInt()).isEqualTo(0x7f000000 | error << 20);
@@ -97,7 +97,7 @@ final class RawClient implements Client {
         return bytes;
     }
 
-    /** No byte comes any more and the connection is closed in good order. */
+    /** Asserts that the server closes gracefully without sending more data. */
     void assertClosed() throws IOException {
         assertThat(in.read()).isEqualTo(-1);
     }
@@ -121,7 +121,7 @@ final class RawClient implements Client {
                 in.skipNBytes(in.available());
             }
         } catch (EOFException | SocketException | SSLException reset) {
-            // As good.
+            // A reset also counts as closed.
         }
     }
 
@@ -130,7 +130,7 @@ final class RawClient implements Client {
         socket.close();
     }
 
-    /** A header and what follows it. */
+    /** Encodes a frame from a header and a payload. */
     static byte[] frame(int header, byte[] payload) {
         return ByteBuffer.allocate(Integer.BYTES + payload.length)
                 .putInt(header)

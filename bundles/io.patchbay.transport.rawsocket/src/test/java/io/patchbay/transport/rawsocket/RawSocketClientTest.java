@@ -3,12 +3,12 @@ package io.patchbay.transport.rawsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.CloseReason;
-import io.patchbay.api.transport.Destination;
-import io.patchbay.api.transport.Loop;
+import io.patchbay.api.transport.ConnectOptions;
+import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.testkit.OpaqueSerializer;
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.RecordingRouter;
-import io.patchbay.testkit.TestIdentity;
+import io.patchbay.testkit.TestCertificate;
 import io.patchbay.transport.netty.EventLoops;
 
 import org.junit.jupiter.api.AfterAll;
@@ -25,24 +25,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Connections to a listener of this very transport. */
+/** Tests the RawSocket client against this bundle's listener. */
 class RawSocketClientTest {
     private static final byte[] MESSAGE = "[1, 2, 3]".getBytes();
 
-    @TempDir private static Path folder;
+    @TempDir private static Path directory;
     private static EventLoops loops;
-    private static TestIdentity server;
-    private static TestIdentity stranger;
+    private static TestCertificate server;
+    private static TestCertificate otherCa;
 
     private final RecordingRouter router = new RecordingRouter(OpaqueSerializer.JSON);
-    private final RecordingRouter own = new RecordingRouter(OpaqueSerializer.JSON);
+    private final RecordingRouter clientRouter = new RecordingRouter(OpaqueSerializer.JSON);
     private final RawSocketClient client = new RawSocketClient(loops);
 
     @BeforeAll
     static void start() throws Exception {
         loops = new EventLoops(Map.of("loops", 2));
-        server = TestIdentity.create(folder, "server");
-        stranger = TestIdentity.create(folder, "stranger");
+        server = TestCertificate.create(directory, "server");
+        otherCa = TestCertificate.create(directory, "stranger");
     }
 
     @AfterAll
@@ -50,8 +50,9 @@ class RawSocketClientTest {
         loops.close();
     }
 
-    private static Destination destination(Started listener, Optional<Destination.Tls> tls) {
-        return new Destination(
+    private static ConnectOptions destination(
+            RawSocketTestServer listener, Optional<ConnectOptions.Tls> tls) {
+        return new ConnectOptions(
                 "localhost",
                 ((InetSocketAddress) listener.address()).getPort(),
                 tls,
@@ -61,9 +62,9 @@ class RawSocketClientTest {
                 Duration.ofSeconds(10));
     }
 
-    private static Optional<Destination.Tls> trusting(TestIdentity authority) {
+    private static Optional<ConnectOptions.Tls> trusting(TestCertificate authority) {
         return Optional.of(
-                new Destination.Tls(
+                new ConnectOptions.Tls(
                         Optional.of(authority.certificate()),
                         Optional.empty(),
                         Optional.empty(),
@@ -71,8 +72,8 @@ class RawSocketClientTest {
                         List.of("TLSv1.3")));
     }
 
-    private static Started secured(RecordingRouter router) {
-        return new Started(
+    private static RawSocketTestServer startTlsServer(RecordingRouter router) {
+        return new RawSocketTestServer(
                 router,
                 "tls.certificate.file",
                 server.certificate().toString(),
@@ -80,10 +81,10 @@ class RawSocketClientTest {
                 server.key().toString());
     }
 
-    /** Why there is no connection; empty text if there is one. */
-    private String connect(Destination destination, OpaqueSerializer serializer) {
+    /** Connects and returns the error message, or an empty string on success. */
+    private String connect(ConnectOptions destination, OpaqueSerializer serializer) {
         var outcome = new CompletableFuture<String>();
-        Loop loop = client.loop();
+        EventLoopExecutor loop = client.loop();
         client.connect(
                 destination,
                 serializer,
@@ -91,63 +92,63 @@ class RawSocketClientTest {
                 connection -> {
                     assertThat(connection.loop()).isSameAs(loop);
                     outcome.complete("");
-                    return own.open(connection, serializer).orElseThrow();
+                    return clientRouter.open(connection, serializer).orElseThrow();
                 },
                 failure -> outcome.complete(failure.toString()));
         return outcome.orTimeout(30, TimeUnit.SECONDS).join();
     }
 
-    private void assertMessagesPass() {
-        RecordingPeer here = own.nextPeer();
-        RecordingPeer there = router.nextPeer();
-        here.send(MESSAGE);
-        assertThat(there.nextMessage()).isEqualTo(MESSAGE);
-        there.send(MESSAGE);
-        assertThat(here.nextMessage()).isEqualTo(MESSAGE);
-        assertThat(there.connection().maxMessageBytes()).isEqualTo(1 << 16);
-        there.onLoop(
+    private void assertExchangesMessages() {
+        RecordingConnectionHandler local = clientRouter.nextHandler();
+        RecordingConnectionHandler remote = router.nextHandler();
+        local.send(MESSAGE);
+        assertThat(remote.nextMessage()).isEqualTo(MESSAGE);
+        remote.send(MESSAGE);
+        assertThat(local.nextMessage()).isEqualTo(MESSAGE);
+        assertThat(remote.connection().maxMessageBytes()).isEqualTo(1 << 16);
+        remote.onLoop(
                 connection -> {
                     connection.close(CloseReason.NORMAL);
                     return "";
                 });
-        here.awaitClosed();
+        local.awaitClosed();
     }
 
     @Test
-    void messagesPassInBothDirectionsUntilOneSideCloses() {
-        try (var listener = new Started(router)) {
+    void exchangesMessagesUntilClosed() {
+        try (var listener = new RawSocketTestServer(router)) {
             assertThat(connect(destination(listener, Optional.empty()), OpaqueSerializer.JSON))
                     .isEmpty();
-            assertMessagesPass();
+            assertExchangesMessages();
         }
     }
 
     @Test
-    void theyDoSoOverTlsWithAServerThatIsKnown() {
-        try (Started listener = secured(router)) {
+    void exchangesMessagesWithTrustedTlsServer() {
+        try (RawSocketTestServer listener = startTlsServer(router)) {
             assertThat(connect(destination(listener, trusting(server)), OpaqueSerializer.JSON))
                     .isEmpty();
-            assertMessagesPass();
+            assertExchangesMessages();
         }
     }
 
     @Test
-    void aServerThatNobodyVouchesForIsNotSpokenTo() {
-        try (Started listener = secured(router)) {
-            assertThat(connect(destination(listener, trusting(stranger)), OpaqueSerializer.JSON))
+    void rejectsUntrustedServerCertificate() {
+        try (RawSocketTestServer listener = startTlsServer(router)) {
+            assertThat(connect(destination(listener, trusting(otherCa)), OpaqueSerializer.JSON))
                     .contains("certification path");
-            assertThat(router.waitingPeers()).isZero();
+            assertThat(router.queuedHandlers()).isZero();
         }
     }
 
     @Test
-    void whoRefusesIsTold() {
-        Destination gone;
-        try (var listener = new Started(router)) {
-            gone = destination(listener, Optional.empty());
-            assertThat(connect(gone, OpaqueSerializer.CBOR)).contains("refused with code 1");
+    void reportsHandshakeAndConnectFailures() {
+        ConnectOptions target;
+        try (var listener = new RawSocketTestServer(router)) {
+            target = destination(listener, Optional.empty());
+            assertThat(connect(target, OpaqueSerializer.CBOR)).contains("rejected with code 1");
         }
-        assertThat(connect(gone, OpaqueSerializer.JSON))
+        assertThat(connect(target, OpaqueSerializer.JSON))
                 .contains("ConnectException: Connection refused");
     }
 }

@@ -1,6 +1,6 @@
 package io.patchbay.transport.rawsocket;
 
-import io.patchbay.api.transport.RouterDoor;
+import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.testkit.TransportContract;
 
@@ -9,41 +9,40 @@ import java.net.SocketAddress;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
-/** The contract over TCP; those that extend it run it over something else. */
+/** Runs the transport contract over TCP. Subclasses use other socket types. */
 class RawSocketTransportTest extends TransportContract {
-    private final Map<Transport, Started> started = new IdentityHashMap<>();
+    private final Map<Transport, RawSocketTestServer> servers = new IdentityHashMap<>();
 
     @Override
-    protected Transport open(RouterDoor door) {
-        var fresh = new Started(door, settings());
-        started.put(fresh.transport(), fresh);
-        return fresh.transport();
+    protected Transport open(ConnectionAcceptor acceptor) {
+        var server = new RawSocketTestServer(acceptor, settings());
+        servers.put(server.transport(), server);
+        return server.transport();
     }
 
     @Override
     protected void deactivate(Transport transport) {
-        started.get(transport).close();
+        servers.get(transport).close();
     }
 
     @Override
     protected final Client connect(SocketAddress address) throws IOException {
-        return silent(address).handshake();
+        return connectWithoutHandshake(address).handshake();
     }
 
     @Override
     protected final void assertRefused(SocketAddress address) throws IOException {
-        try (RawClient client = silent(address)) {
+        try (RawClient client = connectWithoutHandshake(address)) {
             client.assertRefused(4);
         }
     }
 
-    /** Keys and values in turn. */
+    /** Returns the settings as alternating keys and values. */
     String[] settings() {
         return new String[0];
     }
 
-    /** A connection on which nothing was said yet. */
-    RawClient silent(SocketAddress address) throws IOException {
-        return RawClient.silent(address);
+    RawClient connectWithoutHandshake(SocketAddress address) throws IOException {
+        return RawClient.connect(address);
     }
 }

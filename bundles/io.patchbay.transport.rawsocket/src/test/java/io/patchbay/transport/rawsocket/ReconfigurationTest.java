@@ -3,7 +3,7 @@ package io.patchbay.transport.rawsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.testkit.OpaqueSerializer;
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.RecordingRouter;
 import io.patchbay.wamp.WampError;
 
@@ -21,15 +21,15 @@ import java.net.ServerSocket;
 @Timeout(60)
 class ReconfigurationTest {
     private final RecordingRouter router = new RecordingRouter(OpaqueSerializer.MSGPACK);
-    private final Started server = new Started(router);
+    private final RawSocketTestServer server = new RawSocketTestServer(router);
     private RawClient client;
-    private RecordingPeer peer;
+    private RecordingConnectionHandler peer;
 
     @BeforeEach
     void connect() throws IOException {
         router.echo();
-        client = RawClient.ready(server.address());
-        peer = router.nextPeer();
+        client = RawClient.connectAndHandshake(server.address());
+        peer = router.nextHandler();
     }
 
     @AfterEach
@@ -39,57 +39,57 @@ class ReconfigurationTest {
     }
 
     @Test
-    void aListenerThatMovesTakesLeaveOfItsSessions() throws IOException {
-        var before = server.address();
+    void shutsDownSessionsOnRebind() throws IOException {
+        var originalAddress = server.address();
         Thread.startVirtualThread(() -> server.modify("backlog", "7", "host", "localhost"));
 
         assertThat(peer.nextShutDown()).isEqualTo(WampError.SYSTEM_SHUTDOWN);
         client.assertClosed();
         peer.awaitClosed();
-        assertThat(server.address()).isNotEqualTo(before);
-        assertServed(server);
+        assertThat(server.address()).isNotEqualTo(originalAddress);
+        assertAcceptsConnections(server);
     }
 
     @Test
-    void theSamePortIsTakenOver() throws IOException {
+    void rebindsSamePort() throws IOException {
         String port = String.valueOf(freePort());
-        try (var fixed = new Started(router, "port", port);
-                RawClient old = RawClient.ready(fixed.address())) {
-            Thread move = Thread.startVirtualThread(() -> fixed.modify("backlog", "7"));
-            router.nextPeer().nextShutDown();
+        try (var fixed = new RawSocketTestServer(router, "port", port);
+                RawClient old = RawClient.connectAndHandshake(fixed.address())) {
+            Thread rebind = Thread.startVirtualThread(() -> fixed.modify("backlog", "7"));
+            router.nextHandler().nextShutDown();
             old.assertClosed();
 
-            join(move);
-            assertServed(fixed);
+            join(rebind);
+            assertAcceptsConnections(fixed);
         }
     }
 
     @Test
-    void thePortIsTakenBackIfTheRestCannotBeUsed() throws IOException {
+    void restoresPortWhenRebindFails() throws IOException {
         String port = String.valueOf(freePort());
-        try (var fixed = new Started(router, "port", port);
-                RawClient old = RawClient.ready(fixed.address())) {
+        try (var fixed = new RawSocketTestServer(router, "port", port);
+                RawClient old = RawClient.connectAndHandshake(fixed.address())) {
             fixed.modify("host", "192.0.2.1");
 
             old.send(new byte[] {1});
             assertThat(old.receive()).containsExactly(1);
-            assertServed(fixed);
+            assertAcceptsConnections(fixed);
         }
     }
 
     @Test
-    void limitsAndTimesCountForConnectionsThatCome() throws IOException {
+    void appliesNewLimitsToNewConnections() throws IOException {
         server.modify("message.limit.bytes", "512", "frame.timeout.ms", "1234");
 
         assertAlive();
-        try (RawClient next = RawClient.silent(server.address())) {
+        try (RawClient next = RawClient.connect(server.address())) {
             next.write(0x7f, 0xf2, 0, 0);
             assertThat(next.readInt()).isEqualTo(0x7f020000);
         }
     }
 
     @Test
-    void whatDoesNotChangeDisturbsNobody() throws IOException {
+    void keepsSessionsWhenConfigurationIsUnchanged() throws IOException {
         server.modify();
 
         assertAlive();
@@ -97,30 +97,30 @@ class ReconfigurationTest {
 
     @ParameterizedTest
     @CsvSource({
-        "port, 70000, a whole number from -1 to 65535",
-        "port, many, a whole number from -1 to 65535",
-        "port, -1, 0 to 65535 as there is no unix.path",
+        "port, 70000, an integer from -1 to 65535",
+        "port, many, an integer from -1 to 65535",
+        "port, -1, 0 to 65535 when unix.path is not set",
         "host, no.such.host.invalid, an address of this machine",
         "host, 192.0.2.1, an address of this machine",
-        "backlog, 0, a whole number from 1 to 65535",
-        "connections.max, -1, a whole number from 0 to 2147483647",
+        "backlog, 0, an integer from 1 to 65535",
+        "connections.max, -1, an integer from 0 to 2147483647",
         "message.limit.bytes, 1000, a power of two from 512 to 16777216",
-        "message.limit.bytes, 33554432, a whole number from 512 to 16777216",
-        "handshake.timeout.ms, 0, a whole number from 1 to 86400000",
-        "ping.interval.ms, 1s, a whole number from 0 to 86400000",
+        "message.limit.bytes, 33554432, an integer from 512 to 16777216",
+        "handshake.timeout.ms, 0, an integer from 1 to 86400000",
+        "ping.interval.ms, 1s, an integer from 0 to 86400000",
         "unix.permissions, 0660, nine characters like rw-rw----",
-        "tls.certificate.file, /none, a PEM file that can be read"
+        "tls.certificate.file, /none, a readable PEM file"
     })
-    void aBadValueIsExplainedAndLeavesEverythingAsItWas(
-            String key, String value, String expectation) throws IOException {
-        var before = server.address();
+    void reportsInvalidValueAndKeepsConfiguration(String key, String value, String expectation)
+            throws IOException {
+        var originalAddress = server.address();
         server.modify(key, value);
 
         assertAlive();
-        assertServed(server);
-        assertThat(server.address()).isEqualTo(before);
+        assertAcceptsConnections(server);
+        assertThat(server.address()).isEqualTo(originalAddress);
         if (!value.equals("/none")) {
-            assertThat(Started.problem(router, key, value))
+            assertThat(RawSocketTestServer.startupError(router, key, value))
                     .startsWith(
                             "rawsocket-test to listen: io.patchbay.transport.rawsocket-test.cfg: "
                                     + key
@@ -132,27 +132,27 @@ class ReconfigurationTest {
     }
 
     @Test
-    void aPortThatIsTakenIsExplainedAndLeavesEverythingAsItWas() throws IOException {
+    void reportsPortInUseAndKeepsConfiguration() throws IOException {
         try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String port = String.valueOf(other.getLocalPort());
             server.modify("port", port);
 
             assertAlive();
-            assertServed(server);
-            assertThat(Started.problem(router, "port", port))
+            assertAcceptsConnections(server);
+            assertThat(RawSocketTestServer.startupError(router, "port", port))
                     .contains("port = " + port)
                     .contains("address already in use");
         }
     }
 
     @Test
-    void aListenerThatCouldNotOpenDoesSoWhenItsFileIsRight() throws IOException {
-        try (var late = new Started(router, "port", "many")) {
-            assertThat(late.transport().addresses()).isEmpty();
+    void startsListeningOnceConfigurationIsCorrected() throws IOException {
+        try (var misconfigured = new RawSocketTestServer(router, "port", "many")) {
+            assertThat(misconfigured.transport().addresses()).isEmpty();
 
-            late.modify("port", "0");
-            assertThat(late.transport().waitingFor()).isEmpty();
-            assertServed(late);
+            misconfigured.modify("port", "0");
+            assertThat(misconfigured.transport().waitingFor()).isEmpty();
+            assertAcceptsConnections(misconfigured);
         }
     }
 
@@ -176,8 +176,8 @@ class ReconfigurationTest {
         }
     }
 
-    private static void assertServed(Started server) throws IOException {
-        try (RawClient next = RawClient.ready(server.address())) {
+    private static void assertAcceptsConnections(RawSocketTestServer server) throws IOException {
+        try (RawClient next = RawClient.connectAndHandshake(server.address())) {
             next.send(new byte[] {2});
             assertThat(next.receive()).containsExactly(2);
         }

@@ -3,7 +3,7 @@ package io.patchbay.transport.sse;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.patchbay.http.wamp.Outbox;
-import io.patchbay.http.wamp.Receiver;
+import io.patchbay.http.wamp.ReceiveRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,33 +13,38 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 
 /**
- * The stream of events that answers a request (HTML, Server-sent events). It sends as fast as the
- * client reads. All but the methods of {@link Flow} are called on the connection's loop.
+ * The event stream in the response to a receive request (HTML standard, "Server-sent events"). It
+ * sends only as fast as the client reads. All methods except those of {@link Flow} are confined to
+ * the connection's event loop.
  */
-final class EventStream implements Receiver, Flow.Publisher<ByteBuffer>, Flow.Subscription {
-    /** Proxies and browsers that wait for a first buffer to be full get it filled. */
-    private static final byte[] OPENING =
+final class EventStream implements ReceiveRequest, Flow.Publisher<ByteBuffer>, Flow.Subscription {
+    /**
+     * The retry interval, padded for proxies and browsers that wait for their first buffer to fill.
+     */
+    private static final byte[] PREAMBLE =
             ("retry: 1000\n:" + " ".repeat(2048) + "\n\n").getBytes(US_ASCII);
 
     private static final byte[] HEARTBEAT = ":\n\n".getBytes(US_ASCII);
-    private static final int PIECE_BYTES = 16 * 1024;
+    private static final int CHUNK_BYTES = 16 * 1024;
 
     private final Executor loop;
-    private final Runnable onRoom;
+    private final Runnable onWritable;
     private final int replayBytes;
     private Flow.@Nullable Subscriber<? super ByteBuffer> client;
-    private long wanted;
-    private boolean isOpened;
-    private byte @Nullable [] farewell;
-    private boolean isOver;
+    private long demand;
+    private boolean preambleSent;
+    private byte @Nullable [] closeEvent;
+    private boolean isTerminated;
 
     /**
-     * @param onRoom run on the loop when more can be sent
-     * @param replayBytes what is kept of messages that were sent
+     * Creates the stream.
+     *
+     * @param onWritable run on the event loop when more can be sent
+     * @param replayBytes the size of the replay buffer for sent messages
      */
-    EventStream(Executor loop, Runnable onRoom, int replayBytes) {
+    EventStream(Executor loop, Runnable onWritable, int replayBytes) {
         this.loop = loop;
-        this.onRoom = onRoom;
+        this.onWritable = onWritable;
         this.replayBytes = replayBytes;
     }
 
@@ -53,105 +58,114 @@ final class EventStream implements Receiver, Flow.Publisher<ByteBuffer>, Flow.Su
     }
 
     @Override
-    public void request(long more) {
+    public void request(long count) {
         loop.execute(
                 () -> {
-                    wanted += more;
-                    if (!isOpened) {
-                        isOpened = true;
-                        write(OPENING);
+                    demand += count;
+                    if (!preambleSent) {
+                        preambleSent = true;
+                        write(PREAMBLE);
                     }
-                    finish();
-                    onRoom.run();
+                    tryFinish();
+                    onWritable.run();
                 });
     }
 
-    /** The connection is told that the client has left. */
+    /**
+     * Stops the stream. The connection learns of the disconnect through the exchange's abort
+     * callback.
+     */
     @Override
     public void cancel() {
-        loop.execute(() -> isOver = true);
+        loop.execute(() -> isTerminated = true);
     }
 
     @Override
     public boolean send(Outbox outbox) {
-        while (wanted > 0 && !outbox.isEmpty() && farewell == null && !isOver) {
-            write(events(outbox));
-            outbox.forget(replayBytes);
+        while (demand > 0 && !outbox.isEmpty() && closeEvent == null && !isTerminated) {
+            write(encodeEvents(outbox));
+            outbox.trimReplayBuffer(replayBytes);
         }
         return true;
     }
 
-    private static byte[] events(Outbox outbox) {
-        var piece = new ByteArrayOutputStream();
-        while (!outbox.isEmpty() && piece.size() < PIECE_BYTES) {
+    private static byte[] encodeEvents(Outbox outbox) {
+        var chunk = new ByteArrayOutputStream();
+        while (!outbox.isEmpty() && chunk.size() < CHUNK_BYTES) {
             byte[] message = outbox.take();
-            put(piece, "event: wamp\nid: " + outbox.lastTaken() + "\ndata: ");
-            put(piece, message);
-            put(piece, "\n\n");
+            put(chunk, "event: wamp\nid: " + outbox.lastSequence() + "\ndata: ");
+            put(chunk, message);
+            put(chunk, "\n\n");
         }
-        return piece.toByteArray();
+        return chunk.toByteArray();
     }
 
-    private static void put(ByteArrayOutputStream piece, String text) {
-        piece.writeBytes(text.getBytes(US_ASCII));
+    private static void put(ByteArrayOutputStream chunk, String text) {
+        chunk.writeBytes(text.getBytes(US_ASCII));
     }
 
-    /** A line break would end the event. In a message it can only be white space. */
-    private static void put(ByteArrayOutputStream piece, byte[] message) {
+    /**
+     * Writes a message with line breaks replaced by spaces. A line break would end the event's
+     * data, and in a message it can only be whitespace.
+     */
+    private static void put(ByteArrayOutputStream chunk, byte[] message) {
         int from = 0;
-        for (int at = 0; at < message.length; at++) {
-            if (message[at] == '\n' || message[at] == '\r') {
-                piece.write(message, from, at - from);
-                piece.write(' ');
-                from = at + 1;
+        for (int position = 0; position < message.length; position++) {
+            if (message[position] == '\n' || message[position] == '\r') {
+                chunk.write(message, from, position - from);
+                chunk.write(' ');
+                from = position + 1;
             }
         }
-        piece.write(message, from, message.length - from);
+        chunk.write(message, from, message.length - from);
     }
 
-    private void write(byte[] piece) {
-        if (client != null && !isOver) {
-            wanted--;
-            client.onNext(ByteBuffer.wrap(piece));
+    private void write(byte[] chunk) {
+        if (client != null && !isTerminated) {
+            demand--;
+            client.onNext(ByteBuffer.wrap(chunk));
         }
     }
 
     @Override
-    public boolean idle() {
-        if (wanted > 0) {
+    public boolean onIdle() {
+        if (demand > 0) {
             write(HEARTBEAT);
         }
         return true;
     }
 
     @Override
-    public void replaced() {
+    public void onReplaced() {
         finish("replaced");
     }
 
     @Override
-    public void ended() {
+    public void onClosed() {
         finish("session_terminated");
     }
 
-    private void finish(String why) {
-        farewell = ("event: transport_error\ndata: " + why + "\n\n").getBytes(US_ASCII);
-        finish();
+    private void finish(String reason) {
+        closeEvent = ("event: transport_error\ndata: " + reason + "\n\n").getBytes(US_ASCII);
+        tryFinish();
     }
 
-    /** Says the last word once the client has room for it. */
-    private void finish() {
-        if (client != null && farewell != null && wanted > 0 && !isOver) {
-            write(farewell);
-            isOver = true;
+    /** Sends the pending close event and completes the stream once there is demand. */
+    private void tryFinish() {
+        if (client != null && closeEvent != null && demand > 0 && !isTerminated) {
+            write(closeEvent);
+            isTerminated = true;
             client.onComplete();
         }
     }
 
-    /** What it missed it gets by telling the last event that it has. */
+    /**
+     * Stops the stream. The client recovers missed messages by reconnecting with {@code
+     * Last-Event-ID}.
+     */
     @Override
-    public boolean lost(Outbox outbox) {
-        isOver = true;
+    public boolean onAborted(Outbox outbox) {
+        isTerminated = true;
         return true;
     }
 }

@@ -1,34 +1,36 @@
 package io.patchbay.transport.sse;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.serializer.Subprotocol;
-import io.patchbay.http.wamp.Downstream;
-import io.patchbay.http.wamp.Receiver;
+import io.patchbay.http.wamp.DeliveryMode;
+import io.patchbay.http.wamp.ReceiveRequest;
 
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A request for messages is answered by a stream of events. A browser that was cut off tells the
- * last event that it has, and gets what it missed.
+ * Delivery by server-sent events. A receive request gets an event stream, and a client that
+ * reconnects with {@code Last-Event-ID} receives the events that it missed.
  *
- * @param patience after so long without a message a comment is sent
- * @param replayBytes what is kept of messages that were sent
+ * @param idleTimeout the interval between heartbeat comments
+ * @param replayBytes the size of the replay buffer for sent messages
  */
-record ServerSentEvents(Duration patience, int replayBytes) implements Downstream {
+record ServerSentEvents(Duration idleTimeout, int replayBytes) implements DeliveryMode {
     private static final int DAY_MS = 86_400_000;
     private static final int REPLAY_BYTES_MAX = 1 << 24;
     private static final int ACCEPTED = 202;
 
     /**
-     * @throws InvalidSetting naming the key that cannot be used
+     * Parses and validates the settings.
+     *
+     * @throws InvalidSettingException if a value is invalid
      */
     static ServerSentEvents of(Settings settings) {
         return new ServerSentEvents(
-                Duration.ofMillis(settings.integer("heartbeat.ms", 1, DAY_MS)),
-                settings.integer("replay.limit.bytes", 0, REPLAY_BYTES_MAX));
+                Duration.ofMillis(settings.getInt("heartbeat.ms", 1, DAY_MS)),
+                settings.getInt("replay.limit.bytes", 0, REPLAY_BYTES_MAX));
     }
 
     @Override
@@ -37,38 +39,38 @@ record ServerSentEvents(Duration patience, int replayBytes) implements Downstrea
     }
 
     @Override
-    public String method() {
+    public String receiveMethod() {
         return "GET";
     }
 
     @Override
-    public String suffix() {
+    public String subprotocolSuffix() {
         return ".sse";
     }
 
-    /** Events are lines of text. */
+    /** Accepts only unbatched text subprotocols, because events are lines of text. */
     @Override
-    public boolean carries(Subprotocol subprotocol) {
+    public boolean supports(Subprotocol subprotocol) {
         return subprotocol.serializer().isText() && !subprotocol.isBatched();
     }
 
     @Override
-    public int success() {
+    public int successStatus() {
         return ACCEPTED;
     }
 
     @Override
-    public Optional<Receiver> receive(Asked asked) {
-        if (!asked.resumes()) {
+    public Optional<ReceiveRequest> receive(ReceiveContext context) {
+        if (!context.tryResume()) {
             return Optional.empty();
         }
-        var stream = new EventStream(asked.loop(), asked.onRoom(), replayBytes);
-        asked.answer()
+        var stream = new EventStream(context.loop(), context.onWritable(), replayBytes);
+        context.response()
                 .complete(
                         HttpResponse.streamed(200, stream)
-                                .with("content-type", "text/event-stream")
-                                .with("cache-control", "no-cache, no-transform")
-                                .with("x-accel-buffering", "no"));
+                                .withHeader("content-type", "text/event-stream")
+                                .withHeader("cache-control", "no-cache, no-transform")
+                                .withHeader("x-accel-buffering", "no"));
         return Optional.of(stream);
     }
 }

@@ -3,7 +3,7 @@ package io.patchbay.transport.sse;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.transport.RouterDoor;
+import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.http.wamp.HttpTransport;
 import io.patchbay.transport.netty.EventLoops;
 
@@ -20,7 +20,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import java.util.Map;
 import java.util.Optional;
 
-/** The transport by server-sent events on an HTTP listener. Any thread. */
+/** The component that mounts the server-sent events transport on an HTTP listener. Thread-safe. */
 @Component(
         name = SseTransport.PID,
         configurationPid = SseTransport.PID,
@@ -32,33 +32,30 @@ public final class SseTransport implements MetricSource, ReadyCheck {
 
     @ObjectClassDefinition(name = "SSE transport")
     @interface Config {
-        @AttributeDefinition(description = "The HTTP listener that serves it")
+        @AttributeDefinition(description = "Name of the HTTP listener")
         String listener() default "public";
 
-        @AttributeDefinition(description = "What the paths of its requests begin with")
+        @AttributeDefinition(description = "Path prefix of the transport's requests")
         String path() default "/wamp/sse";
 
         @AttributeDefinition(
-                description =
-                        "Web pages that may connect: *, loopback, null or origins with asterisks")
+                description = "Allowed origins: *, loopback, null or origins with wildcards")
         String origins() default "loopback";
 
-        @AttributeDefinition(description = "Connections open at the same time; 0 = no limit")
+        @AttributeDefinition(description = "Maximum concurrent connections; 0 = no limit")
         int connections_max() default 10_000;
 
-        @AttributeDefinition(description = "The largest request with messages that is accepted")
+        @AttributeDefinition(description = "Maximum body size of a send request")
         int message_limit_bytes() default 16_777_216;
 
-        @AttributeDefinition(
-                description = "A comment is sent after so long without a message, for proxies")
+        @AttributeDefinition(description = "Interval between keep-alive comments for proxies")
         int heartbeat_ms() default 20_000;
 
-        @AttributeDefinition(
-                description = "What is kept of messages sent, for clients that connect again")
+        @AttributeDefinition(description = "Size of the replay buffer for reconnecting clients")
         int replay_limit_bytes() default 16_384;
 
         @AttributeDefinition(
-                description = "How long a client may take to connect again; then its session ends")
+                description = "Time allowed for reconnecting before the session is closed")
         int reconnect_timeout_ms() default 30_000;
     }
 
@@ -68,11 +65,14 @@ public final class SseTransport implements MetricSource, ReadyCheck {
     public SseTransport(
             BundleContext bundle,
             @Reference EventLoops loops,
-            @Reference RouterDoor door,
+            @Reference ConnectionAcceptor acceptor,
             Map<String, Object> properties) {
         transport =
                 new HttpTransport(
-                        HttpTransport.Mounting.by(bundle), loops, door, ServerSentEvents::of);
+                        HttpTransport.RouteRegistrar.of(bundle),
+                        loops,
+                        acceptor,
+                        ServerSentEvents::of);
         transport.configure(settings(properties));
     }
 
@@ -97,6 +97,6 @@ public final class SseTransport implements MetricSource, ReadyCheck {
 
     @Override
     public Optional<String> waitingFor() {
-        return transport.waitingFor().map(problem -> "sse: " + problem);
+        return transport.waitingFor().map(error -> "sse: " + error);
     }
 }

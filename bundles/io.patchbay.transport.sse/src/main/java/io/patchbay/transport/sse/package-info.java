@@ -1,5 +1,6 @@
 /**
- * WAMP over server-sent events: messages go to the client in one long answer, and come by requests.
+ * WAMP over server-sent events. The client receives messages in one streamed response and sends
+ * them in separate requests.
  *
  * <p>Private to its bundle.
  */

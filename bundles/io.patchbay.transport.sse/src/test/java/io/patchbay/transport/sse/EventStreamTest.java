@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.patchbay.api.transport.CloseReason;
+import io.patchbay.testkit.HttpTransportClient;
 import io.patchbay.testkit.OpaqueSerializer;
-import io.patchbay.testkit.PlainHttp;
-import io.patchbay.testkit.PlainHttp.Answer;
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RawHttpConnection;
+import io.patchbay.testkit.RawHttpConnection.Response;
+import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.RecordingRouter;
-import io.patchbay.testkit.RequestClient;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,46 +20,46 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 
-/** The stream by which messages go to a client, as bytes on the wire. */
+/** Tests the wire format and resumption of the event stream. */
 @Timeout(60)
 class EventStreamTest {
     private final RecordingRouter router =
             new RecordingRouter(OpaqueSerializer.JSON, OpaqueSerializer.MSGPACK);
-    private Started started = new Started(router);
+    private SseTestServer server = new SseTestServer(router);
 
     @AfterEach
     void stop() {
-        started.close();
+        server.close();
     }
 
     private void restart(String... settings) {
-        started.close();
-        started = new Started(router, settings);
+        server.close();
+        server = new SseTestServer(router, settings);
     }
 
     private SseClient connect() throws IOException {
-        return new SseClient(started.address(), "wamp.2.json.sse");
+        return new SseClient(server.address(), "wamp.2.json.sse");
     }
 
     private static byte[] bytes(String text) {
         return text.getBytes(US_ASCII);
     }
 
-    /** The next event, comments left out. */
-    private static String event(SseClient client) throws IOException {
-        String block = client.block();
+    /** Reads the next event, skipping comments. */
+    private static String nextEvent(SseClient client) throws IOException {
+        String block = client.readBlock();
         while (!block.startsWith("event: ")) {
-            block = client.block();
+            block = client.readBlock();
         }
         return block;
     }
 
     @Test
-    void messagesAreNumberedEvents() throws Exception {
+    void sendsMessagesAsNumberedEvents() throws Exception {
         try (SseClient client = connect()) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             peer.send(bytes("[1]"));
-            Answer head = client.listen();
+            Response head = client.openStream();
             peer.send(bytes("[2,\r\n \"x\"]"));
 
             assertThat(head.status()).isEqualTo(200);
@@ -67,73 +67,74 @@ class EventStreamTest {
                     .containsEntry("content-type", "text/event-stream")
                     .containsEntry("cache-control", "no-cache, no-transform")
                     .containsEntry("x-accel-buffering", "no");
-            assertThat(event(client)).isEqualTo("event: wamp\nid: 1\ndata: [1]");
-            assertThat(event(client)).isEqualTo("event: wamp\nid: 2\ndata: [2,   \"x\"]");
+            assertThat(nextEvent(client)).isEqualTo("event: wamp\nid: 1\ndata: [1]");
+            assertThat(nextEvent(client)).isEqualTo("event: wamp\nid: 2\ndata: [2,   \"x\"]");
         }
     }
 
     @Test
-    void proxiesThatFillABufferFirstHaveItFilled() throws Exception {
+    void padsStreamForBufferingProxies() throws Exception {
         try (SseClient client = connect()) {
-            client.listen();
+            client.openStream();
 
-            assertThat(client.block()).hasSizeGreaterThan(2048).startsWith("retry: 1000\n:");
+            assertThat(client.readBlock()).hasSizeGreaterThan(2048).startsWith("retry: 1000\n:");
         }
     }
 
     @Test
-    void aSilentStreamIsKeptAliveByComments() throws Exception {
+    void sendsHeartbeatCommentsWhileIdle() throws Exception {
         restart("heartbeat.ms", "20");
         try (SseClient client = connect()) {
-            client.listen();
-            client.block();
+            client.openStream();
+            client.readBlock();
 
-            assertThat(client.block()).isEqualTo(":");
-            assertThat(client.block()).isEqualTo(":");
+            assertThat(client.readBlock()).isEqualTo(":");
+            assertThat(client.readBlock()).isEqualTo(":");
         }
     }
 
     @Test
-    void aClientThatWasCutOffGetsWhatItMissed() throws Exception {
+    void replaysMissedEventsAfterReconnect() throws Exception {
         SseClient client = connect();
-        RecordingPeer peer = router.nextPeer();
-        client.listen();
+        RecordingConnectionHandler peer = router.nextHandler();
+        client.openStream();
         for (int i = 1; i <= 3; i++) {
             peer.send(bytes("[" + i + "]"));
-            event(client);
+            nextEvent(client);
         }
-        client.vanish();
+        client.disconnect();
         peer.send(bytes("[4]"));
 
-        try (SseClient again = client.again()) {
-            again.listen("Last-Event-ID: 2");
-            assertThat(event(again)).isEqualTo("event: wamp\nid: 3\ndata: [3]");
-            assertThat(event(again)).isEqualTo("event: wamp\nid: 4\ndata: [4]");
+        try (SseClient reconnected = client.reconnect()) {
+            reconnected.openStream("Last-Event-ID: 2");
+            assertThat(nextEvent(reconnected)).isEqualTo("event: wamp\nid: 3\ndata: [3]");
+            assertThat(nextEvent(reconnected)).isEqualTo("event: wamp\nid: 4\ndata: [4]");
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "7", "-1", "first", "99999999999999999999"})
-    void aClientThatMissesWhatIsForgottenHasToBeginAnew(String lastEvent) throws Exception {
+    void closesSessionWhenLastEventIdIsUnavailable(String lastEvent) throws Exception {
         restart("replay.limit.bytes", "0");
         SseClient client = connect();
-        RecordingPeer peer = router.nextPeer();
-        client.listen();
+        RecordingConnectionHandler peer = router.nextHandler();
+        client.openStream();
         peer.send(bytes("[1]"));
-        event(client);
+        nextEvent(client);
 
-        try (SseClient again = client.again()) {
-            assertThat(again.listen("Last-Event-ID: " + lastEvent).status()).isEqualTo(410);
+        try (SseClient reconnected = client.reconnect()) {
+            assertThat(reconnected.openStream("Last-Event-ID: " + lastEvent).status())
+                    .isEqualTo(410);
             peer.awaitClosed();
         }
-        client.vanish();
+        client.disconnect();
     }
 
     @Test
-    void theEndOfTheSessionIsAnEvent() throws Exception {
+    void sendsEventWhenSessionEnds() throws Exception {
         try (SseClient client = connect()) {
-            client.listen();
-            RecordingPeer peer = router.nextPeer();
+            client.openStream();
+            RecordingConnectionHandler peer = router.nextHandler();
             peer.onLoop(
                     connection -> {
                         connection.send(bytes("[6]"), 3, new byte[0], 0, 0);
@@ -141,34 +142,35 @@ class EventStreamTest {
                         return true;
                     });
 
-            assertThat(event(client)).endsWith("data: [6]");
-            assertThat(event(client)).isEqualTo("event: transport_error\ndata: session_terminated");
+            assertThat(nextEvent(client)).endsWith("data: [6]");
+            assertThat(nextEvent(client))
+                    .isEqualTo("event: transport_error\ndata: session_terminated");
         }
     }
 
     @Test
-    void aSecondStreamTakesThePlaceOfTheFirst() throws Exception {
+    void secondStreamReplacesFirst() throws Exception {
         try (SseClient client = connect()) {
-            client.listen();
-            client.block();
-            try (SseClient other = client.again()) {
-                other.listen();
+            client.openStream();
+            client.readBlock();
+            try (SseClient other = client.reconnect()) {
+                other.openStream();
 
-                assertThat(event(client)).isEqualTo("event: transport_error\ndata: replaced");
-                router.nextPeer().send(bytes("[1]"));
-                assertThat(event(other)).endsWith("data: [1]");
+                assertThat(nextEvent(client)).isEqualTo("event: transport_error\ndata: replaced");
+                router.nextHandler().send(bytes("[1]"));
+                assertThat(nextEvent(other)).endsWith("data: [1]");
             }
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"wamp.2.msgpack", "wamp.2.msgpack.sse", "wamp.2.json.batched.sse"})
-    void onlyTextIsCarried(String protocol) throws Exception {
-        try (var http = new PlainHttp(started.address())) {
-            Answer answer = RequestClient.open(http, SseClient.PATH, protocol);
+    void rejectsBinaryAndBatchedSubprotocols(String protocol) throws Exception {
+        try (var http = new RawHttpConnection(server.address())) {
+            Response response = HttpTransportClient.open(http, SseClient.PATH, protocol);
 
-            assertThat(answer.status()).isEqualTo(400);
-            assertThat(answer.text())
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.text())
                     .contains("no_supported_protocol", "\"supported\":[\"wamp.2.json.sse\"]");
         }
     }

@@ -2,14 +2,14 @@ package io.patchbay.transport.sse;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.patchbay.testkit.PlainHttp.Answer;
-import io.patchbay.testkit.RequestClient;
+import io.patchbay.testkit.HttpTransportClient;
+import io.patchbay.testkit.RawHttpConnection.Response;
 
 import java.io.IOException;
 import java.net.SocketAddress;
 
-/** Reads a stream of events. */
-final class SseClient extends RequestClient {
+/** A test client that reads server-sent events. */
+final class SseClient extends HttpTransportClient {
     static final String PATH = "/wamp/sse";
 
     private final SocketAddress address;
@@ -21,32 +21,32 @@ final class SseClient extends RequestClient {
         this.address = address;
     }
 
-    private SseClient(SseClient former) throws IOException {
-        super(former.address, former.path);
-        this.address = former.address;
+    private SseClient(SseClient previous) throws IOException {
+        super(previous.address, previous.path);
+        this.address = previous.address;
     }
 
-    /** Another client that goes on with the same connection. */
-    SseClient again() throws IOException {
+    /** Returns a new client for the same logical connection. */
+    SseClient reconnect() throws IOException {
         return new SseClient(this);
     }
 
-    /** Begins the stream. */
-    Answer listen(String... headers) throws IOException {
+    /** Sends a receive request and returns the response head. */
+    Response openStream(String... headers) throws IOException {
         downstream.send("GET", path + "/receive", new byte[0], headers);
         isOpen = true;
         return downstream.receiveHead();
     }
 
-    /** All lines up to the next empty one, comments included. */
-    String block() throws IOException {
+    /** Reads up to the next empty line, including comments. */
+    String readBlock() throws IOException {
         int end = unread.indexOf("\n\n");
         while (end < 0) {
-            byte[] piece = downstream.receivePiece();
-            if (piece.length == 0) {
+            byte[] chunk = downstream.receiveChunk();
+            if (chunk.length == 0) {
                 throw new IOException("the stream has ended");
             }
-            unread.append(new String(piece, ISO_8859_1));
+            unread.append(new String(chunk, ISO_8859_1));
             end = unread.indexOf("\n\n");
         }
         String block = unread.substring(0, end);
@@ -57,14 +57,14 @@ final class SseClient extends RequestClient {
     @Override
     public byte[] receive() throws IOException {
         if (!isOpen) {
-            Answer head = listen();
+            Response head = openStream();
             if (head.status() != 200) {
                 throw new IOException("status " + head.status());
             }
         }
-        String block = block();
+        String block = readBlock();
         while (!block.startsWith("event: ")) {
-            block = block();
+            block = readBlock();
         }
         if (!block.startsWith("event: wamp\n")) {
             throw new IOException(block);

@@ -7,13 +7,13 @@ final class CloseCode {
     static final int NORMAL = 1000;
     static final int GOING_AWAY = 1001;
     static final int PROTOCOL_ERROR = 1002;
-    static final int WRONG_TYPE = 1003;
+    static final int UNSUPPORTED_DATA = 1003;
 
-    /** Stands for a close frame without a code; never sent. */
+    /** Represents a close frame without a status code; never sent on the wire. */
     static final int NONE = 1005;
 
     static final int INVALID_DATA = 1007;
-    static final int POLICY = 1008;
+    static final int POLICY_VIOLATION = 1008;
     static final int TOO_BIG = 1009;
     static final int INTERNAL_ERROR = 1011;
     static final int TRY_AGAIN_LATER = 1013;
@@ -26,7 +26,7 @@ final class CloseCode {
 
     private CloseCode() {}
 
-    /** Whether a peer may send it. */
+    /** Returns whether the code is allowed in a close frame. */
     static boolean isValid(int code) {
         return (code >= NORMAL && code <= DEFINED_MAX)
                 ? code != RESERVED && code != NONE && code != ABNORMAL
@@ -38,7 +38,7 @@ final class CloseCode {
             case NORMAL -> NORMAL;
             case GOING_AWAY -> GOING_AWAY;
             case PROTOCOL_VIOLATION -> PROTOCOL_ERROR;
-            case REFUSED, TOO_SLOW -> POLICY;
+            case REFUSED, TOO_SLOW -> POLICY_VIOLATION;
             case INTERNAL_ERROR -> INTERNAL_ERROR;
         };
     }

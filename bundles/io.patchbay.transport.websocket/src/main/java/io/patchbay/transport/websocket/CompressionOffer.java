@@ -6,10 +6,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a client offers in {@code sec-websocket-extensions}, RFC 7692 section 7.1. */
+/**
+ * Negotiates permessage-deflate from the client's {@code sec-websocket-extensions} header (RFC 7692
+ * section 7.1).
+ */
 final class CompressionOffer {
     private static final String NAME = "permessage-deflate";
-    private static final String FORERUNNER = "x-webkit-deflate-frame";
+    private static final String LEGACY_EXTENSION = "x-webkit-deflate-frame";
     private static final String SERVER_NO_TAKEOVER = "server_no_context_takeover";
     private static final String CLIENT_NO_TAKEOVER = "client_no_context_takeover";
     private static final String SERVER_WINDOW = "server_max_window_bits";
@@ -19,13 +22,13 @@ final class CompressionOffer {
 
     private CompressionOffer() {}
 
-    /** The answer to the first offer that can be accepted, if any. */
+    /** Accepts the first supported offer, if any. */
     static Optional<Accepted> accept(List<String> headers, CompressionSettings settings) {
-        boolean demanding = !settings.contextTakeover() && isFromNetty(headers);
+        boolean isIncompatibleClient = !settings.contextTakeover() && isFromNetty(headers);
         for (String header : headers) {
             for (String offer : header.split(",")) {
-                if (settings.on() && !demanding && isAcceptable(offer)) {
-                    return Optional.of(answer(offer, settings));
+                if (settings.enabled() && !isIncompatibleClient && isAcceptable(offer)) {
+                    return Optional.of(negotiate(offer, settings));
                 }
             }
         }
@@ -33,12 +36,12 @@ final class CompressionOffer {
     }
 
     /**
-     * Whether Netty's client made the offers, which takes no parameter in the answer that was not
-     * in the offer, although RFC 7692 allows it, and never offers to do without context takeover.
-     * It is known by the forerunner of the extension.
+     * Detects Netty's client by the legacy extension that it offers. That client rejects response
+     * parameters that it did not offer, although RFC 7692 allows them, and never offers to disable
+     * context takeover.
      */
     private static boolean isFromNetty(List<String> headers) {
-        return headers.stream().anyMatch(header -> header.contains(FORERUNNER));
+        return headers.stream().anyMatch(header -> header.contains(LEGACY_EXTENSION));
     }
 
     private static boolean isAcceptable(String offer) {
@@ -58,7 +61,9 @@ final class CompressionOffer {
         return true;
     }
 
-    /** The JDK deflates with a window of 15 bits only, and inflates with any. */
+    /**
+     * Checks an offer parameter. The JDK deflates only with a 15-bit window but inflates any size.
+     */
     private static boolean isAcceptable(String name, String value) {
         return switch (name) {
             case SERVER_NO_TAKEOVER, CLIENT_NO_TAKEOVER -> value.isEmpty();
@@ -68,7 +73,7 @@ final class CompressionOffer {
         };
     }
 
-    private static Accepted answer(String offer, CompressionSettings settings) {
+    private static Accepted negotiate(String offer, CompressionSettings settings) {
         String lower = offer.toLowerCase(Locale.ROOT);
         boolean takeover =
                 settings.contextTakeover()
@@ -82,8 +87,10 @@ final class CompressionOffer {
     }
 
     /**
-     * @param header to answer with
-     * @param settings as agreed on
+     * An accepted offer.
+     *
+     * @param header the value of the response header
+     * @param settings the negotiated settings
      */
     record Accepted(String header, CompressionSettings settings) {}
 }

@@ -3,17 +3,17 @@ package io.patchbay.transport.websocket;
 import io.patchbay.api.config.Settings;
 
 /**
- * How messages are compressed for clients that offer it.
+ * The permessage-deflate settings.
  *
- * @param thresholdBytes the smallest message that is compressed
- * @param contextTakeover whether a message may refer to those before it: better, for some 300 KiB a
- *     connection
+ * @param thresholdBytes the minimum size of a message to compress
+ * @param contextTakeover whether the context is preserved between messages, which improves
+ *     compression but costs about 300 KiB per connection
  */
-record CompressionSettings(boolean on, int thresholdBytes, boolean contextTakeover) {
+record CompressionSettings(boolean enabled, int thresholdBytes, boolean contextTakeover) {
     static CompressionSettings of(Settings settings) {
         return new CompressionSettings(
-                settings.flag("compression"),
-                settings.integer("compression.threshold.bytes", 0, Integer.MAX_VALUE),
-                settings.flag("compression.context.takeover"));
+                settings.getBoolean("compression"),
+                settings.getInt("compression.threshold.bytes", 0, Integer.MAX_VALUE),
+                settings.getBoolean("compression.context.takeover"));
     }
 }

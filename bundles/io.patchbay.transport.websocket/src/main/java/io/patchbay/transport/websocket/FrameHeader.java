@@ -8,9 +8,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/**
- * What precedes the payload of a frame, RFC 6455 section 5.2. Read again and again by one reader.
- */
+/** A WebSocket frame header (RFC 6455 section 5.2). Mutable; each reader reuses one instance. */
 final class FrameHeader {
     static final int BYTES_MAX = 14;
 
@@ -23,7 +21,7 @@ final class FrameHeader {
 
     static final int FIN = 0x80;
 
-    /** Of the first frame of a compressed message. */
+    /** Set on the first frame of a compressed message. */
     static final int RSV1 = 0x40;
 
     private static final int RSV2_OR_3 = 0x30;
@@ -43,31 +41,31 @@ final class FrameHeader {
     private static final VarHandle MASK =
             MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
-    private int first;
-    private int second;
+    private int firstByte;
+    private int secondByte;
     private long length;
     private int mask;
     private int size;
 
-    /** Reads the header that begins there. Returns false if it is not all there yet. */
-    boolean read(byte[] data, int at, int available) {
+    /** Parses the header at the given position. Returns false if it is incomplete. */
+    boolean read(byte[] data, int position, int available) {
         if (available < 2) {
             return false;
         }
-        first = data[at];
-        second = data[at + 1];
-        int lengthBytes = lengthBytes(second & LENGTH);
+        firstByte = data[position];
+        secondByte = data[position + 1];
+        int lengthBytes = lengthBytes(secondByte & LENGTH);
         size = 2 + lengthBytes + (isMasked() ? Integer.BYTES : 0);
         if (available < size) {
             return false;
         }
         length =
                 switch (lengthBytes) {
-                    case 0 -> second & LENGTH;
-                    case Short.BYTES -> (short) SHORT.get(data, at + 2) & LENGTH_16_MAX;
-                    default -> (long) LONG.get(data, at + 2);
+                    case 0 -> secondByte & LENGTH;
+                    case Short.BYTES -> (short) SHORT.get(data, position + 2) & LENGTH_16_MAX;
+                    default -> (long) LONG.get(data, position + 2);
                 };
-        mask = isMasked() ? (int) MASK.get(data, at + 2 + lengthBytes) : 0;
+        mask = isMasked() ? (int) MASK.get(data, position + 2 + lengthBytes) : 0;
         return true;
     }
 
@@ -79,35 +77,38 @@ final class FrameHeader {
         };
     }
 
-    /** What is wrong with the header by itself, or null. */
-    @Nullable String defect() {
+    /**
+     * Validates the header independently of connection state. Returns an error message, or null if
+     * valid.
+     */
+    @Nullable String validationError() {
         if (!isMasked()) {
-            return "frame of a client that is not masked";
+            return "client frame is not masked";
         }
-        if ((first & RSV2_OR_3) != 0) {
+        if ((firstByte & RSV2_OR_3) != 0) {
             return "frame with reserved bits";
         }
-        if (length < 0 || !isShortest()) {
+        if (length < 0 || !hasMinimalLengthEncoding()) {
             return "frame with an invalid length";
         }
         if (isControl()) {
-            return controlDefect();
+            return controlFrameError();
         }
         return opcode() > BINARY ? "frame of a reserved type" : null;
     }
 
-    private @Nullable String controlDefect() {
+    private @Nullable String controlFrameError() {
         if (opcode() > PONG) {
             return "frame of a reserved type";
         }
         if (!isFinal() || length > CONTROL_LENGTH_MAX) {
-            return "control frame that is fragmented or too long";
+            return "control frame is fragmented or too long";
         }
         return isCompressed() ? "frame with reserved bits" : null;
     }
 
-    private boolean isShortest() {
-        return switch (second & LENGTH) {
+    private boolean hasMinimalLengthEncoding() {
+        return switch (secondByte & LENGTH) {
             case LENGTH_16 -> length >= LENGTH_16;
             case LENGTH_64 -> length > LENGTH_16_MAX;
             default -> true;
@@ -115,51 +116,51 @@ final class FrameHeader {
     }
 
     private boolean isMasked() {
-        return (second & MASKED) != 0;
+        return (secondByte & MASKED) != 0;
     }
 
     boolean isFinal() {
-        return (first & FIN) != 0;
+        return (firstByte & FIN) != 0;
     }
 
     boolean isCompressed() {
-        return (first & RSV1) != 0;
+        return (firstByte & RSV1) != 0;
     }
 
     boolean isControl() {
-        return (first & CONTROL) != 0;
+        return (firstByte & CONTROL) != 0;
     }
 
     int opcode() {
-        return first & OPCODE;
+        return firstByte & OPCODE;
     }
 
-    /** The payload's length in bytes, as the header claims it. */
-    long claimedLength() {
+    /** Returns the unvalidated payload length in bytes. */
+    long declaredLength() {
         return length;
     }
 
-    /** The payload's length in bytes; to be asked once it was found to be within the limits. */
+    /** Returns the payload length in bytes. Call only after checking it against the limits. */
     int length() {
         return (int) length;
     }
 
-    /** The header's own length in bytes. */
+    /** Returns the header size in bytes. */
     int size() {
         return size;
     }
 
-    /** The mask's bytes, the first one in the lowest bits. */
+    /** Returns the masking key in little-endian order. */
     int mask() {
         return mask;
     }
 
-    /** The length in bytes of the header of a frame from the server. */
+    /** Returns the header size in bytes of a server frame with the given payload length. */
     static int size(int length) {
         return length < LENGTH_16 ? 2 : 2 + (length <= LENGTH_16_MAX ? Short.BYTES : Long.BYTES);
     }
 
-    /** Writes the header of a whole message or a control frame from the server. */
+    /** Writes the header of an unfragmented server message or control frame. */
     static void write(ByteBuf out, int bits, int length) {
         out.writeByte(FIN | bits);
         if (length < LENGTH_16) {

@@ -4,7 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Takes the mask off what clients send, RFC 6455 section 5.3, eight bytes at a time. */
+/** Unmasks client payloads (RFC 6455 section 5.3), eight bytes at a time. */
 final class Mask {
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -15,26 +15,26 @@ final class Mask {
     /**
      * Unmasks in place.
      *
-     * @param mask its first byte in the lowest bits
-     * @return whether all of it is ASCII now
+     * @param mask the masking key in little-endian order
+     * @return whether all unmasked bytes are ASCII
      */
-    static boolean remove(int mask, byte[] data, int from, int length) {
+    static boolean unmask(int mask, byte[] data, int from, int length) {
         long low = mask & 0xffff_ffffL;
-        long wide = (low << Integer.SIZE) | low;
-        long seen = 0;
+        long wideMask = (low << Integer.SIZE) | low;
+        long combinedBits = 0;
         int to = from + length;
-        int at = from;
-        for (; at <= to - Long.BYTES; at += Long.BYTES) {
-            long word = (long) LONG.get(data, at) ^ wide;
-            LONG.set(data, at, word);
-            seen |= word;
+        int position = from;
+        for (; position <= to - Long.BYTES; position += Long.BYTES) {
+            long word = (long) LONG.get(data, position) ^ wideMask;
+            LONG.set(data, position, word);
+            combinedBits |= word;
         }
-        for (; at < to; at++) {
-            byte plain = (byte) (data[at] ^ wide);
-            data[at] = plain;
-            seen |= plain;
-            wide >>>= Byte.SIZE;
+        for (; position < to; position++) {
+            byte unmasked = (byte) (data[position] ^ wideMask);
+            data[position] = unmasked;
+            combinedBits |= unmasked;
+            wideMask >>>= Byte.SIZE;
         }
-        return (seen & HIGH_BITS) == 0;
+        return (combinedBits & HIGH_BITS) == 0;
     }
 }

@@ -3,24 +3,28 @@ package io.patchbay.transport.websocket;
 import java.util.Arrays;
 import java.util.zip.Deflater;
 
-/** Compresses messages as RFC 7692 section 7.2.1 says. One thread; holds memory until closed. */
+/**
+ * Compresses messages (RFC 7692 section 7.2.1). Not thread-safe; holds native memory until closed.
+ */
 final class MessageDeflater implements AutoCloseable {
     private static final int BUFFER_BYTES_MIN = 4 * 1024;
-    private static final int BUFFER_BYTES_KEPT = 256 * 1024;
+    private static final int MAX_RETAINED_BYTES = 256 * 1024;
 
-    /** The end of what a flush gives: left away, as the other side knows it. */
+    /** The length of the sync flush trailer, which is omitted on the wire. */
     private static final int TAIL_BYTES = 4;
 
-    /** With less room than this a flush might not end. */
-    private static final int FLUSH_ROOM_BYTES = 16;
+    /** A flush might not terminate with less free space than this. */
+    private static final int MIN_FLUSH_SPACE_BYTES = 16;
 
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
     private byte[] buffer = new byte[BUFFER_BYTES_MIN];
     private int length;
 
-    /** Compresses a message that consists of two parts. What comes out is in {@link #output}. */
+    /**
+     * Compresses a message given as a head and a tail into {@link #output}, and returns the length.
+     */
     int deflate(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
-        if (buffer.length > BUFFER_BYTES_KEPT) {
+        if (buffer.length > MAX_RETAINED_BYTES) {
             buffer = new byte[BUFFER_BYTES_MIN];
         }
         length = 0;
@@ -35,12 +39,12 @@ final class MessageDeflater implements AutoCloseable {
         return length - TAIL_BYTES;
     }
 
-    /** Valid until the next message. */
+    /** Returns the output buffer, which is valid until the next message. */
     byte[] output() {
         return buffer;
     }
 
-    /** Forgets the messages so far. */
+    /** Resets the compression context. */
     void reset() {
         deflater.reset();
     }
@@ -51,7 +55,7 @@ final class MessageDeflater implements AutoCloseable {
     }
 
     private void drain(int flush) {
-        if (buffer.length - length < FLUSH_ROOM_BYTES) {
+        if (buffer.length - length < MIN_FLUSH_SPACE_BYTES) {
             buffer = Arrays.copyOf(buffer, 2 * buffer.length);
         }
         length += deflater.deflate(buffer, length, buffer.length - length, flush);

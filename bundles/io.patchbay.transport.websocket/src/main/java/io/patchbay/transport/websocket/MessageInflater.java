@@ -4,15 +4,18 @@ import java.util.Arrays;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
-/** Decompresses messages as RFC 7692 section 7.2.2 says. One thread; holds memory until closed. */
+/**
+ * Decompresses messages (RFC 7692 section 7.2.2). Not thread-safe; holds native memory until
+ * closed.
+ */
 final class MessageInflater implements AutoCloseable {
-    /** The length of a message that is over the limit. */
+    /** Returned instead of a length if the message exceeds the limit. */
     static final int TOO_BIG = -1;
 
     private static final int BUFFER_BYTES_MIN = 4 * 1024;
-    private static final int BUFFER_BYTES_KEPT = 256 * 1024;
+    private static final int MAX_RETAINED_BYTES = 256 * 1024;
 
-    /** The end of a flush, which the other side left away. */
+    /** The sync flush trailer, which the sender omits. */
     private static final byte[] TAIL = {0, 0, (byte) 0xff, (byte) 0xff};
 
     private final Inflater inflater = new Inflater(true);
@@ -20,12 +23,12 @@ final class MessageInflater implements AutoCloseable {
     private int length;
 
     /**
-     * Decompresses a message; it is in {@link #output} then.
+     * Decompresses a message into {@link #output}.
      *
-     * @return its length, or {@link #TOO_BIG} as soon as it is known to be over the limit
+     * @return the length, or {@link #TOO_BIG} as soon as the output exceeds the limit
      */
     int inflate(byte[] data, int offset, int dataLength, int limit) throws DataFormatException {
-        if (buffer.length > BUFFER_BYTES_KEPT) {
+        if (buffer.length > MAX_RETAINED_BYTES) {
             buffer = new byte[BUFFER_BYTES_MIN];
         }
         length = 0;
@@ -33,12 +36,12 @@ final class MessageInflater implements AutoCloseable {
         return fits ? length : TOO_BIG;
     }
 
-    /** Valid until the next message. */
+    /** Returns the output buffer, which is valid until the next message. */
     byte[] output() {
         return buffer;
     }
 
-    /** Forgets the messages so far. */
+    /** Resets the decompression context. */
     void reset() {
         inflater.reset();
     }
@@ -60,14 +63,14 @@ final class MessageInflater implements AutoCloseable {
             if (length == buffer.length) {
                 buffer = Arrays.copyOf(buffer, 2 * buffer.length);
             } else if (inflater.finished()) {
-                // The other side may end a stream within a message, and begin another one.
-                int rest = inflater.getRemaining();
+                // The peer may end a DEFLATE stream within a message and start another.
+                int remaining = inflater.getRemaining();
                 inflater.reset();
-                inflater.setInput(data, end - rest, rest);
+                inflater.setInput(data, end - remaining, remaining);
             } else if (inflater.needsInput()) {
                 return true;
             } else {
-                throw new DataFormatException("needs a dictionary");
+                throw new DataFormatException("Preset dictionaries are not supported");
             }
         }
     }

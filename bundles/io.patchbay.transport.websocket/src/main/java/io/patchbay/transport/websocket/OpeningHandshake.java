@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Decides upon a client's opening handshake, RFC 6455 section 4.2. */
+/**
+ * Validates a client's opening handshake and negotiates the subprotocol and compression (RFC 6455
+ * section 4.2).
+ */
 final class OpeningHandshake {
     private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final String VERSION = "13";
@@ -25,7 +28,7 @@ final class OpeningHandshake {
     private static final String EXTENSIONS_HEADER = "sec-websocket-extensions";
     private static final int KEY_BYTES = 16;
 
-    /** With padding, which the JDK does not insist on. */
+    /** The Base64 length including padding, which the JDK decoder does not require. */
     private static final int KEY_LENGTH = 24;
 
     private final HttpRequest request;
@@ -33,7 +36,9 @@ final class OpeningHandshake {
     private final Collection<Serializer> serializers;
 
     /**
-     * @param serializers those that are there now
+     * Creates the handshake.
+     *
+     * @param serializers the currently registered serializers
      */
     OpeningHandshake(
             HttpRequest request, WebSocketSettings settings, Collection<Serializer> serializers) {
@@ -42,77 +47,87 @@ final class OpeningHandshake {
         this.serializers = serializers;
     }
 
-    /** What comes out. */
+    /** The result of the handshake. */
     sealed interface Outcome {}
 
-    record Refused(Refusal reason, HttpResponse response) implements Outcome {}
+    record Rejected(UpgradeError reason, HttpResponse response) implements Outcome {}
 
     /**
-     * @param compression as agreed on, if it was
+     * A successful handshake.
+     *
+     * @param compression the negotiated compression settings, if any
      */
-    record Agreed(
+    record Negotiated(
             Subprotocol subprotocol,
             Optional<CompressionSettings> compression,
             Map<String, String> headers)
             implements Outcome {}
 
-    Outcome decide() {
+    Outcome negotiate() {
         if (!request.method().equals("GET")) {
-            return refused(405, Refusal.NO_HANDSHAKE, "WebSocket begins with GET", "allow", "GET");
+            return rejected(
+                    405,
+                    UpgradeError.NO_HANDSHAKE,
+                    "The WebSocket handshake requires GET",
+                    "allow",
+                    "GET");
         }
         if (!contains("upgrade", "websocket") || !contains("connection", "upgrade")) {
-            return upgradeRequired(Refusal.NO_HANDSHAKE, "This is a WebSocket endpoint");
+            return upgradeRequired(UpgradeError.NO_HANDSHAKE, "This is a WebSocket endpoint");
         }
         if (!values(VERSION_HEADER).equals(List.of(VERSION))) {
-            return upgradeRequired(Refusal.UNSUPPORTED_VERSION, "The version of WebSocket is 13");
+            return upgradeRequired(
+                    UpgradeError.UNSUPPORTED_VERSION, "Only WebSocket version 13 is supported");
         }
-        if (values("sec-websocket-key").size() != 1 || !isKey(values("sec-websocket-key").get(0))) {
-            return refused(400, Refusal.NO_HANDSHAKE, "No valid sec-websocket-key");
+        if (values("sec-websocket-key").size() != 1
+                || !isValidKey(values("sec-websocket-key").get(0))) {
+            return rejected(
+                    400, UpgradeError.NO_HANDSHAKE, "Missing or invalid Sec-WebSocket-Key header");
         }
-        if (!values("origin").stream().allMatch(settings.origins()::allow)) {
-            return refused(
-                    403, Refusal.FORBIDDEN_ORIGIN, "Pages of this origin may not connect here");
+        if (!values("origin").stream().allMatch(settings.origins()::allows)) {
+            return rejected(403, UpgradeError.FORBIDDEN_ORIGIN, "Origin not allowed");
         }
         return Subprotocol.choose(tokens(PROTOCOL_HEADER), serializers)
-                .map(this::agreed)
+                .map(this::negotiated)
                 .orElseGet(this::noSubprotocol);
     }
 
-    private Outcome agreed(Subprotocol subprotocol) {
+    private Outcome negotiated(Subprotocol subprotocol) {
         var headers = new LinkedHashMap<String, String>();
         headers.put("upgrade", "websocket");
-        headers.put("sec-websocket-accept", accept(values("sec-websocket-key").get(0)));
+        headers.put("sec-websocket-accept", acceptKey(values("sec-websocket-key").get(0)));
         headers.put(PROTOCOL_HEADER, subprotocol.name());
         Optional<CompressionOffer.Accepted> compression =
                 CompressionOffer.accept(values(EXTENSIONS_HEADER), settings.compression());
         compression.ifPresent(accepted -> headers.put(EXTENSIONS_HEADER, accepted.header()));
-        return new Agreed(
+        return new Negotiated(
                 subprotocol, compression.map(CompressionOffer.Accepted::settings), headers);
     }
 
     private Outcome noSubprotocol() {
-        String there = String.join(", ", Subprotocol.names(serializers));
-        return refused(
+        String supported = String.join(", ", Subprotocol.names(serializers));
+        return rejected(
                 400,
-                Refusal.UNSUPPORTED_SUBPROTOCOL,
-                there.isEmpty()
-                        ? "No subprotocol is available now"
-                        : "The subprotocols are " + there);
+                UpgradeError.UNSUPPORTED_SUBPROTOCOL,
+                supported.isEmpty()
+                        ? "No WAMP subprotocol is currently available"
+                        : "Supported subprotocols: " + supported);
     }
 
-    private Outcome upgradeRequired(Refusal reason, String text) {
-        return refused(426, reason, text, "upgrade", "websocket", VERSION_HEADER, VERSION);
+    private Outcome upgradeRequired(UpgradeError reason, String text) {
+        return rejected(426, reason, text, "upgrade", "websocket", VERSION_HEADER, VERSION);
     }
 
-    private static Outcome refused(int status, Refusal reason, String text, String... headers) {
+    private static Outcome rejected(
+            int status, UpgradeError reason, String text, String... headers) {
         var response = HttpResponse.of(status, "text/plain; charset=utf-8", text + "\n");
         for (int i = 0; i < headers.length; i += 2) {
-            response = response.with(headers[i], headers[i + 1]);
+            response = response.withHeader(headers[i], headers[i + 1]);
         }
-        return new Refused(reason, response);
+        return new Rejected(reason, response);
     }
 
-    private static boolean isKey(String key) {
+    private static boolean isValidKey(String key) {
         try {
             return key.length() == KEY_LENGTH
                     && Base64.getDecoder().decode(key).length == KEY_BYTES;
@@ -121,14 +136,14 @@ final class OpeningHandshake {
         }
     }
 
-    private static String accept(String key) {
+    private static String acceptKey(String key) {
         try {
             byte[] hash =
                     MessageDigest.getInstance("SHA-1")
                             .digest((key + GUID).getBytes(StandardCharsets.US_ASCII));
             return Base64.getEncoder().encodeToString(hash);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-1", e);
+            throw new IllegalStateException("SHA-1 is not available", e);
         }
     }
 

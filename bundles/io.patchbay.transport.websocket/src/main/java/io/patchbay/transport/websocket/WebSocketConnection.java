@@ -6,60 +6,63 @@ import io.patchbay.api.serializer.BatchWriter;
 import io.patchbay.api.serializer.Subprotocol;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.transport.netty.Counters;
 import io.patchbay.transport.netty.NettyConnection;
 import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.Traffic;
+import io.patchbay.transport.netty.TrafficCounters;
+import io.patchbay.transport.netty.TransportCounters;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A connection behind the opening handshake. On its loop. */
+/** An established WebSocket connection. Confined to the event loop. */
 final class WebSocketConnection extends NettyConnection {
-    /** Over this, no more pings are read until the peer has read its pongs. */
+    /**
+     * Reading pauses if pending output exceeds this size after a pong, until the output has
+     * drained.
+     */
     private static final int PENDING_PONGS_BYTES_MAX = 64 * 1024;
 
     private static final int CLOSE_TEXT_BYTES_MAX = 123;
 
-    /** A batch over this size leaves before the turn ends, so that what is pending is known. */
+    /** A larger batch is written before the iteration ends, so that it counts as pending output. */
     private static final int BATCH_BYTES_MAX = 16 * 1024;
 
     private final int opcode;
     private final @Nullable BatchWriter batch;
-    private final @Nullable Compression compression;
-    private final Counters counters;
-    private final Traffic.OfLoop traffic;
-    private final FrameReader reader;
+    private final @Nullable PerMessageDeflate compression;
+    private final TransportCounters counters;
+    private final TrafficCounters.PerLoop traffic;
+    private final WebSocketFrameReader reader;
     private @Nullable String closeText;
     private int closeCode;
     private boolean failed;
-    private boolean closeHeard;
-    private boolean allHasLeft;
+    private boolean closeReceived;
+    private boolean outputDrained;
 
     WebSocketConnection(
             Channel channel,
             NettyLoop loop,
             ConnectionInfo info,
             Subprotocol subprotocol,
-            @Nullable Compression compression,
+            @Nullable PerMessageDeflate compression,
             WebSocketSettings settings,
-            Counters counters) {
+            TransportCounters counters) {
         super(channel, loop, info, Integer.MAX_VALUE);
         boolean isText = subprotocol.serializer().isText();
         this.opcode = isText ? FrameHeader.TEXT : FrameHeader.BINARY;
         this.batch = subprotocol.isBatched() ? new BatchWriter(isText) : null;
         this.compression = compression;
         this.counters = counters;
-        this.traffic = counters.traffic().of(loop);
-        var batches = subprotocol.isBatched() ? new Batches(this, isText) : null;
-        var inbox = new Inbox(this, opcode, compression, batches, settings);
-        this.reader = new FrameReader(this, settings, inbox, traffic);
+        this.traffic = counters.traffic().forLoop(loop);
+        var batchDispatcher = subprotocol.isBatched() ? new BatchDispatcher(this, isText) : null;
+        var assembler = new MessageAssembler(this, opcode, compression, batchDispatcher, settings);
+        this.reader = new WebSocketFrameReader(this, settings, assembler, traffic);
     }
 
-    /** The handler that reads what comes after the handshake. */
-    FrameReader reader() {
+    /** Returns the handler that decodes input after the handshake. */
+    WebSocketFrameReader reader() {
         return reader;
     }
 
@@ -78,7 +81,7 @@ final class WebSocketConnection extends NettyConnection {
         }
     }
 
-    /** Sends what was gathered in this turn. */
+    /** Sends the messages batched during this event loop iteration. */
     private void sendBatch() {
         if (batch != null && batch.length() > 0) {
             write(batch.bytes(), batch.length(), batch.bytes(), 0, 0);
@@ -100,92 +103,92 @@ final class WebSocketConnection extends NettyConnection {
         }
     }
 
-    /** How the client separates the messages of a batch. */
-    void separator(byte separator) {
+    /** Adopts the client's batch separator for outbound batches. */
+    void setBatchSeparator(byte separator) {
         if (batch != null) {
             batch.separator(separator);
         }
     }
 
-    /** Lets other connections have their turn before more is delivered. */
-    void giveWay() {
-        hold(true);
-        loop().execute(() -> hold(false));
+    /** Pauses delivery briefly so that the event loop can serve other connections. */
+    void yieldToEventLoop() {
+        setPausedByTransport(true);
+        loop().execute(() -> setPausedByTransport(false));
     }
 
     void ping() {
         writeFrame(FrameHeader.PING, 0);
     }
 
-    /** Echoes a ping. A peer that does not read its pongs is not read from either. */
+    /** Responds to a ping. Pauses reading if the peer does not read the pongs. */
     void pong(byte[] payload, int offset, int length) {
         writeFrame(FrameHeader.PONG, length).writeBytes(payload, offset, length);
         if (pendingBytes() > PENDING_PONGS_BYTES_MAX) {
-            hold(true);
+            setPausedByTransport(true);
         }
     }
 
-    /** The peer broke the protocol: its session is aborted, and the connection closed. */
+    /** Aborts the session and closes the connection after a protocol violation. */
     void fail(int code, String text) {
-        counters.violated("code", Integer.toString(code));
+        counters.protocolViolation("code", Integer.toString(code));
         failed = true;
         if (closeCode == 0) {
             closeCode = code;
             closeText = text;
         }
-        if (!isClosing() && peer() != null) {
-            peer().violated(text);
+        if (!isClosing() && handler() != null) {
+            handler().onProtocolViolation(text);
         }
         if (isClosing()) {
-            hangUpOnceAllHasLeft();
+            closeOutputIfDrained();
         } else {
             close(CloseReason.PROTOCOL_VIOLATION);
         }
     }
 
-    /** The router has no place for this connection. */
-    void refuse() {
+    /** Closes with status 1013 because the router did not accept the connection. */
+    void reject() {
         closeCode = CloseCode.TRY_AGAIN_LATER;
         close(CloseReason.REFUSED);
     }
 
-    /** The peer does not answer. */
-    void giveUp() {
-        closeCode = CloseCode.POLICY;
-        closeText = "no answer to a ping";
+    /** Closes with status 1008 because the peer did not respond to a ping. */
+    void onPingTimeout() {
+        closeCode = CloseCode.POLICY_VIOLATION;
+        closeText = "ping timed out";
         failed = true;
         close(CloseReason.GOING_AWAY);
     }
 
-    /** The router failed. */
-    void crash() {
+    /** Closes with status 1011 after an unexpected error in the router. */
+    void closeWithInternalError() {
         closeCode = CloseCode.INTERNAL_ERROR;
         failed = true;
         close(CloseReason.INTERNAL_ERROR);
     }
 
-    /** The channel is inactive. */
-    void ended() {
+    /** Releases the compression state and notifies the handler. */
+    void onChannelInactive() {
         if (compression != null) {
             compression.close();
         }
-        disconnected();
+        onDisconnected();
     }
 
-    /** The peer's close frame has come; it is answered with the same code unless we were first. */
-    void closeHeard(int code) {
-        closeHeard = true;
+    /** Handles the peer's close frame, echoing its code unless the router initiated the close. */
+    void onCloseReceived(int code) {
+        closeReceived = true;
         if (isClosing()) {
-            hangUpOnceAllHasLeft();
+            closeOutputIfDrained();
         } else {
             closeCode = code;
             close(CloseReason.NORMAL);
         }
     }
 
-    /** Whether we have said that we close, and the peer has not. */
+    /** Returns whether a close frame was sent and the peer's close frame is still expected. */
     boolean awaitsClose() {
-        return isClosing() && !closeHeard && !failed;
+        return isClosing() && !closeReceived && !failed;
     }
 
     @Override
@@ -195,45 +198,48 @@ final class WebSocketConnection extends NettyConnection {
     }
 
     @Override
-    protected void farewell(CloseReason reason) {
+    protected void writeCloseFrame(CloseReason reason) {
         sendBatch();
         int code = closeCode == 0 ? CloseCode.of(reason) : closeCode;
         if (code == CloseCode.NONE) {
             writeFrame(FrameHeader.CLOSE, 0);
             return;
         }
-        byte[] text = text();
+        byte[] text = encodeCloseReason();
         writeFrame(FrameHeader.CLOSE, Short.BYTES + text.length).writeShort(code).writeBytes(text);
     }
 
-    /** RFC 6455 section 7.1.1: the connection lives until both sides have said that they close. */
+    /**
+     * Keeps the output open until both close frames have been exchanged (RFC 6455 section 7.1.1),
+     * unless the connection failed.
+     */
     @Override
-    protected void hangUp() {
-        allHasLeft = true;
-        if (closeHeard || failed) {
-            super.hangUp();
+    protected void closeOutput() {
+        outputDrained = true;
+        if (closeReceived || failed) {
+            super.closeOutput();
         }
     }
 
-    private void hangUpOnceAllHasLeft() {
-        if (allHasLeft) {
-            super.hangUp();
+    private void closeOutputIfDrained() {
+        if (outputDrained) {
+            super.closeOutput();
         }
     }
 
     @Override
-    protected void drained() {
-        hold(false);
-        super.drained();
+    protected void onDrained() {
+        setPausedByTransport(false);
+        super.onDrained();
     }
 
     @Override
-    protected boolean catchUp() {
-        return reader.catchUp();
+    protected boolean drainBacklog() {
+        return reader.drainBacklog();
     }
 
-    /** What is told is ASCII, so it may be cut anywhere. */
-    private byte[] text() {
+    /** Encodes the close reason as ASCII, which can be truncated at any byte. */
+    private byte[] encodeCloseReason() {
         byte[] text =
                 closeText == null ? new byte[0] : closeText.getBytes(StandardCharsets.US_ASCII);
         return text.length > CLOSE_TEXT_BYTES_MAX
@@ -242,7 +248,7 @@ final class WebSocketConnection extends NettyConnection {
     }
 
     private ByteBuf writeFrame(int bits, int length) {
-        ByteBuf out = room(HEADER_BYTES_MAX + length);
+        ByteBuf out = outputBuffer(HEADER_BYTES_MAX + length);
         FrameHeader.write(out, bits, length);
         traffic.sent(FrameHeader.size(length) + length);
         return out;

@@ -3,15 +3,15 @@ package io.patchbay.transport.websocket;
 import io.netty.channel.Channel;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.api.transport.ConnectionAcceptor;
+import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.Peer;
-import io.patchbay.api.transport.RouterDoor;
 import io.patchbay.http.HttpUpgrade;
 import io.patchbay.http.RouterCookies;
-import io.patchbay.transport.netty.Channels;
-import io.patchbay.transport.netty.Counters;
+import io.patchbay.transport.netty.ChannelTracker;
 import io.patchbay.transport.netty.EventLoops;
 import io.patchbay.transport.netty.NettyLoop;
+import io.patchbay.transport.netty.TransportCounters;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.codec.DecodeBudget;
 
@@ -19,27 +19,27 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** Makes WebSockets of HTTP connections and leads them to the router. Any thread. */
+/** Upgrades HTTP connections to WebSocket and hands them to the router. Thread-safe. */
 final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
-    /** How long sessions may take to end when the endpoint closes. */
-    private static final Duration GRACE = Duration.ofSeconds(2);
+    /** The time allowed for sessions to end when the endpoint closes. */
+    private static final Duration SHUTDOWN_GRACE_PERIOD = Duration.ofSeconds(2);
 
     /** The native memory of a zlib deflater and inflater that serve one connection. */
     private static final int COMPRESSION_CONTEXT_BYTES = 320 * 1024;
 
     private final EventLoops loops;
-    private final RouterDoor door;
-    private final Counters counters;
-    private final Compressions compressions;
-    private final Channels channels = new Channels();
+    private final ConnectionAcceptor acceptor;
+    private final TransportCounters counters;
+    private final PerMessageDeflateFactory compressionFactory;
+    private final ChannelTracker channels = new ChannelTracker();
     private final String path;
     private volatile WebSocketSettings settings;
 
-    WebSocketEndpoint(EventLoops loops, RouterDoor door, WebSocketSettings settings) {
+    WebSocketEndpoint(EventLoops loops, ConnectionAcceptor acceptor, WebSocketSettings settings) {
         this.loops = loops;
-        this.door = door;
-        this.counters = new Counters(loops, "websocket", Refusal.values());
-        this.compressions = new Compressions(loops.count());
+        this.acceptor = acceptor;
+        this.counters = new TransportCounters(loops, "websocket", UpgradeError.values());
+        this.compressionFactory = new PerMessageDeflateFactory(loops.count());
         this.path = settings.path();
         this.settings = settings;
     }
@@ -49,45 +49,47 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
         return path;
     }
 
-    /** New limits and times count for connections that come. */
+    /** Sets the configuration for new connections. */
     void configure(WebSocketSettings next) {
         settings = next;
     }
 
     @Override
-    public Answer answer(HttpRequest request) {
-        WebSocketSettings valid = settings;
-        var handshake = new OpeningHandshake(request, valid, door.serializers());
-        return switch (handshake.decide()) {
-            case OpeningHandshake.Refused refused -> {
-                counters.refused(refused.reason().name());
-                yield new Refused(refused.response());
+    public Result handle(HttpRequest request) {
+        WebSocketSettings currentSettings = settings;
+        var handshake = new OpeningHandshake(request, currentSettings, acceptor.serializers());
+        return switch (handshake.negotiate()) {
+            case OpeningHandshake.Rejected rejected -> {
+                counters.rejected(rejected.reason().name());
+                yield new Rejected(rejected.response());
             }
-            case OpeningHandshake.Agreed agreed -> {
-                ConnectionInfo info = describe(request.connection(), RouterCookies.of(request));
+            case OpeningHandshake.Negotiated negotiated -> {
+                ConnectionInfo info =
+                        connectionInfo(request.connection(), RouterCookies.of(request));
                 yield new Accepted(
-                        agreed.headers(),
-                        new Opening(channel -> open(channel, info, agreed, valid)));
+                        negotiated.headers(),
+                        new WebSocketInitializer(
+                                channel -> open(channel, info, negotiated, currentSettings)));
             }
         };
     }
 
-    /** Ends all sessions and waits for that. Not to be called on a loop. */
+    /** Shuts down all sessions and waits for them. Must not be called on an event loop. */
     @Override
     public void close() {
-        channels.shutDown(WampError.SYSTEM_SHUTDOWN, GRACE);
-        compressions.close();
+        channels.shutDown(WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD);
+        compressionFactory.close();
     }
 
     void collect(Sink sink) {
         counters.collect(sink, "http-" + settings.listener(), channels.size(), 0);
     }
 
-    private FrameReader open(
+    private WebSocketFrameReader open(
             Channel channel,
             ConnectionInfo info,
-            OpeningHandshake.Agreed agreed,
-            WebSocketSettings valid) {
+            OpeningHandshake.Negotiated negotiated,
+            WebSocketSettings currentSettings) {
         counters.accepted();
         NettyLoop loop = loops.loop(channel.eventLoop());
         var connection =
@@ -95,35 +97,39 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
                         channel,
                         loop,
                         info,
-                        agreed.subprotocol(),
-                        agreed.compression().map(by -> compressions.of(loop, by)).orElse(null),
-                        valid,
+                        negotiated.subprotocol(),
+                        negotiated
+                                .compression()
+                                .map(compression -> compressionFactory.create(loop, compression))
+                                .orElse(null),
+                        currentSettings,
                         counters);
         channels.add(channel);
         // An earlier HTTP request on this channel may have authenticated; the session has not.
         connection.distrust();
         boolean hasContext =
-                agreed.compression().filter(CompressionSettings::contextTakeover).isPresent();
+                negotiated.compression().filter(CompressionSettings::contextTakeover).isPresent();
         connection.reserveMemory(
                 DecodeBudget.sizeOf(info.cookies()) + (hasContext ? COMPRESSION_CONTEXT_BYTES : 0));
-        Optional<Peer> peer = door.open(connection, agreed.subprotocol().serializer());
-        if (peer.isPresent()) {
-            connection.attach(peer.get());
+        Optional<ConnectionHandler> handler =
+                acceptor.open(connection, negotiated.subprotocol().serializer());
+        if (handler.isPresent()) {
+            connection.attach(handler.get());
         } else {
-            counters.refused(Refusal.ROUTER_FULL.name());
-            connection.refuse();
+            counters.rejected(UpgradeError.ROUTER_FULL.name());
+            connection.reject();
         }
         return connection.reader();
     }
 
-    private static ConnectionInfo describe(ConnectionInfo http, Map<String, String> cookies) {
+    private static ConnectionInfo connectionInfo(ConnectionInfo http, Map<String, String> cookies) {
         return new ConnectionInfo(
                 "websocket",
                 http.listener(),
                 http.remote(),
                 http.secure(),
                 http.peerCertificates(),
-                http.channels(),
+                http.channelBindingData(),
                 cookies);
     }
 }

@@ -1,25 +1,24 @@
 package io.patchbay.transport.websocket;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
-import io.patchbay.http.Origins;
+import io.patchbay.http.AllowedOrigins;
 
 import java.time.Duration;
 import java.util.Map;
 
 /**
- * A valid configuration.
+ * The validated WebSocket configuration.
  *
- * @param listener the HTTP listener that serves it
- * @param messageLimitBytes the largest message that is accepted, all its frames together and
- *     inflated
- * @param frameTimeout what a message that was begun may take
- * @param pingInterval of silence, zero for no ping
+ * @param listener the name of the HTTP listener
+ * @param messageLimitBytes the maximum inbound message size after reassembly and decompression
+ * @param frameTimeout the time allowed for receiving a complete message
+ * @param pingInterval the idle time before a ping is sent; zero disables pings
  */
 record WebSocketSettings(
         String listener,
         String path,
-        Origins origins,
+        AllowedOrigins origins,
         int messageLimitBytes,
         int frameLimitBytes,
         Duration frameTimeout,
@@ -32,15 +31,17 @@ record WebSocketSettings(
     private static final int LIMIT_BYTES_MAX = 1 << 30;
 
     /**
-     * @throws InvalidSetting naming the key that cannot be used
+     * Parses and validates the settings.
+     *
+     * @throws InvalidSettingException if a value is invalid
      */
     static WebSocketSettings of(Map<String, Object> properties) {
         Settings settings =
                 Settings.of(WebSocketTransport.PID, WebSocketTransport.Config.class, properties);
         return new WebSocketSettings(
-                filled(settings, "listener"),
+                listenerName(settings, "listener"),
                 path(settings),
-                Origins.of(settings, "origins"),
+                AllowedOrigins.of(settings, "origins"),
                 bytes(settings, "message.limit.bytes"),
                 bytes(settings, "frame.limit.bytes"),
                 millis(settings, "frame.timeout.ms", 1),
@@ -49,8 +50,8 @@ record WebSocketSettings(
                 CompressionSettings.of(settings));
     }
 
-    private static String filled(Settings settings, String key) {
-        String value = settings.text(key);
+    private static String listenerName(Settings settings, String key) {
+        String value = settings.getString(key);
         if (value.isEmpty()) {
             throw settings.invalid(key, "the name of a listener");
         }
@@ -58,7 +59,7 @@ record WebSocketSettings(
     }
 
     private static String path(Settings settings) {
-        String path = settings.text("path");
+        String path = settings.getString("path");
         if (!path.startsWith("/") || path.contains("?") || path.contains("#")) {
             throw settings.invalid("path", "a path like /ws");
         }
@@ -66,10 +67,10 @@ record WebSocketSettings(
     }
 
     private static int bytes(Settings settings, String key) {
-        return settings.integer(key, LIMIT_BYTES_MIN, LIMIT_BYTES_MAX);
+        return settings.getInt(key, LIMIT_BYTES_MIN, LIMIT_BYTES_MAX);
     }
 
     private static Duration millis(Settings settings, String key, int min) {
-        return Duration.ofMillis(settings.integer(key, min, DAY_MS));
+        return Duration.ofMillis(settings.getInt(key, min, DAY_MS));
     }
 }

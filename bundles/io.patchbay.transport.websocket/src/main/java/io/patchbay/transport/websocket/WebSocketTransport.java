@@ -1,10 +1,10 @@
 package io.patchbay.transport.websocket;
 
-import io.patchbay.api.config.InvalidSetting;
+import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
-import io.patchbay.api.transport.RouterDoor;
+import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.http.HttpUpgrade;
 import io.patchbay.transport.netty.EventLoops;
 
@@ -27,8 +27,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Mounts the WebSocket endpoint on an HTTP listener. The mount is registered by hand, as the
- * listener's name is a setting that must be valid before it counts. Any thread.
+ * Mounts the WebSocket endpoint on an HTTP listener. The service is registered programmatically
+ * because the listener name is a setting that must be validated first. Thread-safe.
  */
 @Component(
         name = WebSocketTransport.PID,
@@ -43,64 +43,67 @@ public final class WebSocketTransport implements MetricSource, ReadyCheck {
 
     @ObjectClassDefinition(name = "WebSocket endpoint")
     @interface Config {
-        @AttributeDefinition(description = "The HTTP listener that serves it")
+        @AttributeDefinition(description = "Name of the HTTP listener")
         String listener() default "public";
 
         @AttributeDefinition(description = "Path of the endpoint")
         String path() default "/ws";
 
         @AttributeDefinition(
-                description =
-                        "Web pages that may connect: *, loopback, null or origins with asterisks")
+                description = "Allowed origins: *, loopback, null or origins with wildcards")
         String origins() default "loopback";
 
-        @AttributeDefinition(description = "Largest message accepted, inflated")
+        @AttributeDefinition(description = "Maximum inbound message size after decompression")
         int message_limit_bytes() default 16_777_216;
 
-        @AttributeDefinition(description = "Largest frame accepted")
+        @AttributeDefinition(description = "Maximum inbound frame size")
         int frame_limit_bytes() default 16_777_216;
 
-        @AttributeDefinition(description = "After so long a message that was begun must be whole")
+        @AttributeDefinition(description = "Timeout for receiving a complete message")
         int frame_timeout_ms() default 60_000;
 
-        @AttributeDefinition(description = "A silent peer is sent a ping after so long; 0 = never")
+        @AttributeDefinition(description = "Idle time before a ping is sent; 0 = never")
         int ping_interval_ms() default 30_000;
 
-        @AttributeDefinition(description = "How long a peer may take to answer a ping")
+        @AttributeDefinition(description = "Timeout for the response to a ping")
         int ping_timeout_ms() default 10_000;
 
         @AttributeDefinition(description = "Whether permessage-deflate is accepted when offered")
         boolean compression() default true;
 
-        @AttributeDefinition(description = "The smallest message that is compressed")
+        @AttributeDefinition(description = "Minimum message size for compression")
         int compression_threshold_bytes() default 1_024;
 
         @AttributeDefinition(
-                description = "Whether messages may refer to those before; 300 KiB a connection")
+                description =
+                        "Whether to keep the compression context between messages;"
+                                + " uses 300 KiB per connection")
         boolean compression_context_takeover() default false;
     }
 
     private final BundleContext bundle;
     private final EventLoops loops;
-    private final RouterDoor door;
+    private final ConnectionAcceptor acceptor;
     private @Nullable WebSocketSettings settings;
     private @Nullable WebSocketEndpoint endpoint;
-    private @Nullable ServiceRegistration<HttpUpgrade> mount;
-    private volatile @Nullable String problem;
+    private @Nullable ServiceRegistration<HttpUpgrade> registration;
+    private volatile @Nullable String configError;
 
     @Activate
     public WebSocketTransport(
             BundleContext bundle,
             @Reference EventLoops loops,
-            @Reference RouterDoor door,
+            @Reference ConnectionAcceptor acceptor,
             Map<String, Object> properties) {
         this.bundle = bundle;
         this.loops = loops;
-        this.door = door;
+        this.acceptor = acceptor;
         configure(properties);
     }
 
-    /** What is wrong is told once; then the former configuration stays in force. */
+    /**
+     * Applies a configuration. If it is invalid, logs the error once and keeps the previous one.
+     */
     @Modified
     void modified(Map<String, Object> properties) {
         configure(properties);
@@ -120,30 +123,30 @@ public final class WebSocketTransport implements MetricSource, ReadyCheck {
 
     @Override
     public Optional<String> waitingFor() {
-        return Optional.ofNullable(problem);
+        return Optional.ofNullable(configError);
     }
 
     private synchronized void configure(Map<String, Object> properties) {
-        WebSocketSettings former = settings;
+        WebSocketSettings previous = settings;
         try {
-            apply(former, WebSocketSettings.of(properties));
-        } catch (InvalidSetting e) {
-            if (former == null) {
-                problem = "websocket: " + e.getMessage();
-                LOG.error("{}", e.getMessage());
+            apply(previous, WebSocketSettings.of(properties));
+        } catch (InvalidSettingException e) {
+            if (previous == null) {
+                configError = "websocket: " + e.getMessage();
+                LOG.error("Cannot start WebSocket transport: {}", e.getMessage());
             } else {
-                LOG.error("{}; the former configuration stays in force", e.getMessage());
+                LOG.error("{}; keeping the previous configuration", e.getMessage());
             }
         }
     }
 
-    private void apply(@Nullable WebSocketSettings former, WebSocketSettings next) {
+    private void apply(@Nullable WebSocketSettings previous, WebSocketSettings next) {
         settings = next;
-        problem = null;
+        configError = null;
         boolean sameMount =
-                former != null
-                        && former.path().equals(next.path())
-                        && former.listener().equals(next.listener());
+                previous != null
+                        && previous.path().equals(next.path())
+                        && previous.listener().equals(next.listener());
         if (sameMount && endpoint != null) {
             endpoint.configure(next);
         } else {
@@ -153,19 +156,19 @@ public final class WebSocketTransport implements MetricSource, ReadyCheck {
     }
 
     private void mount(WebSocketSettings next) {
-        var fresh = new WebSocketEndpoint(loops, door, next);
-        endpoint = fresh;
-        mount =
+        var newEndpoint = new WebSocketEndpoint(loops, acceptor, next);
+        endpoint = newEndpoint;
+        registration =
                 bundle.registerService(
                         HttpUpgrade.class,
-                        fresh,
+                        newEndpoint,
                         FrameworkUtil.asDictionary(Map.of(HttpRoute.LISTENER, next.listener())));
     }
 
     private void unmount() {
-        if (mount != null) {
-            mount.unregister();
-            mount = null;
+        if (registration != null) {
+            registration.unregister();
+            registration = null;
         }
         if (endpoint != null) {
             endpoint.close();

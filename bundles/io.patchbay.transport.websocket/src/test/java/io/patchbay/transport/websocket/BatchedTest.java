@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.patchbay.api.serializer.BatchReader;
 import io.patchbay.api.serializer.BatchWriter;
 import io.patchbay.api.transport.CloseReason;
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RecordingConnectionHandler;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,9 +17,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Several WAMP messages in one WebSocket message. */
+/** Tests batched subprotocols, which carry several WAMP messages in one WebSocket message. */
 class BatchedTest extends WsTest {
-    private static final int MANY = 20_000;
+    private static final int MESSAGE_COUNT = 20_000;
 
     private static byte[] batch(boolean isText, String... messages) {
         var writer = new BatchWriter(isText);
@@ -30,8 +30,8 @@ class BatchedTest extends WsTest {
         return Arrays.copyOf(writer.bytes(), writer.length());
     }
 
-    private static String[] many() {
-        String[] messages = new String[MANY];
+    private static String[] numberedMessages() {
+        String[] messages = new String[MESSAGE_COUNT];
         Arrays.setAll(messages, number -> "[" + number + "]");
         return messages;
     }
@@ -42,24 +42,24 @@ class BatchedTest extends WsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"json", "msgpack", "cbor"})
-    void messagesComeOneByOneAndInOrder(String serializer) throws Exception {
+    void deliversBatchedMessagesIndividuallyInOrder(String serializer) throws Exception {
         boolean isText = serializer.equals("json");
         try (WsClient client = connect(serializer + ".batched")) {
             int type = isText ? FrameHeader.TEXT : FrameHeader.BINARY;
-            client.write(WsClient.frame(0x80 | type, batch(isText, many())));
+            client.write(WsClient.frame(0x80 | type, batch(isText, numberedMessages())));
 
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             assertThat(peer.serializer().name()).isEqualTo(serializer);
-            for (String expected : many()) {
+            for (String expected : numberedMessages()) {
                 assertThat(text(peer.nextMessage())).isEqualTo(expected);
             }
         }
     }
 
     @Test
-    void whatIsSentInOneTurnLeavesInOneMessage() throws Exception {
+    void batchesMessagesOfOneIteration() throws Exception {
         try (WsClient client = connect("msgpack.batched")) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             peer.onLoop(
                     connection -> {
                         for (String message : List.of("one", "two", "three")) {
@@ -74,15 +74,15 @@ class BatchedTest extends WsTest {
     }
 
     @Test
-    void manyMessagesLeaveInOrder() throws Exception {
+    void preservesOrderAcrossOutboundBatches() throws Exception {
         try (WsClient client = connect("msgpack.batched")) {
-            RecordingPeer peer = router.nextPeer();
-            for (String message : many()) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            for (String message : numberedMessages()) {
                 peer.send(message.getBytes(US_ASCII));
             }
 
             var received = new ArrayList<String>();
-            while (received.size() < MANY) {
+            while (received.size() < MESSAGE_COUNT) {
                 byte[] bytes = client.receive();
                 var reader = new BatchReader(bytes, 0, bytes.length, false);
                 while (reader.hasNext()) {
@@ -90,14 +90,14 @@ class BatchedTest extends WsTest {
                     received.add(new String(bytes, reader.offset(), reader.length(), US_ASCII));
                 }
             }
-            assertThat(received).containsExactly(many());
+            assertThat(received).containsExactly(numberedMessages());
         }
     }
 
     @Test
-    void whatWasSentBeforeCloseArrives() throws Exception {
+    void flushesBatchBeforeClose() throws Exception {
         try (WsClient client = connect("msgpack.batched")) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             peer.onLoop(
                     connection -> {
                         connection.send(new byte[] {7}, 1, new byte[0], 0, 0);
@@ -110,9 +110,9 @@ class BatchedTest extends WsTest {
         }
     }
 
-    /** As AutobahnPython does it. */
+    /** AutobahnPython uses this separator. */
     @Test
-    void aClientWithAnotherSeparatorIsAnsweredLikeThat() throws Exception {
+    void adoptsClientBatchSeparator() throws Exception {
         router.echo();
         try (WsClient client = connect("json.batched")) {
             byte[] batch = "[1]\u0018".getBytes(US_ASCII);
@@ -123,16 +123,16 @@ class BatchedTest extends WsTest {
     }
 
     @Test
-    void nothingIsDeliveredWhileReadingIsOff() throws Exception {
+    void suspendsDeliveryWhileReadingIsPaused() throws Exception {
         router.onMessage((peer, message) -> peer.connection().setReading(false));
         try (WsClient client = connect("msgpack.batched")) {
             client.send(batch(false, "1", "2"));
             client.send(batch(false, "3"));
 
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             for (String expected : List.of("1", "2", "3")) {
                 assertThat(text(peer.nextMessage())).isEqualTo(expected);
-                assertThat(peer.waitingMessages()).isZero();
+                assertThat(peer.queuedMessages()).isZero();
                 peer.onLoop(
                         connection -> {
                             connection.setReading(true);
@@ -144,11 +144,11 @@ class BatchedTest extends WsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\0\0\0", "\0\0\0\4abc"})
-    void whatIsNoBatchFailsTheConnection(String bytes) throws Exception {
+    void closesConnectionOnMalformedBatch(String bytes) throws Exception {
         try (WsClient client = connect("msgpack.batched")) {
             client.send(bytes.getBytes(US_ASCII));
 
-            assertThat(router.nextPeer().nextViolation()).contains("batch");
+            assertThat(router.nextHandler().nextViolation()).contains("batch");
             client.assertCloseFrame(CloseCode.INVALID_DATA);
         }
     }

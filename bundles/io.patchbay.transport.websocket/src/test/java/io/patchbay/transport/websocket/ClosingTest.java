@@ -11,7 +11,7 @@ import static io.patchbay.transport.websocket.WsClient.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.CloseReason;
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RecordingConnectionHandler;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,30 +23,30 @@ import java.io.IOException;
 class ClosingTest extends WsTest {
     @ParameterizedTest
     @ValueSource(ints = {1000, 1001, 1002, 1003, 1007, 1008, 1011, 1012, 1014, 3000, 4999})
-    void theClientsCodeIsEchoed(int code) throws IOException {
+    void echoesClientCloseCode(int code) throws IOException {
         try (WsClient client = connect("json")) {
             client.write(close(code, "bye, ∞"));
 
             assertThat(client.assertCloses(code)).isEmpty();
             client.disconnect();
-            router.nextPeer().awaitClosed();
+            router.nextHandler().awaitClosed();
         }
     }
 
     @Test
-    void aCloseFrameWithoutACodeIsAnsweredWithOne() throws IOException {
+    void echoesEmptyCloseFrame() throws IOException {
         try (WsClient client = connect("json")) {
             client.write(frame(FIN | CLOSE, ""));
 
-            var answer = client.readFrame();
-            assertThat(answer.bits()).isEqualTo(FIN | CLOSE);
-            assertThat(answer.payload()).isEmpty();
+            var response = client.readFrame();
+            assertThat(response.bits()).isEqualTo(FIN | CLOSE);
+            assertThat(response.payload()).isEmpty();
             client.assertClosed();
         }
     }
 
     @Test
-    void nothingIsHeardAfterTheClientsClose() throws IOException {
+    void ignoresFramesAfterClientClose() throws IOException {
         try (WsClient client = connect("json")) {
             client.write(
                     concat(
@@ -57,15 +57,15 @@ class ClosingTest extends WsTest {
 
             client.assertCloses(1000);
             client.disconnect();
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             peer.awaitClosed();
             assertThat(peer.nextMessage()).asString().isEqualTo("last");
-            assertThat(peer.waitingMessages()).isZero();
+            assertThat(peer.queuedMessages()).isZero();
         }
     }
 
     @Test
-    void aMessageMayStayUnfinished() throws IOException {
+    void acceptsCloseDuringFragmentedMessage() throws IOException {
         try (WsClient client = connect("json")) {
             client.write(concat(frame(TEXT, "begun"), close(1001, "")));
 
@@ -82,9 +82,9 @@ class ClosingTest extends WsTest {
         "TOO_SLOW, 1008",
         "INTERNAL_ERROR, 1011"
     })
-    void theRoutersReasonBecomesACode(CloseReason reason, int code) throws IOException {
+    void mapsCloseReasonToStatusCode(CloseReason reason, int code) throws IOException {
         try (WsClient client = connect("json")) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             peer.connection().loop().execute(() -> peer.connection().close(reason));
 
             client.assertCloseFrame(code);
@@ -94,9 +94,9 @@ class ClosingTest extends WsTest {
     }
 
     @Test
-    void theClientMayFinishWhatItWasSendingUntilItCloses() throws IOException {
+    void discardsFramesWhileAwaitingClientClose() throws IOException {
         try (WsClient client = connect("json")) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             client.write(frame(TEXT, "beg"));
             peer.connection().loop().execute(() -> peer.connection().close(CloseReason.NORMAL));
             client.assertCloseFrame(1000);
@@ -109,14 +109,14 @@ class ClosingTest extends WsTest {
             client.assertClosed();
             client.disconnect();
             peer.awaitClosed();
-            assertThat(peer.waitingMessages()).isZero();
+            assertThat(peer.queuedMessages()).isZero();
         }
     }
 
     @Test
-    void aClientThatNeverClosesIsCutOff() throws IOException {
+    void disconnectsOnCloseTimeout() throws IOException {
         try (WsClient client = connect("json")) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             peer.connection().loop().execute(() -> peer.connection().close(CloseReason.NORMAL));
 
             client.assertCloseFrame(1000);
@@ -126,9 +126,9 @@ class ClosingTest extends WsTest {
     }
 
     @Test
-    void closingIsPossibleWhileReadingIsOff() throws Exception {
+    void closesWhileReadingIsPaused() throws Exception {
         try (WsClient client = connect("json")) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             router.onMessage((other, message) -> {});
             peer.onLoop(
                     connection -> {
@@ -143,14 +143,14 @@ class ClosingTest extends WsTest {
             client.assertClosed();
             client.disconnect();
             peer.awaitClosed();
-            assertThat(peer.waitingMessages()).isZero();
+            assertThat(peer.queuedMessages()).isZero();
         }
     }
 
     @Test
-    void aViolationWhileClosingEndsItAtOnce() throws IOException {
+    void disconnectsImmediatelyOnViolationWhileClosing() throws IOException {
         try (WsClient client = connect("json")) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             peer.connection().loop().execute(() -> peer.connection().close(CloseReason.NORMAL));
             client.assertCloseFrame(1000);
 

@@ -7,24 +7,24 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 
 class CompressionOfferTest {
-    private static final String OF_NETTY =
+    private static final String NETTY_OFFER =
             "permessage-deflate;client_max_window_bits,deflate-frame,x-webkit-deflate-frame";
 
     @Test
-    void nettyIsNotAnsweredWithParametersThatItDidNotOffer() {
+    void declinesNettyOfferWithoutContextTakeover() {
         var withoutTakeover = new CompressionSettings(true, 0, false);
 
-        var answer = CompressionOffer.accept(List.of(OF_NETTY), withoutTakeover);
+        var response = CompressionOffer.accept(List.of(NETTY_OFFER), withoutTakeover);
 
-        assertThat(answer).isEmpty();
+        assertThat(response).isEmpty();
     }
 
     @Test
-    void nettyGetsCompressionWithContextTakeover() {
+    void acceptsNettyOfferWithContextTakeover() {
         var withTakeover = new CompressionSettings(true, 0, true);
 
-        var answer = CompressionOffer.accept(List.of(OF_NETTY), withTakeover);
+        var response = CompressionOffer.accept(List.of(NETTY_OFFER), withTakeover);
 
-        assertThat(answer).map(CompressionOffer.Accepted::header).contains("permessage-deflate");
+        assertThat(response).map(CompressionOffer.Accepted::header).contains("permessage-deflate");
     }
 }

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.transport.Connection;
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RecordingConnectionHandler;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,39 +28,39 @@ import java.util.HexFormat;
 import java.util.Random;
 
 class FramingTest extends WsTest {
-    private static final String TEXT_OF_MANY_KINDS = "grün κόσμε € 𝄞 \uFFFF ok";
+    private static final String MULTIBYTE_TEXT = "grün κόσμε € 𝄞 \uFFFF ok";
 
     @ParameterizedTest
     @ValueSource(
             ints = {0, 1, 7, 8, 9, 15, 16, 125, 126, 127, 128, 65_535, 65_536, 65_537, 1_000_000})
-    void messagesOfEveryLengthPassBothWays(int length) throws IOException {
+    void roundTripsMessagesOfVariousLengths(int length) throws IOException {
         router.echo();
-        byte[] message = noise(length);
+        byte[] message = randomBytes(length);
         try (WsClient client = connect("msgpack")) {
             client.send(message);
 
             assertThat(client.receive()).isEqualTo(message);
-            assertThat(router.nextPeer().nextMessage()).isEqualTo(message);
+            assertThat(router.nextHandler().nextMessage()).isEqualTo(message);
         }
     }
 
     @Test
-    void textPassesBothWays() throws IOException {
+    void roundTripsText() throws IOException {
         router.echo();
         try (WsClient client = connect("json")) {
-            client.write(frame(FIN | TEXT, TEXT_OF_MANY_KINDS));
+            client.write(frame(FIN | TEXT, MULTIBYTE_TEXT));
 
-            var answer = client.readFrame();
-            assertThat(answer.bits()).isEqualTo(FIN | TEXT);
-            assertThat(answer.text()).isEqualTo(TEXT_OF_MANY_KINDS);
+            var response = client.readFrame();
+            assertThat(response.bits()).isEqualTo(FIN | TEXT);
+            assertThat(response.text()).isEqualTo(MULTIBYTE_TEXT);
         }
     }
 
     @Test
-    void messagesMayBeFragmentedAnywhere() throws IOException {
-        byte[] message = TEXT_OF_MANY_KINDS.getBytes(StandardCharsets.UTF_8);
+    void reassemblesMessageFragmentedAtAnyOffset() throws IOException {
+        byte[] message = MULTIBYTE_TEXT.getBytes(StandardCharsets.UTF_8);
         try (WsClient client = connect("json")) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             for (int i = 0; i <= message.length; i++) {
                 client.write(
                         concat(
@@ -80,79 +80,80 @@ class FramingTest extends WsTest {
     }
 
     @Test
-    void aFrameOfEachByteIsAMessageToo() throws IOException {
-        byte[] message = noise(3_000);
+    void reassemblesSingleByteFragments() throws IOException {
+        byte[] message = randomBytes(3_000);
         try (WsClient client = connect("cbor")) {
             for (int i = 0; i < message.length; i++) {
                 int bits = (i == 0 ? BINARY : 0) | (i == message.length - 1 ? FIN : 0);
                 client.write(frame(bits, new byte[] {message[i]}));
             }
 
-            assertThat(router.nextPeer().nextMessage()).isEqualTo(message);
+            assertThat(router.nextHandler().nextMessage()).isEqualTo(message);
         }
     }
 
     @Test
-    void bytesMayComeOneByOne() throws IOException {
+    void decodesFramesSentByteByByte() throws IOException {
         byte[] script =
                 concat(
-                        frame(FIN | BINARY, noise(5)),
+                        frame(FIN | BINARY, randomBytes(5)),
                         frame(FIN | PING, "p"),
-                        frame(BINARY, noise(130)),
-                        frame(FIN | CONTINUATION, noise(1)),
+                        frame(BINARY, randomBytes(130)),
+                        frame(FIN | CONTINUATION, randomBytes(1)),
                         frame(FIN | BINARY, new byte[0]),
-                        frame(FIN | BINARY, noise(70_000)));
+                        frame(FIN | BINARY, randomBytes(70_000)));
         try (WsClient client = connect("msgpack")) {
-            client.trickle(Arrays.copyOf(script, 400));
+            client.writeByteByByte(Arrays.copyOf(script, 400));
             client.write(Arrays.copyOfRange(script, 400, script.length));
 
-            RecordingPeer peer = router.nextPeer();
-            assertThat(peer.nextMessage()).isEqualTo(noise(5));
-            assertThat(peer.nextMessage()).isEqualTo(concat(noise(130), noise(1)));
+            RecordingConnectionHandler peer = router.nextHandler();
+            assertThat(peer.nextMessage()).isEqualTo(randomBytes(5));
+            assertThat(peer.nextMessage()).isEqualTo(concat(randomBytes(130), randomBytes(1)));
             assertThat(peer.nextMessage()).isEmpty();
-            assertThat(peer.nextMessage()).isEqualTo(noise(70_000));
+            assertThat(peer.nextMessage()).isEqualTo(randomBytes(70_000));
         }
     }
 
     @Test
-    void readsMayEndAnywhere() throws IOException {
+    void decodesFramesSplitAtAnyOffset() throws IOException {
         byte[] script =
                 concat(
-                        frame(FIN | BINARY, noise(126)),
-                        frame(BINARY, noise(3)),
+                        frame(FIN | BINARY, randomBytes(126)),
+                        frame(BINARY, randomBytes(3)),
                         frame(FIN | PONG, "unasked"),
-                        frame(FIN | CONTINUATION, noise(200)),
-                        frame(FIN | BINARY, noise(9)));
+                        frame(FIN | CONTINUATION, randomBytes(200)),
+                        frame(FIN | BINARY, randomBytes(9)));
         try (WsClient client = connect("msgpack")) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             for (int i = 1; i < script.length; i++) {
                 client.write(Arrays.copyOf(script, i));
                 client.write(Arrays.copyOfRange(script, i, script.length));
 
-                assertThat(peer.nextMessage()).isEqualTo(noise(126));
-                assertThat(peer.nextMessage()).isEqualTo(concat(noise(3), noise(200)));
-                assertThat(peer.nextMessage()).isEqualTo(noise(9));
+                assertThat(peer.nextMessage()).isEqualTo(randomBytes(126));
+                assertThat(peer.nextMessage()).isEqualTo(concat(randomBytes(3), randomBytes(200)));
+                assertThat(peer.nextMessage()).isEqualTo(randomBytes(9));
             }
         }
     }
 
     @Test
-    void pingsAreAnsweredWithTheirPayload() throws IOException {
+    void echoesPingPayload() throws IOException {
         try (WsClient client = connect("msgpack")) {
-            client.write(frame(FIN | PING, noise(125)));
+            client.write(frame(FIN | PING, randomBytes(125)));
             client.write(frame(FIN | PING, new byte[0]));
 
-            assertThat(client.readFrame().payload()).isEqualTo(noise(125));
+            assertThat(client.readFrame().payload()).isEqualTo(randomBytes(125));
             assertThat(client.readFrame().payload()).isEmpty();
         }
     }
 
     @Test
-    void whoDoesNotReadPongsIsNotReadFrom() throws Exception {
-        byte[] pings = concat(frame(FIN | PING, noise(125)), frame(FIN | PING, noise(125)));
+    void pausesReadingWhenPongsAreNotRead() throws Exception {
+        byte[] pings =
+                concat(frame(FIN | PING, randomBytes(125)), frame(FIN | PING, randomBytes(125)));
         try (WsClient client = connect("msgpack")) {
             var writer = Thread.ofVirtual().start(() -> writeManyTimes(client, pings, 200_000));
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
 
             await().during(Duration.ofMillis(300))
                     .until(() -> peer.onLoop(c -> c.pendingBytes()) < 1 << 20);
@@ -183,11 +184,11 @@ class FramingTest extends WsTest {
         "08 80 00000000, 1002",
         "89 fe 007e 00000000, 1002",
         "88 fe 007e 00000000, 1002",
-        // lengths that are not the shortest, or negative
+        // non-minimal or negative lengths
         "81 fe 0005 00000000, 1002",
         "81 ff 000000000000ffff 00000000, 1002",
         "81 ff 8000000000000000 00000000, 1002",
-        // continuation of nothing, and a message in a message
+        // unexpected continuation frames and interleaved messages
         "80 80 00000000, 1002",
         "00 80 00000000, 1002",
         "01 80 00000000 81 80 00000000, 1002",
@@ -220,14 +221,14 @@ class FramingTest extends WsTest {
         "88 82 00000000 ffff, 1002",
         "88 83 00000000 03e8ff, 1007",
     })
-    void whatBreaksTheRulesEndsTheConnection(String script, int code) throws IOException {
+    void closesConnectionOnProtocolViolation(String script, int code) throws IOException {
         try (WsClient client = connect("json", "Sec-WebSocket-Extensions: none")) {
             client.write(HexFormat.of().parseHex(script.replace(" ", "")));
 
             String text = client.assertCloses(code);
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             assertThat(peer.nextViolation()).isEqualTo(text).isNotEmpty();
-            assertThat(peer.waitingMessages()).isZero();
+            assertThat(peer.queuedMessages()).isZero();
             client.disconnect();
             peer.awaitClosed();
             assertThat(metric("patchbay_transport_violations_total")).isEqualTo(1);
@@ -235,7 +236,7 @@ class FramingTest extends WsTest {
     }
 
     @Test
-    void nothingIsHeardAfterAViolation() throws IOException {
+    void ignoresFramesAfterViolation() throws IOException {
         try (WsClient client = connect("json")) {
             client.write(
                     concat(
@@ -244,54 +245,54 @@ class FramingTest extends WsTest {
                             frame(FIN | TEXT, "never heard"),
                             frame(FIN | PING, "nor this")));
 
-            client.assertCloses(CloseCode.WRONG_TYPE);
-            RecordingPeer peer = router.nextPeer();
+            client.assertCloses(CloseCode.UNSUPPORTED_DATA);
+            RecordingConnectionHandler peer = router.nextHandler();
             assertThat(peer.nextMessage()).asString().isEqualTo("good");
             client.disconnect();
             peer.awaitClosed();
-            assertThat(peer.waitingMessages()).isZero();
+            assertThat(peer.queuedMessages()).isZero();
         }
     }
 
     @Test
-    void limitsAreKept() throws IOException {
+    void enforcesFrameAndMessageLimits() throws IOException {
         configure("message.limit.bytes", "1000", "frame.limit.bytes", "600");
 
         try (WsClient client = connect("msgpack")) {
-            client.write(frame(BINARY, noise(600)));
-            client.write(frame(FIN | CONTINUATION, noise(400)));
-            assertThat(router.nextPeer().nextMessage()).hasSize(1000);
-            client.write(frame(FIN | BINARY, noise(601)));
+            client.write(frame(BINARY, randomBytes(600)));
+            client.write(frame(FIN | CONTINUATION, randomBytes(400)));
+            assertThat(router.nextHandler().nextMessage()).hasSize(1000);
+            client.write(frame(FIN | BINARY, randomBytes(601)));
             assertThat(client.assertCloses(CloseCode.TOO_BIG)).contains("frame", "600 bytes");
         }
         try (WsClient client = connect("msgpack")) {
-            client.write(frame(BINARY, noise(600)));
-            client.write(frame(CONTINUATION, noise(401)));
+            client.write(frame(BINARY, randomBytes(600)));
+            client.write(frame(CONTINUATION, randomBytes(401)));
             assertThat(client.assertCloses(CloseCode.TOO_BIG)).contains("message", "1000 bytes");
         }
     }
 
     @Test
-    void whoHasNotShownWhoItIsMaySendNothingLong() throws IOException {
-        router.distrust();
-        int half = Connection.GREETING_BYTES / 2;
+    void limitsMessageSizeBeforeAuthentication() throws IOException {
+        router.leaveUnauthenticated();
+        int half = Connection.MAX_PRE_AUTH_MESSAGE_BYTES / 2;
 
         try (WsClient client = connect("msgpack")) {
-            client.write(frame(BINARY, noise(half)));
-            client.write(frame(CONTINUATION, noise(half + 1)));
+            client.write(frame(BINARY, randomBytes(half)));
+            client.write(frame(CONTINUATION, randomBytes(half + 1)));
 
             assertThat(client.assertCloses(CloseCode.TOO_BIG)).contains("message", "131072 bytes");
         }
     }
 
     @Test
-    void aClaimedLengthTakesNoMemory() throws IOException {
-        // 1,000 connections that claim 16 MiB each would not fit otherwise.
+    void doesNotPreallocateDeclaredLength() throws IOException {
+        // Preallocating 16 MiB for each of 1,000 connections would exhaust the heap.
         var clients = new WsClient[1_000];
-        byte[] begun = HexFormat.of().parseHex("82ff000000000100000000000000aabbcc");
+        byte[] partialFrame = HexFormat.of().parseHex("82ff000000000100000000000000aabbcc");
         for (int i = 0; i < clients.length; i++) {
             clients[i] = connect("msgpack");
-            clients[i].write(begun);
+            clients[i].write(partialFrame);
         }
 
         clients[0].write(frame(FIN | PING, new byte[0]));
@@ -299,23 +300,24 @@ class FramingTest extends WsTest {
             client.disconnect();
         }
         for (int i = 0; i < clients.length; i++) {
-            router.nextPeer().awaitClosed();
+            router.nextHandler().awaitClosed();
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"81", "81ff", "818500000000616263", "0183000000006162"})
-    void whatIsNeverFinishedIsGivenUp(String begun) throws IOException {
+    void timesOutIncompleteMessage(String partialFrame) throws IOException {
         configure("frame.timeout.ms", "100");
         try (WsClient client = connect("json")) {
-            client.write(HexFormat.of().parseHex(begun));
+            client.write(HexFormat.of().parseHex(partialFrame));
 
-            assertThat(client.assertCloses(CloseCode.POLICY)).contains("not finished in time");
+            assertThat(client.assertCloses(CloseCode.POLICY_VIOLATION))
+                    .contains("timed out waiting");
         }
     }
 
     @Test
-    void pingsDoNotKeepAMessageAlive() throws Exception {
+    void pingsDoNotResetFrameTimeout() throws Exception {
         configure("frame.timeout.ms", "100");
         try (WsClient client = connect("json")) {
             client.write(frame(TEXT, "begun"));
@@ -333,10 +335,10 @@ class FramingTest extends WsTest {
     }
 
     @Test
-    void finishedMessagesAreNotGivenUp() throws Exception {
+    void doesNotTimeOutWhileMessagesComplete() throws Exception {
         configure("frame.timeout.ms", "500");
         try (WsClient client = connect("json")) {
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             long end = System.nanoTime() + Duration.ofMillis(1500).toNanos();
             client.write(frame(FIN | TEXT, "x"));
             while (System.nanoTime() < end) {
@@ -359,9 +361,9 @@ class FramingTest extends WsTest {
         }
     }
 
-    private static byte[] noise(int length) {
-        byte[] noise = new byte[length];
-        new Random(length).nextBytes(noise);
-        return noise;
+    private static byte[] randomBytes(int length) {
+        byte[] bytes = new byte[length];
+        new Random(length).nextBytes(bytes);
+        return bytes;
     }
 }

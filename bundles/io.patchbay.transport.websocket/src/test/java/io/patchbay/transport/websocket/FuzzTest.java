@@ -15,7 +15,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RecordingConnectionHandler;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,9 +28,9 @@ import java.util.HexFormat;
 import java.util.Random;
 
 /**
- * Scripts of frames with random damage: whatever comes, the connection ends in order, nothing fails
- * inside, no buffer is lost, and another session notices nothing. Netty reports lost buffers by the
- * same logger that failures use.
+ * Sends randomly mutated frames and checks that every connection closes cleanly, without internal
+ * errors, buffer leaks or effects on another session. Netty logs leaks as errors, so one log check
+ * covers both.
  */
 class FuzzTest extends WsTest {
     private static final int SCRIPTS = 1_500;
@@ -39,50 +39,50 @@ class FuzzTest extends WsTest {
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
     @BeforeEach
-    void listen() {
+    void captureLogs() {
         log.start();
         root().addAppender(log);
     }
 
     @AfterEach
-    void stopListening() {
+    void stopCapturingLogs() {
         root().detachAppender(log);
     }
 
     @Test
-    void damageHarmsNobodyElse() throws IOException {
+    void malformedFramesDoNotAffectOtherClients() throws IOException {
         router.echo();
-        try (WsClient witness = connect("cbor")) {
-            RecordingPeer witnessed = router.nextPeer();
+        try (WsClient healthyClient = connect("cbor")) {
+            RecordingConnectionHandler healthyPeer = router.nextHandler();
             for (int seed = 0; seed < SCRIPTS; seed++) {
-                attack(seed);
+                sendMutatedFrames(seed);
                 if (seed % 100 == 0) {
                     byte[] message = {(byte) seed};
-                    witness.send(message);
-                    assertThat(witness.receive()).isEqualTo(message);
+                    healthyClient.send(message);
+                    assertThat(healthyClient.receive()).isEqualTo(message);
                 }
             }
-            assertThat(witnessed.isClosed()).isFalse();
+            assertThat(healthyPeer.isClosed()).isFalse();
         }
         System.gc();
-        try (WsClient afterwards = connect("json")) {
-            afterwards.send(new byte[] {'x'});
-            assertThat(afterwards.receive()).hasSize(1);
+        try (WsClient newClient = connect("json")) {
+            newClient.send(new byte[] {'x'});
+            assertThat(newClient.receive()).hasSize(1);
         }
         assertThat(log.list).filteredOn(event -> event.getLevel() == Level.ERROR).isEmpty();
     }
 
-    private void attack(int seed) throws IOException {
+    private void sendMutatedFrames(int seed) throws IOException {
         var random = new Random(seed);
         boolean text = random.nextBoolean();
         try (WsClient client = connect(text ? "json" : "msgpack", OFFER)) {
-            RecordingPeer peer = router.nextPeer();
-            byte[] damaged = damage(script(random, text ? TEXT : BINARY), random);
+            RecordingConnectionHandler peer = router.nextHandler();
+            byte[] mutated = mutate(script(random, text ? TEXT : BINARY), random);
             try {
-                sendInPieces(client, damaged, random);
+                sendInChunks(client, mutated, random);
                 client.write(WsClient.close(1000, ""));
             } catch (IOException closed) {
-                // It had enough already.
+                // The server has already closed the connection.
             }
             client.disconnect();
             peer.awaitClosed();
@@ -106,38 +106,44 @@ class FuzzTest extends WsTest {
         return script;
     }
 
-    private static byte[] damage(byte[] script, Random random) {
-        byte[] damaged = script;
+    private static byte[] mutate(byte[] script, Random random) {
+        byte[] mutated = script;
         for (int i = 1 + random.nextInt(4); i > 0; i--) {
-            int at = random.nextInt(damaged.length);
-            damaged =
+            int position = random.nextInt(mutated.length);
+            mutated =
                     switch (random.nextInt(4)) {
-                        case 0 -> flip(damaged, at, 1 << random.nextInt(8));
-                        case 1 -> flip(damaged, at, random.nextInt(256));
-                        case 2 -> concat(Arrays.copyOf(damaged, at), rest(damaged, at + 1));
-                        default -> concat(Arrays.copyOf(damaged, at + 1), rest(damaged, at / 2));
+                        case 0 -> flip(mutated, position, 1 << random.nextInt(8));
+                        case 1 -> flip(mutated, position, random.nextInt(256));
+                        case 2 ->
+                                concat(
+                                        Arrays.copyOf(mutated, position),
+                                        tail(mutated, position + 1));
+                        default ->
+                                concat(
+                                        Arrays.copyOf(mutated, position + 1),
+                                        tail(mutated, position / 2));
                     };
         }
-        return damaged;
+        return mutated;
     }
 
-    private static byte[] flip(byte[] data, int at, int bits) {
+    private static byte[] flip(byte[] data, int position, int bits) {
         byte[] flipped = data.clone();
-        flipped[at] ^= (byte) bits;
+        flipped[position] ^= (byte) bits;
         return flipped;
     }
 
-    private static byte[] rest(byte[] data, int from) {
+    private static byte[] tail(byte[] data, int from) {
         return Arrays.copyOfRange(data, from, data.length);
     }
 
-    private static void sendInPieces(WsClient client, byte[] data, Random random)
+    private static void sendInChunks(WsClient client, byte[] data, Random random)
             throws IOException {
-        int at = 0;
-        while (at < data.length) {
-            int end = Math.min(data.length, at + 1 + random.nextInt(400));
-            client.write(Arrays.copyOfRange(data, at, end));
-            at = end;
+        int position = 0;
+        while (position < data.length) {
+            int end = Math.min(data.length, position + 1 + random.nextInt(400));
+            client.write(Arrays.copyOfRange(data, position, end));
+            position = end;
         }
     }
 

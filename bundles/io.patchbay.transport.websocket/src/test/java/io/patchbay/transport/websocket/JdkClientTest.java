@@ -3,7 +3,7 @@ package io.patchbay.transport.websocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.CloseReason;
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RecordingConnectionHandler;
 
 import org.junit.jupiter.api.Test;
 
@@ -19,71 +19,71 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** What a client that we did not write makes of it. */
+/** Tests interoperability with the JDK's WebSocket client. */
 class JdkClientTest extends WsTest {
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
-    void textAndItsPartsPassBothWays() throws Exception {
+    void roundTripsFragmentedText() throws Exception {
         router.echo();
-        var ears = new Ears();
-        WebSocket socket = connect("json", ears);
+        var listener = new RecordingListener();
+        WebSocket socket = connect("json", listener);
 
         assertThat(socket.getSubprotocol()).isEqualTo("wamp.2.json");
         socket.sendText("[1,", false).get();
         socket.sendText("\"grün\"]", true).get();
-        assertThat(ears.next()).isEqualTo("[1,\"grün\"]");
+        assertThat(listener.next()).isEqualTo("[1,\"grün\"]");
         socket.sendText("x".repeat(200_000), true).get();
-        assertThat(ears.next()).hasSize(200_000);
+        assertThat(listener.next()).hasSize(200_000);
 
         socket.sendClose(WebSocket.NORMAL_CLOSURE, "bye").get();
-        assertThat(ears.closed.get(10, TimeUnit.SECONDS)).isEqualTo(1000);
-        router.nextPeer().awaitClosed();
+        assertThat(listener.closed.get(10, TimeUnit.SECONDS)).isEqualTo(1000);
+        router.nextHandler().awaitClosed();
     }
 
     @Test
-    void binaryPassesBothWays() throws Exception {
+    void roundTripsBinaryAndPing() throws Exception {
         router.echo();
-        var ears = new Ears();
-        WebSocket socket = connect("cbor", ears);
+        var listener = new RecordingListener();
+        WebSocket socket = connect("cbor", listener);
 
         socket.sendBinary(ByteBuffer.wrap(new byte[] {1, 2, 3}), true).get();
         socket.sendPing(ByteBuffer.wrap(new byte[] {4})).get();
 
-        assertThat(ears.next()).isEqualTo("\1\2\3");
-        assertThat(ears.next()).isEqualTo("pong\4");
+        assertThat(listener.next()).isEqualTo("\1\2\3");
+        assertThat(listener.next()).isEqualTo("pong\4");
         socket.abort();
     }
 
     @Test
-    void theRouterCloses() throws Exception {
-        var ears = new Ears();
-        connect("json", ears);
-        RecordingPeer peer = router.nextPeer();
+    void receivesServerCloseCode() throws Exception {
+        var listener = new RecordingListener();
+        connect("json", listener);
+        RecordingConnectionHandler peer = router.nextHandler();
 
         peer.connection().loop().execute(() -> peer.connection().close(CloseReason.GOING_AWAY));
 
-        assertThat(ears.closed.get(10, TimeUnit.SECONDS)).isEqualTo(1001);
+        assertThat(listener.closed.get(10, TimeUnit.SECONDS)).isEqualTo(1001);
         peer.awaitClosed();
     }
 
     private WebSocket connect(String serializer, WebSocket.Listener listener) throws Exception {
-        int port = ((InetSocketAddress) started().address()).getPort();
+        int port = ((InetSocketAddress) server().address()).getPort();
         return http.newWebSocketBuilder()
                 .subprotocols("wamp.2." + serializer)
                 .buildAsync(URI.create("ws://127.0.0.1:" + port + "/ws"), listener)
                 .get(10, TimeUnit.SECONDS);
     }
 
-    /** Puts together what it hears; bytes are told as the characters of that number. */
-    private static final class Ears implements WebSocket.Listener {
+    /** A listener that reassembles and records messages, decoding binary data as ISO-8859-1. */
+    private static final class RecordingListener implements WebSocket.Listener {
         final CompletableFuture<Integer> closed = new CompletableFuture<>();
-        private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
         private final StringBuilder text = new StringBuilder();
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
         String next() throws InterruptedException {
-            String next = heard.poll(10, TimeUnit.SECONDS);
+            String next = received.poll(10, TimeUnit.SECONDS);
             assertThat(next).isNotNull();
             return next;
         }
@@ -92,7 +92,7 @@ class JdkClientTest extends WsTest {
         public CompletionStage<?> onText(WebSocket socket, CharSequence part, boolean last) {
             text.append(part);
             if (last) {
-                heard.add(text.toString());
+                received.add(text.toString());
                 text.setLength(0);
             }
             socket.request(1);
@@ -105,7 +105,7 @@ class JdkClientTest extends WsTest {
                 bytes.write(part.get());
             }
             if (last) {
-                heard.add(bytes.toString(java.nio.charset.StandardCharsets.ISO_8859_1));
+                received.add(bytes.toString(java.nio.charset.StandardCharsets.ISO_8859_1));
                 bytes.reset();
             }
             socket.request(1);
@@ -114,7 +114,7 @@ class JdkClientTest extends WsTest {
 
         @Override
         public CompletionStage<?> onPong(WebSocket socket, ByteBuffer message) {
-            heard.add("pong" + (char) message.get());
+            received.add("pong" + (char) message.get());
             socket.request(1);
             return null;
         }

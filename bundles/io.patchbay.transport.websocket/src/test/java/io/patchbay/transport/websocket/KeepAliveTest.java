@@ -7,7 +7,7 @@ import static io.patchbay.transport.websocket.WsClient.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RecordingConnectionHandler;
 
 import org.junit.jupiter.api.Test;
 
@@ -15,25 +15,25 @@ import java.io.IOException;
 
 class KeepAliveTest extends WsTest {
     @Test
-    void aSilentPeerIsPinged() throws IOException {
+    void pingsIdlePeer() throws IOException {
         configure("ping.interval.ms", "50", "ping.timeout.ms", "5000");
         try (WsClient client = connect("json")) {
             for (int i = 0; i < 5; i++) {
                 assertThat(client.readFrame().bits()).isEqualTo(FIN | PING);
                 client.write(frame(FIN | PONG, ""));
             }
-            assertThat(router.nextPeer().isClosed()).isFalse();
+            assertThat(router.nextHandler().isClosed()).isFalse();
         }
     }
 
     @Test
-    void aPeerThatDoesNotAnswerIsGivenUp() throws IOException {
+    void closesConnectionOnPingTimeout() throws IOException {
         configure("ping.interval.ms", "50", "ping.timeout.ms", "50");
         try (WsClient client = connect("json")) {
             assertThat(client.readFrame().bits()).isEqualTo(FIN | PING);
 
-            assertThat(client.assertCloses(CloseCode.POLICY)).contains("ping");
-            RecordingPeer peer = router.nextPeer();
+            assertThat(client.assertCloses(CloseCode.POLICY_VIOLATION)).contains("ping");
+            RecordingConnectionHandler peer = router.nextHandler();
             client.disconnect();
             peer.awaitClosed();
         }

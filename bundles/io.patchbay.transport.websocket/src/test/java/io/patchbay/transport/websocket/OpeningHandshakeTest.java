@@ -21,20 +21,20 @@ class OpeningHandshakeTest {
     private final RecordingRouter router =
             new RecordingRouter(
                     OpaqueSerializer.JSON, OpaqueSerializer.MSGPACK, OpaqueSerializer.CBOR);
-    private Started started = new Started(router);
+    private WebSocketTestServer server = new WebSocketTestServer(router);
 
     @AfterEach
     void close() {
-        started.close();
+        server.close();
     }
 
     private void configure(String... settings) {
-        started.close();
-        started = new Started(router, settings);
+        server.close();
+        server = new WebSocketTestServer(router, settings);
     }
 
     @Test
-    void isAnsweredAsTheSpecificationShows() throws IOException {
+    void respondsAsInRfc6455Example() throws IOException {
         try (WsClient client = connect()) {
             String head = client.upgrade("json");
 
@@ -43,7 +43,7 @@ class OpeningHandshakeTest {
                     .contains("upgrade: websocket\r\n", "connection: upgrade\r\n")
                     .contains("sec-websocket-protocol: wamp.2.json\r\n")
                     .doesNotContain("extensions", "content-length", "transfer-encoding");
-            var peer = router.nextPeer();
+            var peer = router.nextHandler();
             assertThat(peer.serializer()).isEqualTo(OpaqueSerializer.JSON);
             assertThat(peer.connection().info().transport()).isEqualTo("websocket");
             assertThat(peer.connection().info().listener()).isEqualTo("http-public");
@@ -52,11 +52,11 @@ class OpeningHandshakeTest {
     }
 
     @Test
-    void theRouterLearnsTheCookiesThatAreMeantForIt() throws IOException {
+    void passesRouterCookiesInConnectionInfo() throws IOException {
         try (WsClient client = connect()) {
             client.upgrade("json", "Cookie: theme=dark; bondy_ticket_realm1=abc");
 
-            assertThat(router.nextPeer().connection().info().cookies())
+            assertThat(router.nextHandler().connection().info().cookies())
                     .containsExactly(Map.entry("bondy_ticket_realm1", "abc"));
         }
     }
@@ -69,16 +69,16 @@ class OpeningHandshakeTest {
                 "wamp.2.json,wamp.2.cbor; json",
                 "soap, wamp.2.msgpack.batched, wamp.2.msgpack; msgpack.batched"
             })
-    void theClientsFirstChoiceIsTaken(String offered, String taken) throws IOException {
+    void selectsFirstSupportedSubprotocol(String offered, String selected) throws IOException {
         try (WsClient client = connect()) {
             String head = client.request(offered);
 
-            assertThat(head).contains("sec-websocket-protocol: wamp.2." + taken + "\r\n");
+            assertThat(head).contains("sec-websocket-protocol: wamp.2." + selected + "\r\n");
         }
     }
 
     @Test
-    void subprotocolsMayBeOfferedInSeveralHeaders() throws IOException {
+    void acceptsSubprotocolsInMultipleHeaders() throws IOException {
         try (WsClient client = connect()) {
             String head = client.request("mqtt", "Sec-WebSocket-Protocol: wamp.2.cbor");
 
@@ -87,20 +87,20 @@ class OpeningHandshakeTest {
     }
 
     @Test
-    void whatIsThereIsToldWhenNothingFits() throws IOException {
+    void listsSupportedSubprotocolsWhenNoneMatches() throws IOException {
         try (WsClient client = connect()) {
             client.write(get("Sec-WebSocket-Protocol: mqtt, WAMP.2.JSON"));
 
             assertThat(readAll(client))
                     .startsWith("HTTP/1.1 400 ")
-                    .endsWith("The subprotocols are wamp.2.cbor, wamp.2.json, wamp.2.msgpack\n");
+                    .endsWith("Supported subprotocols: wamp.2.cbor, wamp.2.json, wamp.2.msgpack\n");
         }
         try (WsClient client = connect()) {
             client.write(get("x: no subprotocol"));
 
             assertThat(readAll(client)).startsWith("HTTP/1.1 400 ").contains("wamp.2.json");
         }
-        assertThat(router.waitingPeers()).isZero();
+        assertThat(router.queuedHandlers()).isZero();
         assertThat(metric("patchbay_transport_connections_refused_total")).isEqualTo(2);
     }
 
@@ -118,7 +118,7 @@ class OpeningHandshakeTest {
                 "Sec-WebSocket-Key: !!!!; 400",
                 "Sec-WebSocket-Key:; 400",
             })
-    void badHandshakesAreRefused(String header, int status) throws IOException {
+    void rejectsInvalidHandshake(String header, int status) throws IOException {
         String name = header.substring(0, header.indexOf(':') + 1);
         String request =
                 new String(get("Sec-WebSocket-Protocol: wamp.2.json"), StandardCharsets.US_ASCII);
@@ -131,7 +131,7 @@ class OpeningHandshakeTest {
     }
 
     @Test
-    void theRightVersionIsTold() throws IOException {
+    void advertisesSupportedVersionOnMismatch() throws IOException {
         try (WsClient client = connect()) {
             client.write(
                     new String(get("a: b"), StandardCharsets.US_ASCII)
@@ -146,7 +146,7 @@ class OpeningHandshakeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"POST", "HEAD", "PUT"})
-    void otherMethodsAreRefused(String method) throws IOException {
+    void rejectsMethodsOtherThanGet(String method) throws IOException {
         try (WsClient client = connect()) {
             client.write(
                     new String(
@@ -160,7 +160,7 @@ class OpeningHandshakeTest {
     }
 
     @Test
-    void oldHttpHasNoUpgrades() throws IOException {
+    void rejectsUpgradeOverHttp10() throws IOException {
         try (WsClient client = connect()) {
             client.write(
                     new String(
@@ -196,8 +196,7 @@ class OpeningHandshakeTest {
         "'https://a.org, https://b.org:*', https://b.org:99, true",
         "'', http://localhost, false",
     })
-    void pagesConnectIfTheirOriginIsAllowed(String origins, String origin, boolean allowed)
-            throws IOException {
+    void enforcesAllowedOrigins(String origins, String origin, boolean allowed) throws IOException {
         configure("origins", origins);
         try (WsClient client = connect()) {
             String head = client.request("wamp.2.json", "Origin: " + origin);
@@ -207,7 +206,7 @@ class OpeningHandshakeTest {
     }
 
     @Test
-    void clientsWithoutAnOriginConnect() throws IOException {
+    void acceptsClientWithoutOrigin() throws IOException {
         configure("origins", "");
         try (WsClient client = connect()) {
             assertThat(client.request("wamp.2.json")).startsWith("HTTP/1.1 101 ");
@@ -215,7 +214,7 @@ class OpeningHandshakeTest {
     }
 
     @Test
-    void framesMayComeRightBehindTheHandshake() throws IOException {
+    void acceptsFramesImmediatelyAfterHandshake() throws IOException {
         try (WsClient client = connect()) {
             client.write(
                     WsClient.concat(
@@ -224,14 +223,14 @@ class OpeningHandshakeTest {
                             WsClient.frame(0x81, "late")));
 
             assertThat(client.readHead()).startsWith("HTTP/1.1 101 ");
-            var peer = router.nextPeer();
+            var peer = router.nextHandler();
             assertThat(peer.nextMessage()).asString().isEqualTo("early");
             assertThat(peer.nextMessage()).asString().isEqualTo("late");
         }
     }
 
     private WsClient connect() throws IOException {
-        return WsClient.silent(started.address());
+        return WsClient.connect(server.address());
     }
 
     private static byte[] get(String header) {
@@ -243,7 +242,7 @@ class OpeningHandshakeTest {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Head and body of a response. */
+    /** Reads a response head and body. */
     private static String readAll(WsClient client) throws IOException {
         String head = client.readHead();
         int length = head.indexOf("content-length: ") + "content-length: ".length();
@@ -252,6 +251,6 @@ class OpeningHandshakeTest {
     }
 
     private double metric(String name) {
-        return new Figures(started.transport()).get(name);
+        return new MetricSnapshot(server.transport()).get(name);
     }
 }

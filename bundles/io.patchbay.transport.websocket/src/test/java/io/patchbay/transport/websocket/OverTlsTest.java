@@ -2,7 +2,7 @@ package io.patchbay.transport.websocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.testkit.TestIdentity;
+import io.patchbay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -18,16 +18,16 @@ import java.security.cert.X509Certificate;
 
 import javax.net.ssl.SSLSocket;
 
-/** The contract over TLS, and what is special about it. */
+/** Runs the transport contract over TLS, plus TLS-specific tests. */
 class OverTlsTest extends WebSocketTransportTest {
-    @TempDir static Path folder;
-    private static TestIdentity server;
-    private static TestIdentity alice;
+    @TempDir static Path directory;
+    private static TestCertificate server;
+    private static TestCertificate alice;
 
     @BeforeAll
     static void createIdentities() throws Exception {
-        server = TestIdentity.create(folder, "server");
-        alice = TestIdentity.create(folder, "alice");
+        server = TestCertificate.create(directory, "server");
+        alice = TestCertificate.create(directory, "alice");
     }
 
     @Override
@@ -45,7 +45,7 @@ class OverTlsTest extends WebSocketTransportTest {
     }
 
     @Override
-    WsClient silent(SocketAddress address) throws IOException {
+    WsClient connectWithoutHandshake(SocketAddress address) throws IOException {
         try {
             SSLSocket socket =
                     (SSLSocket)
@@ -61,9 +61,9 @@ class OverTlsTest extends WebSocketTransportTest {
     }
 
     @Test
-    void theRouterLearnsTheClientsCertificate() throws Exception {
+    void exposesClientCertificate() throws Exception {
         try (Client client = connect(address())) {
-            var info = router.nextPeer().connection().info();
+            var info = router.nextHandler().connection().info();
 
             assertThat(info.secure()).isTrue();
             assertThat(info.peerCertificates())

@@ -3,7 +3,7 @@ package io.patchbay.transport.websocket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.testkit.RecordingPeer;
+import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.Test;
@@ -14,10 +14,10 @@ import java.io.IOException;
 
 class ReconfigurationTest extends WsTest {
     @Test
-    void limitsCountForConnectionsThatCome() throws IOException {
+    void appliesNewLimitsOnlyToNewConnections() throws IOException {
         router.echo();
         try (WsClient before = connect("msgpack")) {
-            started().modify("message.limit.bytes", "128");
+            server().modify("message.limit.bytes", "128");
 
             before.send(new byte[1_000]);
             assertThat(before.receive()).hasSize(1_000);
@@ -29,28 +29,28 @@ class ReconfigurationTest extends WsTest {
     }
 
     @Test
-    void anotherPathEndsTheSessionsOfTheFormerOne() throws IOException {
+    void shutsDownSessionsWhenPathChanges() throws IOException {
         try (WsClient client = connect("msgpack")) {
-            RecordingPeer peer = router.nextPeer();
-            started().modify("path", "/wamp");
+            RecordingConnectionHandler peer = router.nextHandler();
+            server().modify("path", "/wamp");
 
             assertThat(peer.nextShutDown()).isEqualTo(WampError.SYSTEM_SHUTDOWN);
             client.assertCloseFrame(1001);
         }
-        try (WsClient client = WsClient.silent(started().address())) {
+        try (WsClient client = WsClient.connect(server().address())) {
             assertThat(client.request("wamp.2.json")).startsWith("HTTP/1.1 404 ");
         }
     }
 
     @Test
-    void theListenerClosesWhenTheEndpointLeavesIt() {
-        assertThat(started().listener().addresses()).isNotEmpty();
+    void closesListenerWhenEndpointIsUnmounted() {
+        assertThat(server().listener().addresses()).isNotEmpty();
 
-        started().modify("listener", "other");
-        assertThat(started().listener().addresses()).isEmpty();
+        server().modify("listener", "other");
+        assertThat(server().listener().addresses()).isEmpty();
 
-        started().modify("listener", "public");
-        assertThat(started().listener().addresses()).isNotEmpty();
+        server().modify("listener", "public");
+        assertThat(server().listener().addresses()).isNotEmpty();
     }
 
     @ParameterizedTest
@@ -66,39 +66,39 @@ class ReconfigurationTest extends WsTest {
         "compression, maybe",
         "compression.threshold.bytes, -1",
     })
-    void aBadChangeChangesNothing(String key, String value) throws IOException {
+    void keepsConfigurationAfterInvalidUpdate(String key, String value) throws IOException {
         router.echo();
         try (WsClient client = connect("msgpack")) {
-            started().modify(key, value);
+            server().modify(key, value);
 
             client.send(new byte[] {1});
             assertThat(client.receive()).containsExactly(1);
         }
-        assertThat(started().transport().waitingFor()).isEmpty();
+        assertThat(server().transport().waitingFor()).isEmpty();
         connect("json").close();
     }
 
     @Test
-    void aBadFirstConfigurationIsToldAndCanBeMended() throws IOException {
+    void reportsInvalidInitialConfigurationAndRecovers() throws IOException {
         configure("path", "ws");
-        assertThat(started().transport().waitingFor())
+        assertThat(server().transport().waitingFor())
                 .hasValueSatisfying(
                         text ->
                                 assertThat(text)
                                         .contains(
                                                 "io.patchbay.transport.websocket.cfg: path = ws"));
 
-        started().modify("path", "/ws");
+        server().modify("path", "/ws");
 
-        assertThat(started().transport().waitingFor()).isEmpty();
+        assertThat(server().transport().waitingFor()).isEmpty();
         connect("json").close();
     }
 
     @Test
-    void connectionsAreCounted() throws IOException {
+    void countsConnectionsAndTraffic() throws IOException {
         try (WsClient client = connect("msgpack")) {
             client.send(new byte[100]);
-            RecordingPeer peer = router.nextPeer();
+            RecordingConnectionHandler peer = router.nextHandler();
             peer.nextMessage();
             peer.send(new byte[200]);
             client.receive();

@@ -1,6 +1,6 @@
 package io.patchbay.transport.websocket;
 
-import io.patchbay.api.transport.RouterDoor;
+import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.testkit.TransportContract;
 
@@ -9,32 +9,32 @@ import java.net.SocketAddress;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
-/** The contract over TCP; those that extend it run it over something else. */
+/** Runs the transport contract over TCP. Subclasses use other socket types. */
 class WebSocketTransportTest extends TransportContract {
-    private final Map<Transport, Started> started = new IdentityHashMap<>();
+    private final Map<Transport, WebSocketTestServer> servers = new IdentityHashMap<>();
 
     @Override
-    protected Transport open(RouterDoor door) {
-        var fresh = new Started(door, settings());
-        started.put(fresh.asTransport(), fresh);
-        return fresh.asTransport();
+    protected Transport open(ConnectionAcceptor acceptor) {
+        var server = new WebSocketTestServer(acceptor, settings());
+        servers.put(server.asTransport(), server);
+        return server.asTransport();
     }
 
     @Override
     protected void deactivate(Transport transport) {
-        started.get(transport).close();
+        servers.get(transport).close();
     }
 
     @Override
     protected final Client connect(SocketAddress address) throws IOException {
-        WsClient client = silent(address);
+        WsClient client = connectWithoutHandshake(address);
         client.upgrade("msgpack");
         return client;
     }
 
     @Override
     protected final void assertRefused(SocketAddress address) throws IOException {
-        try (WsClient client = silent(address)) {
+        try (WsClient client = connectWithoutHandshake(address)) {
             client.upgrade("msgpack");
             client.assertCloseFrame(CloseCode.TRY_AGAIN_LATER);
             client.write(WsClient.close(CloseCode.TRY_AGAIN_LATER, ""));
@@ -42,13 +42,12 @@ class WebSocketTransportTest extends TransportContract {
         }
     }
 
-    /** Keys and values in turn. */
+    /** Returns the settings as alternating keys and values. */
     String[] settings() {
         return new String[0];
     }
 
-    /** A connection on which nothing was said yet. */
-    WsClient silent(SocketAddress address) throws IOException {
-        return WsClient.silent(address);
+    WsClient connectWithoutHandshake(SocketAddress address) throws IOException {
+        return WsClient.connect(address);
     }
 }

@@ -19,7 +19,7 @@ import java.util.Arrays;
 
 import javax.net.ssl.SSLException;
 
-/** A client that sends whatever bytes a test wants to. */
+/** A WebSocket test client that can send arbitrary bytes. */
 final class WsClient implements Client {
     static final int CONTINUATION = 0;
     static final int TEXT = 1;
@@ -29,7 +29,7 @@ final class WsClient implements Client {
     static final int PONG = 10;
     static final int FIN = 0x80;
 
-    private static final int PATIENCE_MS = 10_000;
+    private static final int TIMEOUT_MS = 10_000;
     private static final byte[] MASK = {0x12, (byte) 0xa3, 0x34, (byte) 0x90};
 
     private final Socket socket;
@@ -39,7 +39,7 @@ final class WsClient implements Client {
 
     private WsClient(Socket socket) throws IOException {
         this.socket = socket;
-        socket.setSoTimeout(PATIENCE_MS);
+        socket.setSoTimeout(TIMEOUT_MS);
         socket.setTcpNoDelay(true);
         this.in = new DataInputStream(socket.getInputStream());
         this.out = socket.getOutputStream();
@@ -50,22 +50,22 @@ final class WsClient implements Client {
     }
 
     /** Connects and sends nothing. */
-    static WsClient silent(SocketAddress address) throws IOException {
+    static WsClient connect(SocketAddress address) throws IOException {
         int port = ((InetSocketAddress) address).getPort();
         return over(new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
     /** Connects with a handshake for a serializer. */
-    static WsClient ready(SocketAddress address, String serializer) throws IOException {
-        WsClient client = silent(address);
+    static WsClient connectAndUpgrade(SocketAddress address, String serializer) throws IOException {
+        WsClient client = connect(address);
         client.upgrade(serializer);
         return client;
     }
 
     /**
-     * Sends a handshake and checks that it is accepted. Returns the head of the response.
+     * Sends a handshake, asserts that it is accepted and returns the response head.
      *
-     * @param headers more of them
+     * @param headers additional header lines
      */
     String upgrade(String serializer, String... headers) throws IOException {
         type = serializer.equals("json") ? TEXT : BINARY;
@@ -107,16 +107,16 @@ final class WsClient implements Client {
         return this;
     }
 
-    /** Sends one byte after the other, each in a packet of its own if the system likes that. */
-    WsClient trickle(byte[] bytes) throws IOException {
-        for (byte one : bytes) {
-            out.write(one);
+    /** Flushes after every byte, so that each is likely to be sent in its own packet. */
+    WsClient writeByteByByte(byte[] bytes) throws IOException {
+        for (byte octet : bytes) {
+            out.write(octet);
             out.flush();
         }
         return this;
     }
 
-    /** A masked frame. */
+    /** Encodes a masked frame. */
     static byte[] frame(int bits, byte[] payload) {
         var frame = ByteBuffer.allocate(14 + payload.length);
         frame.put((byte) bits);
@@ -146,14 +146,14 @@ final class WsClient implements Client {
     }
 
     static byte[] concat(byte[]... parts) {
-        var all = new ByteArrayOutputStream();
+        var combined = new ByteArrayOutputStream();
         for (byte[] part : parts) {
-            all.writeBytes(part);
+            combined.writeBytes(part);
         }
-        return all.toByteArray();
+        return combined.toByteArray();
     }
 
-    /** A frame of the server. */
+    /** A frame received from the server. */
     record Frame(int bits, byte[] payload) {
         String text() {
             return new String(payload, StandardCharsets.UTF_8);
@@ -174,24 +174,26 @@ final class WsClient implements Client {
         return new Frame(bits, payload);
     }
 
-    /** The next frame is a close frame with this code, and the connection is closed behind it. */
+    /**
+     * Asserts a close frame with the given code followed by end of stream, and returns its reason.
+     */
     String assertCloses(int code) throws IOException {
         String text = assertCloseFrame(code);
         assertClosed();
         return text;
     }
 
-    /** The next frame is a close frame with this code. Returns its text. */
+    /** Asserts that the next frame is a close frame with the given code, and returns its reason. */
     String assertCloseFrame(int code) throws IOException {
         Frame frame = readFrame();
         assertThat(frame.bits()).isEqualTo(FIN | CLOSE);
-        assertThat(frame.payload()).as("a code").hasSizeGreaterThanOrEqualTo(2);
+        assertThat(frame.payload()).as("close frame payload").hasSizeGreaterThanOrEqualTo(2);
         var payload = ByteBuffer.wrap(frame.payload());
         assertThat(payload.getShort()).as("close code").isEqualTo((short) code);
         return StandardCharsets.UTF_8.decode(payload).toString();
     }
 
-    /** No byte comes any more and the connection is closed in good order. */
+    /** Asserts that the server closes gracefully without sending more data. */
     void assertClosed() throws IOException {
         assertThat(in.read()).isEqualTo(-1);
     }
@@ -218,11 +220,11 @@ final class WsClient implements Client {
             write(frame(FIN | CLOSE, frame.payload()));
             assertClosed();
         } catch (SocketException | SSLException reset) {
-            // As good.
+            // A reset also counts as closed.
         }
     }
 
-    /** Closes the socket without a word. */
+    /** Closes the socket without sending a close frame. */
     void disconnect() throws IOException {
         socket.close();
     }

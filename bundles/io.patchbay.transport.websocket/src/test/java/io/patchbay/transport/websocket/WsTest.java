@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
 
-/** A running endpoint for each test. */
+/** Base class that starts a WebSocket endpoint for each test. */
 @Timeout(60)
 abstract class WsTest {
     static {
@@ -19,29 +19,29 @@ abstract class WsTest {
     final RecordingRouter router =
             new RecordingRouter(
                     OpaqueSerializer.JSON, OpaqueSerializer.MSGPACK, OpaqueSerializer.CBOR);
-    private Started started = new Started(router);
+    private WebSocketTestServer server = new WebSocketTestServer(router);
 
     @AfterEach
     final void stop() {
-        started.close();
+        server.close();
     }
 
     final void configure(String... settings) {
-        started.close();
-        started = new Started(router, settings);
+        server.close();
+        server = new WebSocketTestServer(router, settings);
     }
 
-    final Started started() {
-        return started;
+    final WebSocketTestServer server() {
+        return server;
     }
 
     final WsClient connect(String serializer, String... headers) throws IOException {
-        WsClient client = WsClient.silent(started.address());
+        WsClient client = WsClient.connect(server.address());
         client.upgrade(serializer, headers);
         return client;
     }
 
     final double metric(String name) {
-        return new Figures(started.transport()).get(name);
+        return new MetricSnapshot(server.transport()).get(name);
     }
 }

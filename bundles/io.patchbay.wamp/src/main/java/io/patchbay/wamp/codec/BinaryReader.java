@@ -5,60 +5,68 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * What readers of binary formats have in common: a place in a document, the lists and maps around
- * it, and strings and binaries whose content is used where it stands.
+ * The base class of readers for binary formats. It tracks the position and the open containers, and
+ * accesses string and binary content without copying. Not thread-safe.
  */
 public abstract class BinaryReader implements ValueReader {
-    /** The size of a list or map that does not tell it. */
-    protected static final int UNKNOWN = -1;
+    /** The size of an indefinite-length list or map. */
+    protected static final int UNKNOWN_SIZE = -1;
 
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] EMPTY = new byte[0];
 
-    protected byte[] data = NOTHING;
+    protected byte[] data = EMPTY;
     protected int pos;
     protected int end;
     protected int depth;
 
-    /** How many elements or entries are left, or unknown, by depth. */
-    private final int[] left = new int[MAX_DEPTH + 1];
+    /**
+     * The number of unread elements or entries in each open container, or {@link #UNKNOWN_SIZE}.
+     */
+    private final int[] remainingByDepth = new int[MAX_DEPTH + 1];
 
     private int size;
     private int tailEnd;
 
-    /** The content of the string or binary that was passed last. */
-    private byte[] content = NOTHING;
+    /** The array that holds the most recently consumed string or binary value. */
+    private byte[] content = EMPTY;
 
-    private int from;
-    private int length;
+    private int contentOffset;
+    private int contentLength;
 
-    /** Passes a string, which is valid UTF-8, and tells its {@link #content}. */
-    protected abstract void passString();
+    /**
+     * Consumes a string, validates its UTF-8 and reports its location through {@link #setContent}.
+     */
+    protected abstract void consumeString();
 
-    /** Passes a binary and tells its {@link #content}. */
-    protected abstract void passBinary();
+    /** Consumes a binary value and reports its location through {@link #setContent}. */
+    protected abstract void consumeBinary();
 
-    /** Whether a list or map of unknown size ends here, by one byte. */
-    protected abstract boolean isClosed();
+    /**
+     * Returns whether the next byte is the one-byte terminator of the current indefinite-length
+     * container.
+     */
+    protected abstract boolean isAtContainerEnd();
 
-    /** Whether the key at hand is a string. */
+    /** Returns whether the next key is a string. */
     protected boolean isTextKey() {
-        return peek() == Kind.STRING;
+        return peek() == ValueKind.STRING;
     }
 
-    /** Passes a key that is a string, and tells its {@link #content}. */
-    protected void passTextKey() {
-        passString();
+    /** Consumes a string key and reports its location through {@link #setContent}. */
+    protected void consumeTextKey() {
+        consumeString();
     }
 
-    protected final void content(byte[] bytes, int offset, int count) {
+    /** Records the location of the string or binary value that was just consumed. */
+    protected final void setContent(byte[] bytes, int offset, int count) {
         content = bytes;
-        from = offset;
-        length = count;
+        contentOffset = offset;
+        contentLength = count;
     }
 
-    /** Passes so many bytes, which are the {@link #content}. */
-    protected final void pass(int count) {
-        content(data, pos, count);
+    /** Consumes the next {@code count} bytes as the content of the current value. */
+    protected final void consume(int count) {
+        setContent(data, pos, count);
         pos += count;
     }
 
@@ -89,16 +97,16 @@ public abstract class BinaryReader implements ValueReader {
     @Override
     public void end() {
         if (depth != 0 || pos != end) {
-            throw new MalformedDocument("the document goes on", pos);
+            throw new MalformedDocumentException("unexpected trailing data", pos);
         }
     }
 
-    /** Enters a list or map of that size. */
+    /** Enters a list or map of the given size, which may be {@link #UNKNOWN_SIZE}. */
     protected final void enter(int count) {
         if (depth == MAX_DEPTH) {
-            throw new MalformedDocument("nested too deeply", pos);
+            throw new MalformedDocumentException("nested too deeply", pos);
         }
-        left[++depth] = count;
+        remainingByDepth[++depth] = count;
         size = count;
     }
 
@@ -109,24 +117,24 @@ public abstract class BinaryReader implements ValueReader {
 
     @Override
     public boolean hasNext() {
-        int remaining = left[depth];
+        int remaining = remainingByDepth[depth];
         if (remaining > 0) {
-            left[depth] = remaining - 1;
+            remainingByDepth[depth] = remaining - 1;
             return true;
         }
-        if (remaining == UNKNOWN && !isClosed()) {
+        if (remaining == UNKNOWN_SIZE && !isAtContainerEnd()) {
             return true;
         }
         depth--;
         tailEnd = pos;
-        pos -= remaining; // passes the byte that closes a list or map of unknown size
+        pos -= remaining; // Skips the terminator if the size is unknown (-1).
         return false;
     }
 
     @Override
     public String readKey() {
         if (isTextKey()) {
-            passTextKey();
+            consumeTextKey();
             return text();
         }
         return switch (peek()) {
@@ -146,37 +154,37 @@ public abstract class BinaryReader implements ValueReader {
 
     @Override
     public <T> T readKey(InternTable<T> table) {
-        passTextKey();
-        return table.get(content, from, length);
+        consumeTextKey();
+        return table.get(content, contentOffset, contentLength);
     }
 
     @Override
     public String readString() {
-        passString();
+        consumeString();
         return text();
     }
 
     private String text() {
-        return new String(content, from, length, StandardCharsets.UTF_8);
+        return new String(content, contentOffset, contentLength, StandardCharsets.UTF_8);
     }
 
     @Override
     public <T> T readString(InternTable<T> table) {
-        passString();
-        return table.get(content, from, length);
+        consumeString();
+        return table.get(content, contentOffset, contentLength);
     }
 
     @Override
     public byte[] readBinary() {
-        passBinary();
-        return Arrays.copyOfRange(content, from, from + length);
+        consumeBinary();
+        return Arrays.copyOfRange(content, contentOffset, contentOffset + contentLength);
     }
 
     @Override
     public void copyKey(ValueWriter writer) {
         if (isTextKey()) {
-            passTextKey();
-            writer.writeKey(content, from, length);
+            consumeTextKey();
+            writer.writeKey(content, contentOffset, contentLength);
         } else {
             writer.writeKey(readKey());
         }
@@ -184,21 +192,21 @@ public abstract class BinaryReader implements ValueReader {
 
     @Override
     public void copyString(ValueWriter writer) {
-        passString();
-        writer.writeString(content, from, length);
+        consumeString();
+        writer.writeString(content, contentOffset, contentLength);
     }
 
     @Override
     public void copyBinary(ValueWriter writer) {
-        passBinary();
-        writer.writeBinary(content, from, length);
+        consumeBinary();
+        writer.writeBinary(content, contentOffset, contentLength);
     }
 
-    protected final MalformedDocument truncated() {
-        return new MalformedDocument("more bytes were announced than there are", pos);
+    protected final MalformedDocumentException truncated() {
+        return new MalformedDocumentException("unexpected end of input", pos);
     }
 
-    protected final MalformedDocument expected(String what) {
-        return new MalformedDocument("expected " + what, pos);
+    protected final MalformedDocumentException expected(String description) {
+        return new MalformedDocumentException("expected " + description, pos);
     }
 }

@@ -3,18 +3,18 @@ package io.patchbay.wamp.codec;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What writers of binary formats have in common: in keys and strings, the length of a text stands
- * in front of it.
+ * The base class of writers for binary formats with length-prefixed keys and strings. Not
+ * thread-safe.
  */
 public abstract class BinaryWriter implements ValueWriter {
-    private static final int SHORT_TEXT = 128;
+    private static final int FAST_PATH_MAX_LENGTH = 128;
 
     protected final ByteSink out = new ByteSink();
 
-    /** Begins a string as a value: all that comes before its length. */
+    /** Writes the part of a string value that precedes its length. Not called for keys. */
     protected abstract void beginString();
 
-    /** Writes the length of a text in bytes. */
+    /** Writes the length prefix of a string, given in bytes. */
     protected abstract void putTextLength(int length);
 
     @Override
@@ -34,41 +34,41 @@ public abstract class BinaryWriter implements ValueWriter {
 
     @Override
     public void writeKey(String key) {
-        text(key);
+        putText(key);
     }
 
     @Override
     public void writeKey(byte[] utf8, int offset, int length) {
-        text(utf8, offset, length);
+        putText(utf8, offset, length);
     }
 
     @Override
     public void writeString(String value) {
         beginString();
-        text(value);
+        putText(value);
     }
 
     @Override
     public void writeString(byte[] utf8, int offset, int length) {
         beginString();
-        text(utf8, offset, length);
+        putText(utf8, offset, length);
     }
 
-    /** Writes a text without what makes it a value. */
-    protected final void text(String text) {
-        int before = out.length();
-        if (text.length() <= SHORT_TEXT) {
+    /** Writes a length-prefixed string without calling {@link #beginString}. */
+    protected final void putText(String text) {
+        int start = out.length();
+        if (text.length() <= FAST_PATH_MAX_LENGTH) {
             putTextLength(text.length());
             if (out.putAscii(text)) {
                 return;
             }
         }
-        out.length(before);
+        out.length(start);
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        text(utf8, 0, utf8.length);
+        putText(utf8, 0, utf8.length);
     }
 
-    private void text(byte[] utf8, int offset, int length) {
+    private void putText(byte[] utf8, int offset, int length) {
         putTextLength(length);
         out.put(utf8, offset, length);
     }

@@ -2,27 +2,27 @@ package io.patchbay.wamp.codec;
 
 import java.util.Arrays;
 
-/**
- * A byte array that grows, to write documents into. What one large document needed is given back at
- * the next {@link #reset}. For one thread.
- */
+/** A growable output buffer. Multi-byte values are written in big-endian order. Not thread-safe. */
 public final class ByteSink {
-    private static final int INITIAL = 1024;
-    private static final int KEPT = 1 << 20;
-    private static final int LARGEST = Integer.MAX_VALUE - 8;
+    private static final int INITIAL_CAPACITY = 1024;
+    private static final int MAX_RETAINED_CAPACITY = 1 << 20;
+    private static final int MAX_CAPACITY = Integer.MAX_VALUE - 8;
 
-    private byte[] array = new byte[INITIAL];
+    private byte[] array = new byte[INITIAL_CAPACITY];
     private int length;
 
-    /** Forgets what was written. */
+    /** Clears the buffer, and releases the backing array if it has grown beyond 1 MiB. */
     public void reset() {
         length = 0;
-        if (array.length > KEPT) {
-            array = new byte[INITIAL];
+        if (array.length > MAX_RETAINED_CAPACITY) {
+            array = new byte[INITIAL_CAPACITY];
         }
     }
 
-    /** Holds what was written at [0, {@link #length}). Replaced when it must grow. */
+    /**
+     * Returns the backing array, which holds the data at [0, {@link #length}). It is replaced when
+     * the buffer grows.
+     */
     public byte[] array() {
         return array;
     }
@@ -31,13 +31,13 @@ public final class ByteSink {
         return length;
     }
 
-    /** Goes back or forth to a length that there is room for. */
+    /** Sets the length, which must not exceed the current capacity. */
     public void length(int newLength) {
         length = newLength;
     }
 
-    /** Makes room for that many more bytes and returns the array. */
-    public byte[] require(int count) {
+    /** Ensures capacity for {@code count} more bytes and returns the backing array. */
+    public byte[] ensureWritable(int count) {
         if (count > array.length - length) {
             grow(count);
         }
@@ -46,54 +46,56 @@ public final class ByteSink {
 
     private void grow(int count) {
         long needed = (long) length + count;
-        if (needed > LARGEST) {
-            throw new IllegalStateException("a document of more than 2 GiB");
+        if (needed > MAX_CAPACITY) {
+            throw new IllegalStateException("document exceeds the maximum size of 2 GiB");
         }
-        array = Arrays.copyOf(array, (int) Math.min(LARGEST, Math.max(needed, array.length * 2L)));
+        array =
+                Arrays.copyOf(
+                        array, (int) Math.min(MAX_CAPACITY, Math.max(needed, array.length * 2L)));
     }
 
     public void put(int value) {
-        require(1)[length++] = (byte) value;
+        ensureWritable(1)[length++] = (byte) value;
     }
 
-    /** In network byte order, as all methods that follow. */
+    /** Writes the low 16 bits of the value. */
     public void putShort(int value) {
-        Bytes.putShort(require(2), length, value);
+        Bytes.putShort(ensureWritable(2), length, value);
         length += 2;
     }
 
     public void putInt(int value) {
-        Bytes.putInt(require(4), length, value);
+        Bytes.putInt(ensureWritable(4), length, value);
         length += 4;
     }
 
     public void putLong(long value) {
-        Bytes.putLong(require(8), length, value);
+        Bytes.putLong(ensureWritable(8), length, value);
         length += 8;
     }
 
     public void put(int tag, long value) {
-        byte[] to = require(9);
-        to[length] = (byte) tag;
-        Bytes.putLong(to, length + 1, value);
+        byte[] target = ensureWritable(9);
+        target[length] = (byte) tag;
+        Bytes.putLong(target, length + 1, value);
         length += 9;
     }
 
     public void put(byte[] source, int offset, int count) {
-        System.arraycopy(source, offset, require(count), length, count);
+        System.arraycopy(source, offset, ensureWritable(count), length, count);
         length += count;
     }
 
-    /** Writes the text if it is ASCII; writes nothing and says false if not. */
+    /** Writes the string if it is ASCII; otherwise writes nothing and returns {@code false}. */
     public boolean putAscii(String text) {
         int count = text.length();
-        byte[] to = require(count);
+        byte[] target = ensureWritable(count);
         for (int i = 0; i < count; i++) {
             char c = text.charAt(i);
             if (c >= 0x80) {
                 return false;
             }
-            to[length + i] = (byte) c;
+            target[length + i] = (byte) c;
         }
         length += count;
         return true;

@@ -4,7 +4,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Reads and writes several bytes of an array at once, at any index. */
+/**
+ * Unaligned multi-byte access to byte arrays. All methods except {@link #word} use big-endian
+ * order.
+ */
 public final class Bytes {
     private static final VarHandle WORD =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -17,12 +20,11 @@ public final class Bytes {
 
     private Bytes() {}
 
-    /** Eight bytes for bit tricks: the first one is the lowest byte of the result. */
+    /** Reads eight bytes in little-endian order, for word-at-a-time (SWAR) scanning. */
     public static long word(byte[] data, int index) {
         return (long) WORD.get(data, index);
     }
 
-    /** In network byte order, as all methods that follow. */
     public static long getLong(byte[] data, int index) {
         return (long) LONG.get(data, index);
     }

@@ -5,19 +5,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The codecs of one thread, one for each format in use: readers, writers and tables are large and
- * shared by all sessions of the thread.
+ * A per-thread cache with one codec per format. Readers, writers and intern tables are large, so
+ * all sessions on a thread share them. Not thread-safe.
  */
-@SuppressWarnings("ReferenceEquality") // what makes formats the same
+@SuppressWarnings("ReferenceEquality") // Formats are compared by identity.
 public final class Codecs {
     private final List<MessageCodec> codecs = new ArrayList<>();
 
-    /** Weak: a payload may be kept, and then sent, for longer than its format is there. */
-    private final List<WeakReference<ForeignReader>> foreign = new ArrayList<>();
+    /**
+     * Held weakly, because a stored payload can still be sent after its format has been
+     * unregistered.
+     */
+    private final List<WeakReference<CachedReader>> readers = new ArrayList<>();
 
-    private record ForeignReader(Format format, ValueReader reader) {}
+    private record CachedReader(Format format, ValueReader reader) {}
 
-    /** The codec for the format, made when first asked for. */
+    /** Returns the codec for a format, creating it on first use. */
     public MessageCodec of(Format format) {
         for (int i = 0; i < codecs.size(); i++) {
             if (codecs.get(i).format() == format) {
@@ -29,22 +32,25 @@ public final class Codecs {
         return codec;
     }
 
-    /** The reader for what came in that format, for one payload at a time. */
+    /**
+     * Returns the shared reader for payloads in the given format. It can process one payload at a
+     * time.
+     */
     public ValueReader reader(Format format) {
-        for (int i = 0; i < foreign.size(); i++) {
-            ForeignReader known = foreign.get(i).get();
-            if (known != null && known.format == format) {
-                return known.reader;
+        for (int i = 0; i < readers.size(); i++) {
+            CachedReader cached = readers.get(i).get();
+            if (cached != null && cached.format == format) {
+                return cached.reader;
             }
         }
-        foreign.removeIf(reference -> reference.get() == null);
-        var made = new ForeignReader(format, format.newReader());
-        foreign.add(new WeakReference<>(made));
-        return made.reader;
+        readers.removeIf(reference -> reference.get() == null);
+        var created = new CachedReader(format, format.newReader());
+        readers.add(new WeakReference<>(created));
+        return created.reader;
     }
 
-    /** Lets go of the codec of a format that is leaving. */
-    public void forget(Format format) {
+    /** Removes the codec of a format that is being unregistered. */
+    public void evict(Format format) {
         codecs.removeIf(codec -> codec.format() == format);
     }
 }

@@ -1,7 +1,7 @@
 package io.patchbay.wamp.codec;
 
 /** Thrown when the objects decoded from a document would exceed their {@link DecodeBudget}. */
-public final class DecodeLimitException extends MalformedDocument {
+public final class DecodeLimitException extends MalformedDocumentException {
     private static final long serialVersionUID = 1;
 
     DecodeLimitException(long bytes) {

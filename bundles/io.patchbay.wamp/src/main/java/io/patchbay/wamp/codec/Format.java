@@ -1,13 +1,16 @@
 package io.patchbay.wamp.codec;
 
-/** A serialization format. Immutable; any thread. Two formats are the same only if identical. */
+/**
+ * A serialization format. Implementations are immutable and thread-safe, and are compared by
+ * identity.
+ */
 public interface Format {
-    /** The name that WAMP uses, say {@code msgpack}. */
+    /** Returns the WAMP name of the format, for example {@code msgpack}. */
     String name();
 
-    /** A new reader, for one thread at a time. */
+    /** Creates a reader, which is not thread-safe. */
     ValueReader newReader();
 
-    /** A new writer, for one thread at a time. */
+    /** Creates a writer, which is not thread-safe. */
     ValueWriter newWriter();
 }

@@ -7,20 +7,19 @@ import java.util.Arrays;
 import java.util.function.Function;
 
 /**
- * Remembers objects made from short UTF-8 strings, so that a string that comes again costs neither
- * decoding nor an allocation. A fixed number of slots; a newcomer evicts who had its slot. For one
- * thread.
+ * A direct-mapped cache of objects created from short UTF-8 strings. A hit requires neither
+ * decoding nor allocation; a miss evicts the entry in its slot. Not thread-safe.
  */
 public final class InternTable<T> {
-    private static final int LONGEST = 128;
-    private static final long SPREAD = 0x9e37_79b9_7f4a_7c15L;
+    private static final int MAX_KEY_BYTES = 128;
+    private static final long HASH_MULTIPLIER = 0x9e37_79b9_7f4a_7c15L;
 
     private final Function<String, T> factory;
     private final byte[] @Nullable [] keys;
     private final @Nullable Object[] values;
 
     /**
-     * @param slots a power of two
+     * @param slots the number of slots, a power of two
      */
     public InternTable(int slots, Function<String, T> factory) {
         this.factory = factory;
@@ -28,10 +27,10 @@ public final class InternTable<T> {
         this.values = new Object[slots];
     }
 
-    /** The object for these bytes, which must be valid UTF-8. */
-    @SuppressWarnings("unchecked") // values[i] was made by the factory
+    /** Returns the cached or newly created object for the bytes, which must be valid UTF-8. */
+    @SuppressWarnings("unchecked") // All values come from the factory.
     public T get(byte[] data, int offset, int length) {
-        if (length > LONGEST) {
+        if (length > MAX_KEY_BYTES) {
             return factory.apply(new String(data, offset, length, StandardCharsets.UTF_8));
         }
         int slot = hash(data, offset, length) & keys.length - 1;
@@ -42,13 +41,13 @@ public final class InternTable<T> {
                 && Arrays.equals(key, 0, key.length, data, offset, offset + length)) {
             return (T) value;
         }
-        T made = factory.apply(new String(data, offset, length, StandardCharsets.UTF_8));
+        T created = factory.apply(new String(data, offset, length, StandardCharsets.UTF_8));
         keys[slot] = Arrays.copyOfRange(data, offset, offset + length);
-        values[slot] = made;
-        return made;
+        values[slot] = created;
+        return created;
     }
 
-    /** The object for a string that has no plain bytes. */
+    /** Creates the object for an already decoded string, bypassing the cache. */
     public T get(String text) {
         return factory.apply(text);
     }
@@ -57,12 +56,12 @@ public final class InternTable<T> {
         long hash = length;
         int i = offset;
         for (; i <= offset + length - 8; i += 8) {
-            hash = (hash ^ Bytes.word(data, i)) * SPREAD;
+            hash = (hash ^ Bytes.word(data, i)) * HASH_MULTIPLIER;
             hash ^= hash >>> 32;
         }
         for (; i < offset + length; i++) {
             hash = hash * 31 + data[i];
         }
-        return (int) ((hash * SPREAD) >>> 40);
+        return (int) ((hash * HASH_MULTIPLIER) >>> 40);
     }
 }

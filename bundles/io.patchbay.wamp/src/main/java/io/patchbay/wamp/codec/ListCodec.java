@@ -3,7 +3,7 @@ package io.patchbay.wamp.codec;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
-import io.patchbay.wamp.Message.Carrier;
+import io.patchbay.wamp.Message.WithPayload;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Messages as lists of values, as the specification has them, in any format. The payload is checked
- * to be exactly one well-formed args (and kwargs) value. The reader, the writer and the tables
- * inside are reused.
+ * Encodes messages as lists of values, as the WAMP specification defines, in any format. Decoding
+ * validates that the payload consists only of a well-formed args list and an optional kwargs map.
+ * The reader, writer and intern tables are reused.
  */
 final class ListCodec implements MessageCodec {
     private static final int URI_SLOTS = 2048;
     private static final int STRING_SLOTS = 256;
-    private static final byte[] NOTHING = new byte[0];
+    private static final byte[] EMPTY = new byte[0];
 
     private final Format format;
     private final ValueReader reader;
@@ -35,22 +35,22 @@ final class ListCodec implements MessageCodec {
     private final InternTable<Uri> uris = new InternTable<>(URI_SLOTS, Uri::of);
     private final InternTable<String> strings =
             new InternTable<>(STRING_SLOTS, Function.identity());
-    private final Function<Format, ValueReader> foreignReaders;
-    private byte[] data = NOTHING;
+    private final Function<Format, ValueReader> payloadReaders;
+    private byte[] data = EMPTY;
     private int maxDictBytes = MAX_DICT_BYTES;
     private Payload tail = Payload.EMPTY;
 
     /**
-     * @param foreignReaders yields a reader for payloads of another format, for this thread
+     * @param payloadReaders supplies this thread's reader for payloads in another format
      */
-    ListCodec(Format format, Function<Format, ValueReader> foreignReaders) {
+    ListCodec(Format format, Function<Format, ValueReader> payloadReaders) {
         this.format = format;
         this.reader = format.newReader();
         this.writer = format.newWriter();
         this.emptyList = encodeElement(writer, List.of());
         this.emptyMap = encodeElement(writer, Map.of());
         writer.reset();
-        this.foreignReaders = foreignReaders;
+        this.payloadReaders = payloadReaders;
     }
 
     @Override
@@ -63,18 +63,19 @@ final class ListCodec implements MessageCodec {
         data = bytes;
         reader.reset(bytes, offset, length);
         try {
-            expect(Kind.LIST, "a message");
+            expect(ValueKind.LIST, "a message");
             reader.beginList();
             return message(integer("the message type"));
-        } catch (MalformedDocument e) {
-            throw new ProtocolViolation("malformed " + format.name() + ": " + e.getMessage());
+        } catch (MalformedDocumentException e) {
+            throw new ProtocolViolationException(
+                    "malformed " + format.name() + ": " + e.getMessage());
         } finally {
-            data = NOTHING;
+            data = EMPTY;
         }
     }
 
     @Override
-    public Message decodeOwn(byte[] bytes, int offset, int length) {
+    public Message decodeTrusted(byte[] bytes, int offset, int length) {
         maxDictBytes = length;
         try {
             return decode(bytes, offset, length);
@@ -88,90 +89,95 @@ final class ListCodec implements MessageCodec {
             case Message.CALL -> new Message.Call(id(), dict(), uri(), payload());
             case Message.YIELD -> new Message.Yield(id(), dict(), payload());
             case Message.PUBLISH -> new Message.Publish(id(), dict(), uri(), payload());
-            case Message.HELLO -> last(new Message.Hello(uri(), dict()));
-            case Message.WELCOME -> last(new Message.Welcome(id(), dict()));
+            case Message.HELLO -> expectEnd(new Message.Hello(uri(), dict()));
+            case Message.WELCOME -> expectEnd(new Message.Welcome(id(), dict()));
             case Message.ABORT -> new Message.Abort(dict(), uri(), payload());
-            case Message.CHALLENGE -> last(new Message.Challenge(string(), dict()));
-            case Message.AUTHENTICATE -> last(new Message.Authenticate(string(), dict()));
-            case Message.GOODBYE -> last(new Message.Goodbye(dict(), uri()));
+            case Message.CHALLENGE -> expectEnd(new Message.Challenge(string(), dict()));
+            case Message.AUTHENTICATE -> expectEnd(new Message.Authenticate(string(), dict()));
+            case Message.GOODBYE -> expectEnd(new Message.Goodbye(dict(), uri()));
             case Message.ERROR -> error();
-            case Message.PUBLISHED -> last(new Message.Published(id(), id()));
-            case Message.SUBSCRIBE -> last(new Message.Subscribe(id(), dict(), uri()));
-            case Message.SUBSCRIBED -> last(new Message.Subscribed(id(), id()));
-            case Message.UNSUBSCRIBE -> last(new Message.Unsubscribe(id(), id()));
-            case Message.UNSUBSCRIBED -> new Message.Unsubscribed(idOrZero(), lastDict());
+            case Message.PUBLISHED -> expectEnd(new Message.Published(id(), id()));
+            case Message.SUBSCRIBE -> expectEnd(new Message.Subscribe(id(), dict(), uri()));
+            case Message.SUBSCRIBED -> expectEnd(new Message.Subscribed(id(), id()));
+            case Message.UNSUBSCRIBE -> expectEnd(new Message.Unsubscribe(id(), id()));
+            case Message.UNSUBSCRIBED ->
+                    new Message.Unsubscribed(idOrZero(), optionalTrailingDict());
             case Message.EVENT -> new Message.Event(id(), id(), dict(), payload());
             case Message.EVENT_RECEIVED, Message.EVENT_RECEIVED_DRAFT ->
-                    last(new Message.EventReceived(id()));
-            case Message.CANCEL -> last(new Message.Cancel(id(), dict()));
+                    expectEnd(new Message.EventReceived(id()));
+            case Message.CANCEL -> expectEnd(new Message.Cancel(id(), dict()));
             case Message.RESULT -> new Message.Result(id(), dict(), payload());
-            case Message.REGISTER -> last(new Message.Register(id(), dict(), uri()));
-            case Message.REGISTERED -> last(new Message.Registered(id(), id()));
-            case Message.UNREGISTER -> last(new Message.Unregister(id(), id()));
-            case Message.UNREGISTERED -> new Message.Unregistered(idOrZero(), lastDict());
+            case Message.REGISTER -> expectEnd(new Message.Register(id(), dict(), uri()));
+            case Message.REGISTERED -> expectEnd(new Message.Registered(id(), id()));
+            case Message.UNREGISTER -> expectEnd(new Message.Unregister(id(), id()));
+            case Message.UNREGISTERED ->
+                    new Message.Unregistered(idOrZero(), optionalTrailingDict());
             case Message.INVOCATION -> new Message.Invocation(id(), id(), dict(), payload());
-            case Message.INTERRUPT -> last(new Message.Interrupt(id(), dict()));
-            default -> throw new ProtocolViolation("unknown message type " + type);
+            case Message.INTERRUPT -> expectEnd(new Message.Interrupt(id(), dict()));
+            default -> throw new ProtocolViolationException("unknown message type " + type);
         };
     }
 
     private Message.Error error() {
         long requestType = integer("the request type");
         if (requestType > Message.YIELD) {
-            throw new ProtocolViolation("invalid request type " + requestType + " in ERROR");
+            throw new ProtocolViolationException(
+                    "invalid request type " + requestType + " in ERROR");
         }
         return new Message.Error((int) requestType, id(), dict(), uri(), payload());
     }
 
-    private <M extends Message> M last(M message) {
+    private <M extends Message> M expectEnd(M message) {
         if (reader.hasNext()) {
-            throw new ProtocolViolation("too many elements in message of type " + message.type());
+            throw new ProtocolViolationException(
+                    "too many elements in message of type " + message.type());
         }
         reader.end();
         return message;
     }
 
-    private void expect(Kind kind, String what) {
-        Kind found = reader.peek();
+    private void expect(ValueKind kind, String description) {
+        ValueKind found = reader.peek();
         if (found != kind) {
-            throw new ProtocolViolation(what + " is " + found + ", expected " + kind);
+            throw new ProtocolViolationException(
+                    description + " is " + found + ", expected " + kind);
         }
     }
 
-    private void next(String what) {
+    private void expectNext(String description) {
         if (!reader.hasNext()) {
-            throw new ProtocolViolation(what + " is missing");
+            throw new ProtocolViolationException(description + " is missing");
         }
     }
 
-    private long integer(String what) {
-        next(what);
-        Kind kind = reader.peek();
-        if (kind == Kind.INTEGER) {
+    private long integer(String description) {
+        expectNext(description);
+        ValueKind kind = reader.peek();
+        if (kind == ValueKind.INTEGER) {
             long value = reader.readLong();
             if (value < 0) {
-                throw new ProtocolViolation(what + " is negative: " + value);
+                throw new ProtocolViolationException(description + " is negative: " + value);
             }
             return value;
         }
-        return integral(what, kind);
+        return integerFromFloat(description, kind);
     }
 
     /** Some clients write integers above 2^32 as floating-point numbers. */
-    private long integral(String what, Kind kind) {
-        if (kind == Kind.DECIMAL) {
+    private long integerFromFloat(String description, ValueKind kind) {
+        if (kind == ValueKind.DECIMAL) {
             double value = reader.readDouble();
             if (value >= 0 && value <= Ids.MAX && value == Math.rint(value)) {
                 return (long) value;
             }
         }
-        throw new ProtocolViolation(what + " is " + kind + ", expected an integer");
+        throw new ProtocolViolationException(description + " is " + kind + ", expected an integer");
     }
 
     private long id() {
         long id = idOrZero();
         if (id == 0) {
-            throw new ProtocolViolation("id 0 is outside [1, 2^53]");
+            throw new ProtocolViolationException("id 0 is outside [1, 2^53]");
         }
         return id;
     }
@@ -179,41 +185,41 @@ final class ListCodec implements MessageCodec {
     private long idOrZero() {
         long id = integer("an id");
         if (id > Ids.MAX) {
-            throw new ProtocolViolation("id " + id + " is outside [1, 2^53]");
+            throw new ProtocolViolationException("id " + id + " is outside [1, 2^53]");
         }
         return id;
     }
 
     private Uri uri() {
-        next("a URI");
-        expect(Kind.STRING, "a URI");
+        expectNext("a URI");
+        expect(ValueKind.STRING, "a URI");
         return reader.readString(uris);
     }
 
     private String string() {
-        next("a string");
-        expect(Kind.STRING, "a string");
+        expectNext("a string");
+        expect(ValueKind.STRING, "a string");
         return reader.readString();
     }
 
     private Dict dict() {
-        next("a dictionary");
+        expectNext("a dictionary");
         return dictValue();
     }
 
-    /** The end of the message, before which there may be a dictionary. */
-    private Dict lastDict() {
+    /** Reads an optional dictionary that must be the last element of the message. */
+    private Dict optionalTrailingDict() {
         boolean isPresent = reader.hasNext();
         Dict dict = isPresent ? dictValue() : Dict.EMPTY;
         if (isPresent && reader.hasNext()) {
-            throw new ProtocolViolation("elements follow details");
+            throw new ProtocolViolationException("elements follow details");
         }
         reader.end();
         return dict;
     }
 
     private Dict dictValue() {
-        expect(Kind.MAP, "options or details");
+        expect(ValueKind.MAP, "options or details");
         reader.beginMap();
         if (!reader.hasNext()) {
             return Dict.EMPTY;
@@ -228,10 +234,10 @@ final class ListCodec implements MessageCodec {
     }
 
     /**
-     * Reads a value of options or details. Decoded it takes many times the memory that it takes
-     * encoded, which the payload, being left as it is, does not.
+     * Reads a value in options or details. Their size is limited because, unlike the payload, they
+     * are decoded, which multiplies their memory use.
      *
-     * @param end where options and details must have ended
+     * @param end the position that the options or details must not extend beyond
      */
     private @Nullable Object value(int end) {
         Object value =
@@ -241,13 +247,13 @@ final class ListCodec implements MessageCodec {
                     default -> reader.read();
                 };
         if (reader.position() > end) {
-            throw new ProtocolViolation(
+            throw new ProtocolViolationException(
                     "options or details are larger than " + maxDictBytes + " bytes");
         }
         return value;
     }
 
-    @SuppressWarnings("NullAway") // such lists may hold nulls
+    @SuppressWarnings("NullAway") // Decoded lists may contain null.
     private List<Object> list(int end) {
         var list = new ArrayList<Object>();
         reader.beginList();
@@ -257,7 +263,7 @@ final class ListCodec implements MessageCodec {
         return list;
     }
 
-    @SuppressWarnings("NullAway") // as above
+    @SuppressWarnings("NullAway") // Decoded maps may contain null values.
     private Map<String, Object> map(int end) {
         var map = new LinkedHashMap<String, Object>();
         reader.beginMap();
@@ -273,7 +279,7 @@ final class ListCodec implements MessageCodec {
             return Payload.EMPTY;
         }
         int start = reader.position();
-        boolean hasNullArgs = skipNull(Kind.LIST, "Arguments");
+        boolean hasNullArgs = skipNull(ValueKind.LIST, "Arguments");
         if (!hasNullArgs) {
             reader.skip();
         }
@@ -283,13 +289,13 @@ final class ListCodec implements MessageCodec {
             return hasNullArgs ? replace(payload, 0, argsEnd - start, emptyList) : payload;
         }
         int kwargsStart = reader.position();
-        boolean hasNullKwargs = skipNull(Kind.MAP, "ArgumentsKw");
+        boolean hasNullKwargs = skipNull(ValueKind.MAP, "ArgumentsKw");
         if (!hasNullKwargs) {
             reader.skipDict();
         }
         int kwargsEnd = reader.position();
         if (reader.hasNext()) {
-            throw new ProtocolViolation("elements follow ArgumentsKw");
+            throw new ProtocolViolationException("elements follow ArgumentsKw");
         }
         Payload payload = endPayload(start, 2);
         if (hasNullKwargs) {
@@ -307,10 +313,10 @@ final class ListCodec implements MessageCodec {
      * Skips the next value if it is null, which some clients send for an empty list or dictionary.
      *
      * @return false if the value has the expected kind and is still unread
-     * @throws ProtocolViolation if the value has any other kind
+     * @throws ProtocolViolationException if the value has any other kind
      */
-    private boolean skipNull(Kind expected, String fieldName) {
-        if (reader.peek() == Kind.NULL) {
+    private boolean skipNull(ValueKind expected, String fieldName) {
+        if (reader.peek() == ValueKind.NULL) {
             reader.readNull();
             return true;
         }
@@ -339,10 +345,11 @@ final class ListCodec implements MessageCodec {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // what makes formats the same
+    @SuppressWarnings("ReferenceEquality") // Formats are compared by identity.
     public void encode(Message message) {
         writer.reset();
-        Payload payload = message instanceof Carrier carrier ? carrier.payload() : Payload.EMPTY;
+        Payload payload =
+                message instanceof WithPayload carrier ? carrier.payload() : Payload.EMPTY;
         writer.beginList(headSize(message) + payload.count());
         writer.writeLong(message.type());
         writeHead(message);
@@ -350,15 +357,15 @@ final class ListCodec implements MessageCodec {
             writer.endWithTail(payload.count());
             tail = payload;
         } else {
-            payload.writeTo(writer, foreignReader(payload));
+            payload.writeTo(writer, payloadReader(payload));
             writer.endList();
             tail = Payload.EMPTY;
         }
     }
 
-    private @Nullable ValueReader foreignReader(Payload payload) {
-        Format foreign = payload.format();
-        return foreign == null ? null : foreignReaders.apply(foreign);
+    private @Nullable ValueReader payloadReader(Payload payload) {
+        Format payloadFormat = payload.format();
+        return payloadFormat == null ? null : payloadReaders.apply(payloadFormat);
     }
 
     @Override
@@ -403,9 +410,9 @@ final class ListCodec implements MessageCodec {
             }
             case Message.Published m -> head(m.request(), m.publication());
             case Message.Subscribed m -> head(m.request(), m.subscription());
-            case Message.Unsubscribed m -> revocable(m.request(), m.details());
+            case Message.Unsubscribed m -> writeRevocable(m.request(), m.details());
             case Message.Registered m -> head(m.request(), m.registration());
-            case Message.Unregistered m -> revocable(m.request(), m.details());
+            case Message.Unregistered m -> writeRevocable(m.request(), m.details());
             case Message.Interrupt m -> head(m.request(), m.options());
             case Message.Welcome m -> head(m.session(), m.details());
             case Message.Challenge m -> head(m.method(), m.extra());
@@ -458,7 +465,7 @@ final class ListCodec implements MessageCodec {
         writer.writeString(reason.toString());
     }
 
-    private void revocable(long request, Dict details) {
+    private void writeRevocable(long request, Dict details) {
         writer.writeLong(request);
         if (!details.isEmpty()) {
             dict(details);

@@ -6,11 +6,11 @@ import io.patchbay.wamp.Payload;
 import java.util.Arrays;
 
 /**
- * Turns bytes into messages and back. Only the head of a message (type, ids, options, URI) is
- * decoded; its payload stays the bytes that arrived. For one thread.
+ * Encodes and decodes WAMP messages. Only the head of a message (type, IDs, options, URI) is
+ * decoded; the payload, or tail, remains encoded. Not thread-safe.
  */
 public interface MessageCodec {
-    /** How large the options or details of a client's message may be, encoded. */
+    /** The maximum encoded size of the options or details in a client message. */
     int MAX_DICT_BYTES = 64 << 10;
 
     Format format();
@@ -18,32 +18,37 @@ public interface MessageCodec {
     /**
      * Decodes one message. Its payload borrows {@code bytes}.
      *
-     * @throws ProtocolViolation if it is not one well-formed WAMP message
+     * @throws ProtocolViolationException if the input is not exactly one well-formed WAMP message
      */
     Message decode(byte[] bytes, int offset, int length);
 
     /**
-     * The same for a message that a router has written. Its options and details may be of any size:
-     * what was small enough in the client's serializer can be larger in another.
+     * Decodes a message written by a router, without the {@link #MAX_DICT_BYTES} limit. Options
+     * that were within the limit in the client's format can exceed it after transcoding.
      */
-    default Message decodeOwn(byte[] bytes, int offset, int length) {
+    default Message decodeTrusted(byte[] bytes, int offset, int length) {
         return decode(bytes, offset, length);
     }
 
     /**
-     * Encodes a message. Its bytes are {@link #head} up to {@link #headLength}, followed by those
-     * of {@link #tail}; both valid until the next call.
+     * Encodes a message. The result consists of the first {@link #headLength} bytes of {@link
+     * #head} followed by the bytes of {@link #tail}, and is valid until the next call.
      */
     void encode(Message message);
 
+    /** Returns the reused buffer that holds the head of the most recently encoded message. */
     byte[] head();
 
+    /** Returns the number of valid bytes in {@link #head}. */
     int headLength();
 
-    /** The part of the message behind the head; empty unless it passes through unchanged. */
+    /**
+     * Returns the payload that follows the head. It is empty unless the payload is forwarded
+     * without re-encoding.
+     */
     Payload tail();
 
-    /** The whole message last encoded, as an array of its own. */
+    /** Returns a copy of the most recently encoded message, including its tail. */
     default byte[] toBytes() {
         Payload tail = tail();
         byte[] bytes = Arrays.copyOf(head(), headLength() + tail.length());

@@ -9,57 +9,69 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A cursor over one document that reads values one at a time, so that who only needs the head of a
- * message stops behind it. Everything that it passes is checked to be well-formed (UTF-8, nesting
- * depth of at most {@link #MAX_DEPTH}, lengths within the document); what is not throws {@link
- * MalformedDocument}, as does a value of another kind than was asked for. Sizes that a document
- * claims never cause an allocation larger than the document. What {@link #skip} passed can be read
- * and copied without fail. For one thread; reused by {@link #reset}.
+ * A pull parser for one document, which lets a caller decode only the head of a message. Reusable
+ * through {@link #reset}; not thread-safe.
+ *
+ * <p>All input that is read or skipped is validated: strings must be UTF-8, nesting must not exceed
+ * {@link #MAX_DEPTH}, and lengths must lie within the document. Invalid input, or a value of a type
+ * other than the requested one, causes a {@link MalformedDocumentException}. Declared sizes never
+ * cause an allocation larger than the document. Any value that {@link #skip} accepts can also be
+ * read and copied.
  */
 public interface ValueReader {
-    /** How deep lists and maps may nest. */
+    /** The maximum nesting depth of lists and maps. */
     int MAX_DEPTH = 128;
 
-    /** Starts a document. The array is read in place and must not change meanwhile. */
+    /**
+     * Starts a document. The array is not copied and must not be modified while it is being read.
+     */
     void reset(byte[] data, int offset, int length);
 
     /**
-     * Starts behind the head of a message, at the {@code count} values of its tail, as if the list
-     * around them was open.
+     * Starts reading the {@code count} values of a message tail, as if the enclosing list were
+     * open.
      *
      * @see #tailEnd
      */
     void resetToTail(byte[] data, int offset, int length, int count);
 
-    /** The index of the next byte to read. */
+    /** Returns the index of the next byte to read. */
     int position();
 
     /**
-     * The end of the tail of the outermost list, to be asked once it has been read to its end:
-     * where bytes that {@link ValueWriter#endWithTail} expects end. For textual formats that is
-     * behind the closing bracket.
+     * Returns the exclusive end index of the tail, in the form that {@link ValueWriter#endWithTail}
+     * expects. In text formats the tail includes the closing bracket. Valid only after the
+     * outermost list has been read to its end.
      */
     int tailEnd();
 
-    /** The kind of the next value, which stays unread. */
-    Kind peek();
+    /** Returns the type of the next value without consuming it. */
+    ValueKind peek();
 
-    /** Enters a list. An element may be read each time that {@link #hasNext} said so. */
+    /** Enters a list. Read one element each time {@link #hasNext} returns {@code true}. */
     void beginList();
 
-    /** Enters a map: {@link #hasNext}, {@link #readKey}, then a value, and again. */
+    /**
+     * Enters a map. Each time {@link #hasNext} returns {@code true}, call {@link #readKey} and then
+     * read the value.
+     */
     void beginMap();
 
-    /** The number of elements or entries of the list or map entered last, or -1 if unknown. */
+    /** Returns the size of the most recently entered list or map, or -1 if it is unknown. */
     int size();
 
-    /** Whether the innermost list or map has another element; leaves it if not. */
+    /**
+     * Advances to the next element of the current list or map. If there is none, leaves the
+     * container and returns {@code false}. Call it exactly once per element.
+     */
     boolean hasNext();
 
-    /** A key of a map; one that is no string is given as text. Lists and maps cannot be keys. */
+    /**
+     * Reads a map key, converting other scalars to strings. Lists and maps are rejected as keys.
+     */
     String readKey();
 
-    /** A key of a map, which must be a string, as the object that the table has for it. */
+    /** Reads a map key, which must be a string, and interns it in the table. */
     default <T> T readKey(InternTable<T> table) {
         return readString(table);
     }
@@ -68,29 +80,29 @@ public interface ValueReader {
 
     boolean readBoolean();
 
-    /** An {@link Kind#INTEGER}. */
+    /** Reads an {@link ValueKind#INTEGER}. */
     long readLong();
 
-    /** An {@link Kind#INTEGER} or {@link Kind#BIG_INTEGER}. */
+    /** Reads an {@link ValueKind#INTEGER} or {@link ValueKind#BIG_INTEGER}. */
     BigInteger readBigInteger();
 
-    /** A {@link Kind#DECIMAL}. */
+    /** Reads a {@link ValueKind#DECIMAL}. */
     double readDouble();
 
     String readString();
 
-    /** A string, as the object that the table has for it. */
+    /** Reads a string and interns it in the table. */
     <T> T readString(InternTable<T> table);
 
     byte[] readBinary();
 
-    /** Passes the next value, checking it. */
+    /** Validates and skips the next value. */
     void skip();
 
-    /** Passes the next value, checking that it is a map and that its keys are strings. */
+    /** Validates and skips the next value, which must be a map with string keys. */
     void skipDict();
 
-    /** Checks that the document ends here. */
+    /** Checks that the entire document has been consumed. */
     void end();
 
     /** Decodes the next value within the default {@link DecodeBudget}. */
@@ -128,7 +140,7 @@ public interface ValueReader {
         return readList(new DecodeBudget());
     }
 
-    @SuppressWarnings("NullAway") // lists of application values hold nulls; callers expect them
+    @SuppressWarnings("NullAway") // Callers expect null elements.
     private List<Object> readList(DecodeBudget budget) {
         var list = new ArrayList<Object>();
         beginList();
@@ -143,7 +155,7 @@ public interface ValueReader {
         return readMap(new DecodeBudget());
     }
 
-    @SuppressWarnings("NullAway") // as above
+    @SuppressWarnings("NullAway") // Callers expect null values.
     private Map<String, Object> readMap(DecodeBudget budget) {
         beginMap();
         var map = new LinkedHashMap<String, Object>();
@@ -155,7 +167,7 @@ public interface ValueReader {
         return map;
     }
 
-    /** Copies the next value, whatever it is, to a writer of another format. */
+    /** Transcodes the next value, of any type, to the writer. */
     default void copyTo(ValueWriter writer) {
         switch (peek()) {
             case NULL -> {
@@ -188,17 +200,17 @@ public interface ValueReader {
         }
     }
 
-    /** Copies a key; as bytes where the formats allow. */
+    /** Copies a key, without decoding it if the formats allow. */
     default void copyKey(ValueWriter writer) {
         writer.writeKey(readKey());
     }
 
-    /** Copies a {@link Kind#STRING}; as bytes where the formats allow. */
+    /** Copies a {@link ValueKind#STRING}, without decoding it if the formats allow. */
     default void copyString(ValueWriter writer) {
         writer.writeString(readString());
     }
 
-    /** Copies a {@link Kind#BINARY}; in place where the formats allow. */
+    /** Copies a {@link ValueKind#BINARY}, without an intermediate array if the formats allow. */
     default void copyBinary(ValueWriter writer) {
         writer.writeBinary(readBinary());
     }

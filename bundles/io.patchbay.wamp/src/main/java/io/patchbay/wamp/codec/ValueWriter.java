@@ -9,14 +9,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes one document, value by value, into a buffer of its own. Lists and maps that nest deeper
- * than {@link ValueReader#MAX_DEPTH} are an {@link IllegalStateException}. For one thread; reused.
+ * A streaming writer that encodes one document into an internal buffer. Nesting deeper than {@link
+ * ValueReader#MAX_DEPTH} causes an {@link IllegalStateException}. Reusable; not thread-safe.
  */
 public interface ValueWriter {
-    /** Starts a new document and forgets the last one. */
+    /** Discards the current document and starts a new one. */
     void reset();
 
-    /** Holds the document at [0, {@link #length}). Valid until the next write or reset. */
+    /**
+     * Returns the buffer that holds the document at [0, {@link #length}). Valid until the next
+     * write or reset.
+     */
     byte[] buffer();
 
     int length();
@@ -31,7 +34,7 @@ public interface ValueWriter {
     void endList();
 
     /**
-     * Opens a map: {@link #writeKey}, then a value, and again.
+     * Opens a map. For each entry, call {@link #writeKey} and then write the value.
      *
      * @param size the number of entries, or -1 if unknown
      */
@@ -39,7 +42,7 @@ public interface ValueWriter {
 
     void writeKey(String key);
 
-    /** A key as valid UTF-8. */
+    /** Writes a key from bytes that must be valid UTF-8. */
     default void writeKey(byte[] utf8, int offset, int length) {
         writeKey(new String(utf8, offset, length, StandardCharsets.UTF_8));
     }
@@ -47,9 +50,9 @@ public interface ValueWriter {
     void endMap();
 
     /**
-     * Ends the document inside its outermost list: the last {@code count} elements follow as bytes
-     * that a {@link ValueReader} of this format cut from another document ({@link
-     * ValueReader#tailEnd}), which the caller appends. With 0 the list is closed here.
+     * Ends the output inside the outermost list. The caller appends the last {@code count} elements
+     * as raw bytes from another document of this format, delimited by {@link ValueReader#tailEnd}.
+     * If {@code count} is 0, the list is closed.
      */
     void endWithTail(int count);
 
@@ -59,16 +62,19 @@ public interface ValueWriter {
 
     void writeLong(long value);
 
-    /** One that the format cannot express is written as the nearest {@code double}. */
+    /** Writes an integer, or the nearest {@code double} if the format cannot represent it. */
     void writeBigInteger(BigInteger value);
 
-    /** A number that the format cannot express (NaN in JSON) is written as null. */
+    /**
+     * Writes a floating-point number, or null if the format cannot represent it, as with NaN in
+     * JSON.
+     */
     void writeDouble(double value);
 
-    /** A surrogate without its partner becomes a question mark. */
+    /** Writes a string. Unpaired surrogates become question marks. */
     void writeString(String value);
 
-    /** A string as valid UTF-8. */
+    /** Writes a string from bytes that must be valid UTF-8. */
     default void writeString(byte[] utf8, int offset, int length) {
         writeString(new String(utf8, offset, length, StandardCharsets.UTF_8));
     }
@@ -79,7 +85,10 @@ public interface ValueWriter {
         writeBinary(Arrays.copyOfRange(data, offset, offset + length));
     }
 
-    /** Writes any value that {@link ValueReader#read} yields, and other {@link Number}s. */
+    /**
+     * Writes any value that {@link ValueReader#read} returns, or any other {@link Number}. Other
+     * objects are written as strings.
+     */
     default void write(@Nullable Object value) {
         switch (value) {
             case null -> writeNull();

@@ -1,7 +1,7 @@
 /**
- * Between bytes and messages: {@link io.patchbay.wamp.codec.MessageCodec} knows WAMP and no format,
- * a {@link io.patchbay.wamp.codec.Format} knows a format and no WAMP. For serializers and whoever
- * speaks WAMP on a wire.
+ * Message encoding and decoding. {@link io.patchbay.wamp.codec.MessageCodec} implements the WAMP
+ * message structure independently of the format; {@link io.patchbay.wamp.codec.Format} implements a
+ * serialization format independently of WAMP.
  */
 @NullMarked
 @Export

@@ -34,16 +34,16 @@ class ByteSinkTest {
     }
 
     @Test
-    void largeArrayIsGivenBack() {
-        sink.require(5 << 20);
+    void releasesLargeArrayOnReset() {
+        sink.ensureWritable(5 << 20);
         sink.reset();
 
         assertThat(sink.array()).hasSizeLessThan(1 << 20);
     }
 
     @Test
-    void ordinaryArrayIsKept() {
-        byte[] array = sink.require(100_000);
+    void reusesSmallArrayAfterReset() {
+        byte[] array = sink.ensureWritable(100_000);
         sink.reset();
 
         assertThat(sink.array()).isSameAs(array);
@@ -51,7 +51,7 @@ class ByteSinkTest {
     }
 
     @Test
-    void asciiIsWrittenWholeOrNotAtAll() {
+    void putAsciiWritesNothingForNonAsciiString() {
         assertThat(sink.putAscii("az~")).isTrue();
         assertThat(sink.putAscii("aä")).isFalse();
 

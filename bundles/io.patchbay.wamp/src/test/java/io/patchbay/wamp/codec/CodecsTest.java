@@ -10,35 +10,37 @@ import org.junit.jupiter.api.Test;
 
 class CodecsTest {
     private final Codecs codecs = new Codecs();
-    private final Format one = new PlainFormat();
-    private final Format other = new PlainFormat();
+    private final Format format = new PlainFormat();
+    private final Format otherFormat = new PlainFormat();
 
     @Test
-    void eachFormatHasOneCodec() {
-        assertThat(codecs.of(one)).isSameAs(codecs.of(one)).isNotSameAs(codecs.of(other));
-        assertThat(codecs.of(one).format()).isSameAs(one);
+    void cachesOneCodecPerFormat() {
+        assertThat(codecs.of(format))
+                .isSameAs(codecs.of(format))
+                .isNotSameAs(codecs.of(otherFormat));
+        assertThat(codecs.of(format).format()).isSameAs(format);
     }
 
     @Test
-    void formatThatLeftAndCameBackHasAnother() {
-        MessageCodec before = codecs.of(one);
+    void createsNewCodecAfterEviction() {
+        MessageCodec before = codecs.of(format);
 
-        codecs.forget(one);
+        codecs.evict(format);
 
-        assertThat(codecs.of(one)).isNotSameAs(before);
+        assertThat(codecs.of(format)).isNotSameAs(before);
     }
 
     @Test
     void payloadOfAnotherFormatIsTranscoded() {
-        codecs.of(one).encode(new Message.Yield(7, Dict.EMPTY, Payload.of("text", 1L)));
-        byte[] bytes = codecs.of(one).toBytes();
-        var received = (Message.Yield) codecs.of(one).decode(bytes, 0, bytes.length);
+        codecs.of(format).encode(new Message.Yield(7, Dict.EMPTY, Payload.of("text", 1L)));
+        byte[] bytes = codecs.of(format).toBytes();
+        var received = (Message.Yield) codecs.of(format).decode(bytes, 0, bytes.length);
 
-        codecs.of(other).encode(new Message.Result(8, Dict.EMPTY, received.payload()));
-        byte[] transcoded = codecs.of(other).toBytes();
+        codecs.of(otherFormat).encode(new Message.Result(8, Dict.EMPTY, received.payload()));
+        byte[] transcoded = codecs.of(otherFormat).toBytes();
 
-        assertThat(codecs.of(other).tail()).isSameAs(Payload.EMPTY);
-        assertThat(codecs.of(other).decode(transcoded, 0, transcoded.length))
+        assertThat(codecs.of(otherFormat).tail()).isSameAs(Payload.EMPTY);
+        assertThat(codecs.of(otherFormat).decode(transcoded, 0, transcoded.length))
                 .isEqualTo(new Message.Result(8, Dict.EMPTY, Payload.of("text", 1L)));
     }
 }

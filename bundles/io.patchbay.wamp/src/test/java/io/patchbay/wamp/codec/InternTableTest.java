@@ -15,7 +15,7 @@ class InternTableTest {
     private final InternTable<String> table = new InternTable<>(16, Function.identity());
 
     @Test
-    void stringThatComesAgainIsTheSameObject() {
+    void returnsSameInstanceForRepeatedString() {
         String first = get("com.example.topic");
         String second = get("com.example.topic");
 
@@ -23,21 +23,21 @@ class InternTableTest {
     }
 
     @Test
-    void newcomerEvicts() {
+    void evictsEntryOnCollision() {
         for (int i = 0; i < 1000; i++) {
             assertThat(get("com.example." + i)).isEqualTo("com.example." + i);
         }
     }
 
     @Test
-    void longStringsAreNotKept() {
+    void doesNotCacheLongStrings() {
         String first = get("x".repeat(200));
 
         assertThat(get("x".repeat(200))).isEqualTo(first).isNotSameAs(first);
     }
 
     @Property
-    void whatComesOutIsWhatWentIn(@ForAll List<String> texts) {
+    void returnsValueEqualToInput(@ForAll List<String> texts) {
         for (String text : texts) {
             byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
 

@@ -25,102 +25,107 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Elements of a message are given as values; the format is a double. */
+/** Tests the list codec with {@link PlainFormat}, specifying messages as lists of elements. */
 class ListCodecTest {
-    private static final Map<String, Object> NONE = Map.of();
+    private static final Map<String, Object> EMPTY_MAP = Map.of();
     private static final Uri URI = Uri.of("com.example.thing");
-    private static final Dict SOME = Dict.of("key", "value");
+    private static final Dict DICT = Dict.of("key", "value");
     private static final Payload ARGS = Payload.of(1L, "two");
-    private static final Payload BOTH = Payload.of(List.of(1L), Map.of("key", 2.5));
+    private static final Payload ARGS_AND_KWARGS = Payload.of(List.of(1L), Map.of("key", 2.5));
 
-    /** Every type, as a message and as its elements. */
+    /** A sample of every message type, paired with its elements. */
     static final List<Arguments> MESSAGES =
             List.of(
-                    sample(new Message.Hello(URI, SOME), 1, "com.example.thing", SOME.asMap()),
-                    sample(new Message.Welcome(9, SOME), 2, 9, SOME.asMap()),
+                    sample(new Message.Hello(URI, DICT), 1, "com.example.thing", DICT.asMap()),
+                    sample(new Message.Welcome(9, DICT), 2, 9, DICT.asMap()),
                     sample(
-                            new Message.Abort(SOME, URI, Payload.EMPTY),
+                            new Message.Abort(DICT, URI, Payload.EMPTY),
                             3,
-                            SOME.asMap(),
+                            DICT.asMap(),
                             "com.example.thing"),
                     sample(
-                            new Message.Abort(Dict.EMPTY, URI, BOTH),
+                            new Message.Abort(Dict.EMPTY, URI, ARGS_AND_KWARGS),
                             3,
-                            NONE,
+                            EMPTY_MAP,
                             "com.example.thing",
                             List.of(1),
                             Map.of("key", 2.5)),
-                    sample(new Message.Challenge("ticket", SOME), 4, "ticket", SOME.asMap()),
-                    sample(new Message.Authenticate("secret", SOME), 5, "secret", SOME.asMap()),
-                    sample(new Message.Goodbye(SOME, URI), 6, SOME.asMap(), "com.example.thing"),
+                    sample(new Message.Challenge("ticket", DICT), 4, "ticket", DICT.asMap()),
+                    sample(new Message.Authenticate("secret", DICT), 5, "secret", DICT.asMap()),
+                    sample(new Message.Goodbye(DICT, URI), 6, DICT.asMap(), "com.example.thing"),
                     sample(
-                            new Message.Error(48, 7, SOME, URI, ARGS),
+                            new Message.Error(48, 7, DICT, URI, ARGS),
                             8,
                             48,
                             7,
-                            SOME.asMap(),
+                            DICT.asMap(),
                             "com.example.thing",
                             List.of(1, "two")),
                     sample(
-                            new Message.Publish(7, SOME, URI, BOTH),
+                            new Message.Publish(7, DICT, URI, ARGS_AND_KWARGS),
                             16,
                             7,
-                            SOME.asMap(),
+                            DICT.asMap(),
                             "com.example.thing",
                             List.of(1),
                             Map.of("key", 2.5)),
                     sample(new Message.Published(7, 8), 17, 7, 8),
                     sample(
-                            new Message.Subscribe(7, SOME, URI),
+                            new Message.Subscribe(7, DICT, URI),
                             32,
                             7,
-                            SOME.asMap(),
+                            DICT.asMap(),
                             "com.example.thing"),
                     sample(new Message.Subscribed(7, 8), 33, 7, 8),
                     sample(new Message.Unsubscribe(7, 8), 34, 7, 8),
                     sample(new Message.Unsubscribed(7, Dict.EMPTY), 35, 7),
-                    sample(new Message.Unsubscribed(0, SOME), 35, 0, SOME.asMap()),
+                    sample(new Message.Unsubscribed(0, DICT), 35, 0, DICT.asMap()),
                     sample(
                             new Message.Event(7, 8, Dict.EMPTY, ARGS),
                             36,
                             7,
                             8,
-                            NONE,
+                            EMPTY_MAP,
                             List.of(1, "two")),
                     sample(new Message.EventReceived(8), 37, 8),
                     sample(
                             new Message.Call(7, Dict.EMPTY, URI, Payload.EMPTY),
                             48,
                             7,
-                            NONE,
+                            EMPTY_MAP,
                             "com.example.thing"),
-                    sample(new Message.Cancel(7, SOME), 49, 7, SOME.asMap()),
+                    sample(new Message.Cancel(7, DICT), 49, 7, DICT.asMap()),
                     sample(
-                            new Message.Result(7, SOME, ARGS),
+                            new Message.Result(7, DICT, ARGS),
                             50,
                             7,
-                            SOME.asMap(),
+                            DICT.asMap(),
                             List.of(1, "two")),
                     sample(
-                            new Message.Register(7, SOME, URI),
+                            new Message.Register(7, DICT, URI),
                             64,
                             7,
-                            SOME.asMap(),
+                            DICT.asMap(),
                             "com.example.thing"),
                     sample(new Message.Registered(7, 8), 65, 7, 8),
                     sample(new Message.Unregister(7, 8), 66, 7, 8),
                     sample(new Message.Unregistered(7, Dict.EMPTY), 67, 7),
-                    sample(new Message.Unregistered(0, SOME), 67, 0, SOME.asMap()),
+                    sample(new Message.Unregistered(0, DICT), 67, 0, DICT.asMap()),
                     sample(
-                            new Message.Invocation(7, 8, Dict.EMPTY, BOTH),
+                            new Message.Invocation(7, 8, Dict.EMPTY, ARGS_AND_KWARGS),
                             68,
                             7,
                             8,
-                            NONE,
+                            EMPTY_MAP,
                             List.of(1),
                             Map.of("key", 2.5)),
-                    sample(new Message.Interrupt(7, SOME), 69, 7, SOME.asMap()),
-                    sample(new Message.Yield(7, Dict.EMPTY, ARGS), 70, 7, NONE, List.of(1, "two")));
+                    sample(new Message.Interrupt(7, DICT), 69, 7, DICT.asMap()),
+                    sample(
+                            new Message.Yield(7, Dict.EMPTY, ARGS),
+                            70,
+                            7,
+                            EMPTY_MAP,
+                            List.of(1, "two")));
 
     private final Codecs codecs = new Codecs();
     private final Format format = new PlainFormat();
@@ -136,7 +141,7 @@ class ListCodecTest {
     }
 
     @Test
-    void anEventIsAcknowledgedUnderTheTypeThatClientsUseAsWell() {
+    void acceptsDraftEventReceivedTypeCode() {
         assertThat(decodeBytes(bytes(List.of(337, 8)))).isEqualTo(new Message.EventReceived(8));
     }
 
@@ -153,12 +158,12 @@ class ListCodecTest {
 
         assertThat(encode(codecs.of(format).decode(bytes, 0, bytes.length))).isEqualTo(bytes);
         assertThat(codecs.of(format).tail().count())
-                .isEqualTo(message instanceof Message.Carrier m ? m.payload().count() : 0);
+                .isEqualTo(message instanceof Message.WithPayload m ? m.payload().count() : 0);
     }
 
     @ParameterizedTest
     @FieldSource("MESSAGES")
-    void mayStandAnywhereInAnArray(Message message, List<Object> elements) {
+    void decodesAtNonZeroOffset(Message message, List<Object> elements) {
         byte[] bytes = bytes(elements);
         byte[] larger = new byte[bytes.length + 20];
         System.arraycopy(bytes, 0, larger, 10, bytes.length);
@@ -168,145 +173,151 @@ class ListCodecTest {
 
     @ParameterizedTest
     @FieldSource("MESSAGES")
-    void missingElementsAreAViolation(Message message, List<Object> elements) {
-        for (int size = 0; size < elements.size() - optional(message).size(); size++) {
+    void rejectsMissingElements(Message message, List<Object> elements) {
+        for (int size = 0;
+                size < elements.size() - presentOptionalElements(message).size();
+                size++) {
             assertViolation(elements.subList(0, size), "is missing");
         }
     }
 
     @ParameterizedTest
     @FieldSource("MESSAGES")
-    void oneElementTooManyIsAViolation(Message message, List<Object> elements) {
+    void rejectsExtraElement(Message message, List<Object> elements) {
         List<Object> tooMany = new ArrayList<>(elements);
-        tooMany.addAll(absent(message));
-        tooMany.add(NONE);
+        tooMany.addAll(absentOptionalElements(message));
+        tooMany.add(EMPTY_MAP);
 
         assertViolation(tooMany, "");
     }
 
-    /** The elements of the message that it could do without. */
-    private static List<Object> optional(Message message) {
+    /** Returns placeholders for the optional elements that the message has. */
+    private static List<Object> presentOptionalElements(Message message) {
         return switch (message) {
-            case Message.Carrier m -> Collections.nCopies(m.payload().count(), NONE);
-            case Message.Unsubscribed m when !m.details().isEmpty() -> List.of(NONE);
-            case Message.Unregistered m when !m.details().isEmpty() -> List.of(NONE);
+            case Message.WithPayload m -> Collections.nCopies(m.payload().count(), EMPTY_MAP);
+            case Message.Unsubscribed m when !m.details().isEmpty() -> List.of(EMPTY_MAP);
+            case Message.Unregistered m when !m.details().isEmpty() -> List.of(EMPTY_MAP);
             default -> List.of();
         };
     }
 
-    /** The elements that the message could have besides. */
-    private static List<Object> absent(Message message) {
+    /** Returns placeholders for the optional elements that the message omits. */
+    private static List<Object> absentOptionalElements(Message message) {
         return switch (message) {
-            case Message.Carrier m ->
-                    List.<Object>of(List.of(), NONE).subList(m.payload().count(), 2);
-            case Message.Unsubscribed m when m.details().isEmpty() -> List.of(NONE);
-            case Message.Unregistered m when m.details().isEmpty() -> List.of(NONE);
+            case Message.WithPayload m ->
+                    List.<Object>of(List.of(), EMPTY_MAP).subList(m.payload().count(), 2);
+            case Message.Unsubscribed m when m.details().isEmpty() -> List.of(EMPTY_MAP);
+            case Message.Unregistered m when m.details().isEmpty() -> List.of(EMPTY_MAP);
             default -> List.of();
         };
     }
 
     @ParameterizedTest
     @FieldSource("MESSAGES")
-    void elementOfTheWrongKindIsAViolation(Message message, List<Object> elements) {
+    void rejectsElementOfWrongType(Message message, List<Object> elements) {
         for (int i = 0; i < elements.size(); i++) {
-            List<Object> wrong = new ArrayList<>(elements);
-            wrong.set(i, true);
+            List<Object> invalid = new ArrayList<>(elements);
+            invalid.set(i, true);
 
-            assertViolation(wrong, "");
+            assertViolation(invalid, "");
         }
     }
 
     @Nested
-    class AnId {
+    class IdValidation {
         @ParameterizedTest
         @ValueSource(longs = {1, 2, 1L << 32, Ids.MAX})
-        void isFrom1To2ToThe53(long id) {
+        void acceptsIdInRange(long id) {
             assertThat(decode(34, id, id)).isEqualTo(new Message.Unsubscribe(id, id));
         }
 
         @Test
-        void isNotZero() {
+        void rejectsZero() {
             assertViolation(List.of(34, 0, 1), "id 0");
             assertViolation(List.of(34, 1, 0), "id 0");
         }
 
         @ParameterizedTest
         @ValueSource(longs = {Ids.MAX + 1, Long.MAX_VALUE})
-        void isNotAbove2ToThe53(long id) {
+        void rejectsIdAboveMaximum(long id) {
             assertViolation(List.of(34, id, 1), "outside [1, 2^53]");
         }
 
         @ParameterizedTest
         @ValueSource(longs = {-1, Long.MIN_VALUE})
-        void isNotNegative(long id) {
+        void rejectsNegativeId(long id) {
             assertViolation(List.of(34, id, 1), "negative");
         }
 
         @Test
-        void isNotBeyond64Bits() {
+        void rejectsIdAbove64Bits() {
             assertViolation(List.of(34, BigInteger.ONE.shiftLeft(64), 1), "expected an integer");
         }
 
         @ParameterizedTest
         @ValueSource(doubles = {1, 4294967296.0, 9007199254740992.0})
-        void mayBeAFloatWithoutAFraction(double id) {
+        void acceptsIntegralFloat(double id) {
             assertThat(decode(34, id, 1)).isEqualTo(new Message.Unsubscribe((long) id, 1));
         }
 
         @ParameterizedTest
         @ValueSource(doubles = {0, -1, 1.5, 9007199254740994.0, Double.NaN, 1 / 0.0, -1 / 0.0})
-        void isNoOtherFloat(double id) {
+        void rejectsFractionalOrOutOfRangeFloat(double id) {
             assertViolation(List.of(34, id, 1), "");
         }
 
         @Test
-        void isNoString() {
+        void rejectsString() {
             assertViolation(List.of(34, "1", 1), "is STRING, expected an integer");
         }
     }
 
     @Nested
-    class AType {
+    class TypeValidation {
         @ParameterizedTest
         @ValueSource(longs = {0, 7, 9, 38, 63, 71, 255, 256, 1L << 32 | 48, Long.MAX_VALUE})
-        void thatIsUnknownIsAViolation(long type) {
-            assertViolation(List.of(type, 1, NONE, "com.example"), "unknown message type " + type);
+        void rejectsUnknownType(long type) {
+            assertViolation(
+                    List.of(type, 1, EMPTY_MAP, "com.example"), "unknown message type " + type);
         }
 
         @Test
-        void thatIsNegativeIsAViolation() {
-            assertViolation(List.of(-48, 1, NONE, "com.example"), "negative");
+        void rejectsNegativeType() {
+            assertViolation(List.of(-48, 1, EMPTY_MAP, "com.example"), "negative");
         }
 
         @Test
-        void ofARequestInAnErrorIsAType() {
-            assertViolation(List.of(8, 71, 1, NONE, "com.example"), "request type 71");
-            assertViolation(List.of(8, -1, 1, NONE, "com.example"), "negative");
+        void rejectsInvalidRequestTypeInError() {
+            assertViolation(List.of(8, 71, 1, EMPTY_MAP, "com.example"), "request type 71");
+            assertViolation(List.of(8, -1, 1, EMPTY_MAP, "com.example"), "negative");
         }
     }
 
     @Nested
-    class APayload {
+    class PayloadHandling {
         @Test
-        void startsWithAList() {
-            assertViolation(List.of(70, 1, NONE, NONE), "Arguments is MAP, expected LIST");
-            assertViolation(List.of(70, 1, NONE, "text"), "Arguments is STRING, expected LIST");
-        }
-
-        @Test
-        void endsWithAMap() {
-            assertViolation(List.of(70, 1, NONE, List.of(), List.of()), "ArgumentsKw is LIST");
-        }
-
-        @Test
-        void hasNothingBehind() {
+        void requiresListForArgs() {
             assertViolation(
-                    List.of(70, 1, NONE, List.of(), NONE, 1), "elements follow ArgumentsKw");
+                    List.of(70, 1, EMPTY_MAP, EMPTY_MAP), "Arguments is MAP, expected LIST");
+            assertViolation(
+                    List.of(70, 1, EMPTY_MAP, "text"), "Arguments is STRING, expected LIST");
         }
 
         @Test
-        void isBorrowed() {
-            byte[] bytes = bytes(List.of(70, 1, NONE, List.of("text")));
+        void requiresMapForKwargs() {
+            assertViolation(List.of(70, 1, EMPTY_MAP, List.of(), List.of()), "ArgumentsKw is LIST");
+        }
+
+        @Test
+        void rejectsElementsAfterKwargs() {
+            assertViolation(
+                    List.of(70, 1, EMPTY_MAP, List.of(), EMPTY_MAP, 1),
+                    "elements follow ArgumentsKw");
+        }
+
+        @Test
+        void borrowsInputBuffer() {
+            byte[] bytes = bytes(List.of(70, 1, EMPTY_MAP, List.of("text")));
 
             var message = (Message.Yield) codecs.of(format).decode(bytes, 0, bytes.length);
 
@@ -315,8 +326,8 @@ class ListCodecTest {
         }
 
         @Test
-        void followsTheHeadUnchanged() {
-            byte[] bytes = bytes(List.of(70, 1, NONE, List.of("text")));
+        void forwardsTailWithoutReencoding() {
+            byte[] bytes = bytes(List.of(70, 1, EMPTY_MAP, List.of("text")));
             var message = (Message.Yield) codecs.of(format).decode(bytes, 0, bytes.length);
             MessageCodec codec = codecs.of(format);
 
@@ -325,34 +336,36 @@ class ListCodecTest {
             assertThat(codec.tail()).isSameAs(message.payload());
             assertThat(Arrays.copyOf(codec.head(), codec.headLength()))
                     .isEqualTo(Arrays.copyOf(codec.toBytes(), codec.headLength()));
-            assertThat(codec.toBytes()).isEqualTo(bytes(List.of(50, 2, NONE, List.of("text"))));
+            assertThat(codec.toBytes())
+                    .isEqualTo(bytes(List.of(50, 2, EMPTY_MAP, List.of("text"))));
         }
     }
 
     @Test
-    void somethingElseThanAListIsAViolation() {
+    void rejectsNonListMessage() {
         assertThatThrownBy(() -> decodeBytes(bytes("text")))
-                .isInstanceOf(ProtocolViolation.class)
+                .isInstanceOf(ProtocolViolationException.class)
                 .hasMessage("a message is STRING, expected LIST");
     }
 
     @Test
-    void nothingIsAViolation() {
-        assertThatThrownBy(() -> decodeBytes(new byte[0])).isInstanceOf(ProtocolViolation.class);
+    void rejectsEmptyInputAndEmptyList() {
+        assertThatThrownBy(() -> decodeBytes(new byte[0]))
+                .isInstanceOf(ProtocolViolationException.class);
         assertViolation(List.of(), "the message type is missing");
     }
 
     @Test
-    void bytesBehindTheMessageAreAViolation() {
+    void rejectsTrailingData() {
         byte[] bytes = bytes(List.of(37, 8));
 
         assertThatThrownBy(() -> decodeBytes(Arrays.copyOf(bytes, bytes.length + 1)))
-                .isInstanceOf(ProtocolViolation.class)
-                .hasMessageStartingWith("malformed plain: the document goes on");
+                .isInstanceOf(ProtocolViolationException.class)
+                .hasMessageStartingWith("malformed plain: unexpected trailing data");
     }
 
     @Test
-    void nullInOptionsCountsAsAbsent() {
+    void treatsNullOptionAsAbsent() {
         byte[] bytes = bytes(List.of(49, 7, singleton("mode", null)));
 
         var message = (Message.Cancel) decodeBytes(bytes);
@@ -373,7 +386,7 @@ class ListCodecTest {
     }
 
     @Test
-    void optionsThatAreTooLargeAreAViolation() {
+    void rejectsOversizedOptions() {
         List<Object> many = Collections.nCopies(MessageCodec.MAX_DICT_BYTES, Map.of());
 
         assertViolation(List.of(49, 7, Map.of("list", many)), "larger than 65536 bytes");
@@ -382,7 +395,7 @@ class ListCodecTest {
     }
 
     @Test
-    void thePayloadDoesNotCountAsOptions() {
+    void excludesPayloadFromOptionsLimit() {
         List<Object> many = Collections.nCopies(MessageCodec.MAX_DICT_BYTES, 7L);
         Map<String, Object> options = Map.of("list", List.of(1L), "text", "x".repeat(60_000));
 
@@ -393,27 +406,27 @@ class ListCodecTest {
     }
 
     @Test
-    void urisThatComeAgainAreTheSameObject() {
-        var first = (Message.Register) decode(64, 1, NONE, "com.example.thing");
-        var second = (Message.Register) decode(64, 2, NONE, "com.example.thing");
+    void internsUris() {
+        var first = (Message.Register) decode(64, 1, EMPTY_MAP, "com.example.thing");
+        var second = (Message.Register) decode(64, 2, EMPTY_MAP, "com.example.thing");
 
         assertThat(second.procedure()).isSameAs(first.procedure());
     }
 
     @Test
-    void badUrisAreLeftToOthers() {
-        var message = (Message.Register) decode(64, 1, NONE, "not a uri");
+    void doesNotValidateUris() {
+        var message = (Message.Register) decode(64, 1, EMPTY_MAP, "not a uri");
 
         assertThat(message.procedure()).hasToString("not a uri");
     }
 
-    private void assertViolation(List<?> elements, String what) {
+    private void assertViolation(List<?> elements, String expectedMessage) {
         byte[] bytes = bytes(elements);
 
         assertThatThrownBy(() -> decodeBytes(bytes))
                 .as("%s", elements)
-                .isInstanceOf(ProtocolViolation.class)
-                .hasMessageContaining(what);
+                .isInstanceOf(ProtocolViolationException.class)
+                .hasMessageContaining(expectedMessage);
     }
 
     private Message decode(Object... elements) {

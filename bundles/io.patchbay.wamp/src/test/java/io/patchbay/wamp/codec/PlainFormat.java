@@ -9,8 +9,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The simplest binary format one can think of: a letter, then a number or a length of four bytes,
- * then content. A double for real formats; it takes its documents on trust.
+ * A minimal binary format for tests: a one-letter type tag, followed by a number or by a four-byte
+ * length and the content. It assumes that its input is well-formed.
  */
 public final class PlainFormat implements Format {
     @Override
@@ -107,8 +107,8 @@ public final class PlainFormat implements Format {
             content('b', value);
         }
 
-        private void content(char letter, byte[] bytes) {
-            out.put(letter);
+        private void content(char tag, byte[] bytes) {
+            out.put(tag);
             out.putInt(bytes.length);
             out.put(bytes, 0, bytes.length);
         }
@@ -116,18 +116,18 @@ public final class PlainFormat implements Format {
 
     private static final class Reader implements ValueReader {
         private ByteBuffer data = ByteBuffer.allocate(0);
-        private final Deque<Integer> left = new ArrayDeque<>();
+        private final Deque<Integer> remainingByDepth = new ArrayDeque<>();
 
         @Override
         public void reset(byte[] bytes, int offset, int length) {
             data = ByteBuffer.wrap(bytes, offset, length);
-            left.clear();
+            remainingByDepth.clear();
         }
 
         @Override
         public void resetToTail(byte[] bytes, int offset, int length, int count) {
             reset(bytes, offset, length);
-            left.push(count);
+            remainingByDepth.push(count);
         }
 
         @Override
@@ -141,55 +141,56 @@ public final class PlainFormat implements Format {
         }
 
         @Override
-        public Kind peek() {
+        public ValueKind peek() {
             if (!data.hasRemaining()) {
-                throw new MalformedDocument("the document ends early", data.position());
+                throw new MalformedDocumentException("unexpected end of input", data.position());
             }
             return switch (data.get(data.position())) {
-                case 'n' -> Kind.NULL;
-                case 't', 'f' -> Kind.BOOLEAN;
-                case 'i' -> Kind.INTEGER;
-                case 'I' -> Kind.BIG_INTEGER;
-                case 'd' -> Kind.DECIMAL;
-                case 's' -> Kind.STRING;
-                case 'b' -> Kind.BINARY;
-                case 'l' -> Kind.LIST;
-                case 'm' -> Kind.MAP;
-                default -> throw new MalformedDocument("unknown letter", data.position());
+                case 'n' -> ValueKind.NULL;
+                case 't', 'f' -> ValueKind.BOOLEAN;
+                case 'i' -> ValueKind.INTEGER;
+                case 'I' -> ValueKind.BIG_INTEGER;
+                case 'd' -> ValueKind.DECIMAL;
+                case 's' -> ValueKind.STRING;
+                case 'b' -> ValueKind.BINARY;
+                case 'l' -> ValueKind.LIST;
+                case 'm' -> ValueKind.MAP;
+                default ->
+                        throw new MalformedDocumentException("unknown type tag", data.position());
             };
         }
 
-        private void pass(Kind kind) {
+        private void consumeTag(ValueKind kind) {
             if (peek() != kind) {
-                throw new MalformedDocument("expected " + kind, data.position());
+                throw new MalformedDocumentException("expected " + kind, data.position());
             }
             data.get();
         }
 
         @Override
         public void beginList() {
-            pass(Kind.LIST);
-            left.push(data.getInt());
+            consumeTag(ValueKind.LIST);
+            remainingByDepth.push(data.getInt());
         }
 
         @Override
         public void beginMap() {
-            pass(Kind.MAP);
-            left.push(data.getInt());
+            consumeTag(ValueKind.MAP);
+            remainingByDepth.push(data.getInt());
         }
 
         @Override
         public int size() {
-            return left.element();
+            return remainingByDepth.element();
         }
 
         @Override
         public boolean hasNext() {
-            int more = left.pop();
-            if (more > 0) {
-                left.push(more - 1);
+            int remaining = remainingByDepth.pop();
+            if (remaining > 0) {
+                remainingByDepth.push(remaining - 1);
             }
-            return more > 0;
+            return remaining > 0;
         }
 
         @Override
@@ -199,51 +200,51 @@ public final class PlainFormat implements Format {
 
         @Override
         public void readNull() {
-            pass(Kind.NULL);
+            consumeTag(ValueKind.NULL);
         }
 
         @Override
         public boolean readBoolean() {
             boolean isTrue = data.get(data.position()) == 't';
-            pass(Kind.BOOLEAN);
+            consumeTag(ValueKind.BOOLEAN);
             return isTrue;
         }
 
         @Override
         public long readLong() {
-            pass(Kind.INTEGER);
+            consumeTag(ValueKind.INTEGER);
             return data.getLong();
         }
 
         @Override
         public BigInteger readBigInteger() {
-            return new BigInteger(content(Kind.BIG_INTEGER));
+            return new BigInteger(content(ValueKind.BIG_INTEGER));
         }
 
         @Override
         public double readDouble() {
-            pass(Kind.DECIMAL);
+            consumeTag(ValueKind.DECIMAL);
             return data.getDouble();
         }
 
         @Override
         public String readString() {
-            return new String(content(Kind.STRING), StandardCharsets.UTF_8);
+            return new String(content(ValueKind.STRING), StandardCharsets.UTF_8);
         }
 
         @Override
         public <T> T readString(InternTable<T> table) {
-            byte[] bytes = content(Kind.STRING);
+            byte[] bytes = content(ValueKind.STRING);
             return table.get(bytes, 0, bytes.length);
         }
 
         @Override
         public byte[] readBinary() {
-            return content(Kind.BINARY);
+            return content(ValueKind.BINARY);
         }
 
-        private byte[] content(Kind kind) {
-            pass(kind);
+        private byte[] content(ValueKind kind) {
+            consumeTag(kind);
             byte[] bytes = new byte[data.getInt()];
             data.get(bytes);
             return bytes;
@@ -261,8 +262,8 @@ public final class PlainFormat implements Format {
 
         @Override
         public void end() {
-            if (data.hasRemaining() || !left.isEmpty()) {
-                throw new MalformedDocument("the document goes on", data.position());
+            if (data.hasRemaining() || !remainingByDepth.isEmpty()) {
+                throw new MalformedDocumentException("unexpected trailing data", data.position());
             }
         }
     }

@@ -34,7 +34,7 @@ class Utf8Test {
                 "f48fbfbf",
                 "efbbbf"
             })
-    void bordersOfTheRangesAreValid(String hex) {
+    void acceptsBoundaryCodePoints(String hex) {
         assertThat(firstInvalid(hex)).isEqualTo(-1);
     }
 
@@ -67,7 +67,7 @@ class Utf8Test {
                 "fe",
                 "ff"
             })
-    void everythingElseIsNot(String hex) {
+    void rejectsInvalidSequences(String hex) {
         assertThat(firstInvalid(hex)).isZero();
         assertThat(firstInvalid("61" + hex)).isEqualTo(1);
         assertThat(firstInvalid("c3a4" + hex)).isEqualTo(2);
@@ -75,12 +75,12 @@ class Utf8Test {
     }
 
     @Property(tries = 2000)
-    void agreesWithTheDecoderOfJava(@ForAll("nearlyText") byte[] bytes) {
+    void agreesWithJdkDecoder(@ForAll("nearlyText") byte[] bytes) {
         assertThat(Utf8.firstInvalid(bytes, 0, bytes.length) < 0).isEqualTo(isDecodable(bytes));
     }
 
     @Property
-    void looksOnlyAtItsRange(@ForAll String text, @ForAll byte before, @ForAll byte after) {
+    void ignoresBytesOutsideRange(@ForAll String text, @ForAll byte before, @ForAll byte after) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         byte[] bytes = new byte[utf8.length + 2];
         Arrays.fill(bytes, after);
@@ -100,7 +100,7 @@ class Utf8Test {
         assertThat(Utf8.firstNonAscii(bytes, 0, bytes.length)).isEqualTo(expected);
     }
 
-    /** Valid text with up to two bytes replaced. */
+    /** Generates valid UTF-8 with at most one byte replaced. */
     @Provide
     Arbitrary<byte[]> nearlyText() {
         Arbitrary<byte[]> text =

@@ -13,12 +13,15 @@ import java.nio.file.Path;
 import java.util.Properties;
 import java.util.Set;
 
-/** What runs in the process of a {@link MqttBroker}; the argument is its configuration file. */
+/**
+ * Entry point of the Artemis process of an {@link MqttBroker}. The only argument is the
+ * configuration file.
+ */
 final class ArtemisMain {
     private ArtemisMain() {}
 
     public static void main(String[] arguments) throws Exception {
-        BrokerProcess.listenToParent(line -> {});
+        BrokerProcess.readParentCommands(line -> {});
         var settings = new Properties();
         try (Reader file = Files.newBufferedReader(Path.of(arguments[0]))) {
             settings.load(file);
@@ -30,13 +33,15 @@ final class ArtemisMain {
         }
         var server = new EmbeddedActiveMQ();
         server.setConfiguration(configuration);
-        server.setSecurityManager(new Doorman());
+        server.setSecurityManager(new TestAuthenticator());
         server.start();
         System.out.println("Artemis started");
     }
 
-    /** Lets in who gives no name, or the right password; everybody may do everything. */
-    private static final class Doorman implements ActiveMQSecurityManager {
+    /**
+     * Accepts anonymous clients and the test user's credentials, and authorizes every operation.
+     */
+    private static final class TestAuthenticator implements ActiveMQSecurityManager {
         @Override
         public boolean validateUser(String user, String password) {
             return user == null

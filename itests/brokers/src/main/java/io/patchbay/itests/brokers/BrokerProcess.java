@@ -20,14 +20,16 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /**
- * A process that says when it is ready. It ends with the JVM that started it, whatever becomes of
- * that one: it watches its standard input.
+ * A child process that signals readiness in its log. It exits when its standard input closes, so it
+ * does not outlive the parent JVM even after a crash.
  */
 final class BrokerProcess implements AutoCloseable {
-    private static final int START_MAX_S = 120;
+    private static final int START_TIMEOUT_S = 120;
     private static final int POLL_MS = 20;
 
-    /** Below what systems give to clients, so that nobody takes a port between two starts. */
+    /**
+     * The range lies below the ephemeral ports, so no client socket takes a port during a restart.
+     */
     private static final int PORTS_FROM = 20000;
 
     private static final int PORTS_TO = 32000;
@@ -38,22 +40,23 @@ final class BrokerProcess implements AutoCloseable {
         this.process = process;
     }
 
-    /** Runs a class with the brokers' own libraries; see {@link #start}. */
-    static BrokerProcess java(String main, Path log, String ready, String... arguments) {
+    /** Runs a main class with the broker libraries on the class path; see {@link #start}. */
+    static BrokerProcess startJava(String main, Path log, String readyText, String... arguments) {
         var command = new ArrayList<String>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // Short-lived and on a machine that does other things: little memory, quick to compile.
+        // The process is short-lived and shares the machine: use a small heap and only the C1
+        // compiler.
         command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-        command.add("-Djava.io.tmpdir=" + log.getParent()); // it is killed before it tidies up
+        command.add("-Djava.io.tmpdir=" + log.getParent()); // killed before it can clean up
         command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");
         command.add("-Dorg.slf4j.simpleLogger.log.kafka.server=info");
         command.addAll(List.of("-cp", classPath(), main));
         command.addAll(List.of(arguments));
-        return start(command, log, ready);
+        return start(command, log, readyText);
     }
 
-    /** Returns once the process has said those words; at once if there are none. */
-    static BrokerProcess start(List<String> command, Path log, String ready) {
+    /** Starts a process and waits until its log contains {@code readyText}, which may be empty. */
+    static BrokerProcess start(List<String> command, Path log, String readyText) {
         try {
             Process process =
                     new ProcessBuilder(command)
@@ -61,29 +64,31 @@ final class BrokerProcess implements AutoCloseable {
                             .redirectOutput(log.toFile())
                             .start();
             var started = new BrokerProcess(process);
-            started.await(log, ready);
+            started.awaitLog(log, readyText);
             return started;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** A program that does not end with its parent by itself. */
-    static BrokerProcess program(Path log, String ready, String... command) {
-        var all = new ArrayList<>(List.of("sh", "-c", "\"$@\" & cat > /dev/null; kill $!", "sh"));
-        all.addAll(List.of(command));
-        return start(all, log, ready);
+    /** Starts an external program under a shell that kills it when the parent JVM exits. */
+    static BrokerProcess startProgram(Path log, String readyText, String... command) {
+        var wrapped =
+                new ArrayList<>(List.of("sh", "-c", "\"$@\" & cat > /dev/null; kill $!", "sh"));
+        wrapped.addAll(List.of(command));
+        return start(wrapped, log, readyText);
     }
 
-    /** Waits until the process has said those words. */
-    void await(Path log, String words) {
-        long patience = System.nanoTime() + START_MAX_S * 1_000_000_000L;
+    /** Waits until the log contains the given text. */
+    void awaitLog(Path log, String text) {
+        long deadline = System.nanoTime() + START_TIMEOUT_S * 1_000_000_000L;
         try {
-            while (!Files.readString(log).contains(words)) {
-                if (!process.isAlive() || System.nanoTime() > patience) {
+            while (!Files.readString(log).contains(text)) {
+                if (!process.isAlive() || System.nanoTime() > deadline) {
                     close();
                     throw new IllegalStateException(
-                            "no '%s':%n%s".formatted(words, Files.readString(log)));
+                            "Broker process did not log '%s':%n%s"
+                                    .formatted(text, Files.readString(log)));
                 }
                 Thread.sleep(POLL_MS);
             }
@@ -94,8 +99,8 @@ final class BrokerProcess implements AutoCloseable {
         }
     }
 
-    /** Asks the process for something, in a line that it reads. */
-    void tell(String line) {
+    /** Writes a command line to the standard input of the process. */
+    void sendCommand(String line) {
         try {
             OutputStream in = process.getOutputStream();
             in.write((line + "\n").getBytes(UTF_8));
@@ -106,11 +111,12 @@ final class BrokerProcess implements AutoCloseable {
     }
 
     /**
-     * Hears what whoever started this process tells; ends at once when that one is gone.
+     * Reads commands from the parent process on a daemon thread, and halts this JVM when standard
+     * input closes.
      *
-     * @param listener gets each line
+     * @param listener receives each line
      */
-    static void listenToParent(Consumer<String> listener) {
+    static void readParentCommands(Consumer<String> listener) {
         Thread.ofPlatform()
                 .daemon()
                 .start(
@@ -124,8 +130,9 @@ final class BrokerProcess implements AutoCloseable {
 
     private static String classPath() {
         try (InputStream libraries = BrokerProcess.class.getResourceAsStream("libraries.txt")) {
-            var own = BrokerProcess.class.getProtectionDomain().getCodeSource().getLocation();
-            return Path.of(own.toURI())
+            var codeLocation =
+                    BrokerProcess.class.getProtectionDomain().getCodeSource().getLocation();
+            return Path.of(codeLocation.toURI())
                     + File.pathSeparator
                     + new String(libraries.readAllBytes(), UTF_8).strip();
         } catch (IOException e) {
@@ -135,19 +142,19 @@ final class BrokerProcess implements AutoCloseable {
         }
     }
 
-    /** A port that nobody listens on. */
+    /** Returns a random unused loopback port. */
     static int freePort() {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(PORTS_FROM, PORTS_TO);
             try (var probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return probe.getLocalPort();
-            } catch (IOException taken) {
-                // The next one.
+            } catch (IOException inUse) {
+                // Try another port.
             }
         }
     }
 
-    /** Ends it as a power cut would. */
+    /** Kills the process and its descendants without a graceful shutdown. */
     @Override
     public void close() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -10,42 +10,43 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 
 /**
- * An Apache Kafka broker that creates no topics by itself. It speaks in the clear, over TLS (client
- * certificates are checked if there are any), and with SASL by every mechanism; it has a server
- * that gives tokens. Starting one takes some seconds: tests of a module share one.
+ * An Apache Kafka broker in a child process, with automatic topic creation disabled. It has
+ * listeners for plaintext, TLS (with optional client certificates) and SASL (PLAIN, SCRAM,
+ * OAUTHBEARER), and an OAuth 2 token server. Startup takes several seconds, so the tests of a
+ * module share one broker.
  */
 public final class KafkaBroker implements AutoCloseable {
-    /** Who may come in by PLAIN and SCRAM. OAUTHBEARER takes any unsecured token. */
+    /** The user for SASL PLAIN and SCRAM. OAUTHBEARER accepts any unsecured token. */
     public static final String USER = "alice";
 
     public static final String PASSWORD = "alice-secret";
 
-    /** How many keys {@link #count} uses. */
+    /** The number of distinct keys that {@link #produceSequence} uses. */
     public static final int KEYS = 50;
 
     private final Path folder;
-    private final int plain = BrokerProcess.freePort();
-    private final int tls = BrokerProcess.freePort();
-    private final int sasl = BrokerProcess.freePort();
-    private final int token = BrokerProcess.freePort();
-    private final TokenServer tokens;
+    private final int plainPort = BrokerProcess.freePort();
+    private final int tlsPort = BrokerProcess.freePort();
+    private final int saslPort = BrokerProcess.freePort();
+    private final int oauthPort = BrokerProcess.freePort();
+    private final TokenServer tokenServer;
     private BrokerProcess process;
 
     private KafkaBroker(Path folder) {
         this.folder = folder;
         try {
-            this.tokens = new TokenServer();
+            this.tokenServer = new TokenServer();
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
     }
 
     /**
-     * Starts one; returns once it is ready.
+     * Starts a broker and waits until it is ready.
      *
-     * @param folder where it keeps its files
-     * @param certificate PEM file, also trusted as an authority
-     * @param key PEM file, PKCS#8
+     * @param folder the directory for its configuration, data and log
+     * @param certificate PEM certificate, also trusted as a CA
+     * @param key PEM private key in PKCS#8 format
      */
     public static KafkaBroker start(Path folder, Path certificate, Path key) {
         var broker = new KafkaBroker(folder);
@@ -64,67 +65,70 @@ public final class KafkaBroker implements AutoCloseable {
         return folder.resolve("server.properties");
     }
 
-    /** Where it listens in the clear: host and port. */
-    public String plain() {
-        return "127.0.0.1:" + plain;
+    /** Returns the {@code host:port} of the plaintext listener. */
+    public String plainEndpoint() {
+        return "127.0.0.1:" + plainPort;
     }
 
-    public String tls() {
-        return "127.0.0.1:" + tls;
+    public String tlsEndpoint() {
+        return "127.0.0.1:" + tlsPort;
     }
 
-    /** In the clear, for those who prove who they are. */
-    public String sasl() {
-        return "127.0.0.1:" + sasl;
+    /** Returns the {@code host:port} of the SASL_PLAINTEXT listener. */
+    public String saslEndpoint() {
+        return "127.0.0.1:" + saslPort;
     }
 
-    /** In the clear, for those who come with a token of {@link #tokens}. */
-    public String token() {
-        return "127.0.0.1:" + token;
+    /**
+     * Returns the {@code host:port} of the plaintext listener that requires a token from the {@link
+     * TokenServer}.
+     */
+    public String oauthEndpoint() {
+        return "127.0.0.1:" + oauthPort;
     }
 
-    public TokenServer tokens() {
-        return tokens;
+    public TokenServer tokenServer() {
+        return tokenServer;
     }
 
-    /** Ends it as a power cut would. What it has is there after {@link #restart}. */
+    /** Kills the broker without a graceful shutdown. Its data survives a {@link #restart}. */
     public void kill() {
         process.close();
     }
 
-    /** Starts it again, on the same ports. */
+    /** Starts the broker again on the same ports. */
     public void restart() {
         process =
-                BrokerProcess.java(
+                BrokerProcess.startJava(
                         KafkaMain.class.getName(),
                         log(),
                         "Kafka Server started",
                         properties().toString(),
-                        plain(),
-                        tokens.keysUrl());
+                        plainEndpoint(),
+                        tokenServer.jwksUrl());
     }
 
     private Path log() {
         return folder.resolve("log");
     }
 
-    /** Creates a topic. */
-    public void create(String topic, int partitions) {
-        obey("create " + topic + " " + partitions);
+    public void createTopic(String topic, int partitions) {
+        execute("create " + topic + " " + partitions);
     }
 
     /**
-     * Runs {@code kafka-console-consumer} until it is closed.
+     * Runs {@code kafka-console-consumer} from the beginning of the topic until the returned handle
+     * is closed.
      *
-     * @param output the file that it writes to: a line for each record, from the first on
+     * @param output the file that receives one line per record
      */
     public AutoCloseable consume(String topic, Path output) {
-        return BrokerProcess.java(
+        return BrokerProcess.startJava(
                 "org.apache.kafka.tools.consumer.ConsoleConsumer",
                 output,
                 "",
                 "--bootstrap-server",
-                plain(),
+                plainEndpoint(),
                 "--topic",
                 topic,
                 "--from-beginning",
@@ -133,22 +137,24 @@ public final class KafkaBroker implements AutoCloseable {
     }
 
     /**
-     * Sends so many records, the numbers from 0 on, each with its remainder by {@link #KEYS} as
-     * key.
+     * Produces records with consecutive numbers from 0, each keyed by its number modulo {@link
+     * #KEYS}.
      */
-    public void count(String topic, int records) {
-        obey("count " + topic + " " + records);
+    public void produceSequence(String topic, int records) {
+        execute("count " + topic + " " + records);
     }
 
-    /** Changes one letter of that text in the first partition of a topic, as a bad disk would. */
-    public void damage(String topic, String text) {
+    /**
+     * Simulates disk corruption by flipping one bit of the given text in the log of partition 0.
+     */
+    public void corruptRecord(String topic, String text) {
         Path file = folder.resolve("data").resolve(topic + "-0").resolve("0".repeat(20) + ".log");
         try (var log = new RandomAccessFile(file.toFile(), "rw")) {
             byte[] bytes = new byte[(int) log.length()];
             log.readFully(bytes);
-            int at = new String(bytes, ISO_8859_1).indexOf(text);
-            log.seek(at);
-            log.write(bytes[at] ^ 1);
+            int offset = new String(bytes, ISO_8859_1).indexOf(text);
+            log.seek(offset);
+            log.write(bytes[offset] ^ 1);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -156,21 +162,21 @@ public final class KafkaBroker implements AutoCloseable {
 
     /** Sends a record like {@code kafka-console-producer}. */
     public void produce(String topic, String value) {
-        obey("produce " + topic + " " + value);
+        execute("produce " + topic + " " + value);
     }
 
-    private void obey(String command) {
-        process.tell(command);
-        process.await(log(), "done " + command);
+    private void execute(String command) {
+        process.sendCommand(command);
+        process.awaitLog(log(), "done " + command);
     }
 
     @Override
     public void close() {
         kill();
-        tokens.close();
+        tokenServer.close();
     }
 
-    private String configuration(Path authority) {
+    private String configuration(Path caFile) {
         return """
         process.roles=broker,controller
         node.id=1
@@ -210,15 +216,15 @@ public final class KafkaBroker implements AutoCloseable {
         """
                 .formatted(
                         BrokerProcess.freePort(),
-                        plain,
-                        tls,
-                        sasl,
+                        plainPort,
+                        tlsPort,
+                        saslPort,
                         folder,
-                        authority,
+                        caFile,
                         USER,
                         PASSWORD,
-                        token,
-                        tokens.keysUrl(),
+                        oauthPort,
+                        tokenServer.jwksUrl(),
                         TokenServer.ISSUER,
                         TokenServer.AUDIENCE);
     }

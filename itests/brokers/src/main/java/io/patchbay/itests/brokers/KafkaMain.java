@@ -21,15 +21,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What runs in the process of a {@link KafkaBroker}; the arguments are its configuration file,
- * where it listens in the clear, and the URL where it may look for the keys of tokens.
+ * Entry point of a {@link KafkaBroker} process. The arguments are the configuration file, the
+ * plaintext endpoint and the allowed JWKS URL.
  */
 final class KafkaMain {
     private KafkaMain() {}
 
     public static void main(String[] arguments) {
         String file = arguments[0];
-        BrokerProcess.listenToParent(line -> obey(arguments[1], line.split(" ", 3)));
+        BrokerProcess.readParentCommands(line -> execute(arguments[1], line.split(" ", 3)));
         System.setProperty("org.apache.kafka.sasl.oauthbearer.allowed.urls", arguments[2]);
         if (!Files.exists(Path.of(file).resolveSibling("data"))) {
             format(file);
@@ -38,35 +38,37 @@ final class KafkaMain {
     }
 
     /**
-     * Does {@code create TOPIC PARTITIONS}, {@code count TOPIC N} or {@code produce TOPIC VALUE}.
+     * Executes {@code create TOPIC PARTITIONS}, {@code count TOPIC N} or {@code produce TOPIC
+     * VALUE}.
      */
-    private static void obey(String endpoint, String... words) {
+    private static void execute(String endpoint, String... command) {
         Map<String, Object> settings = Map.of("bootstrap.servers", endpoint);
         try {
-            switch (words[0]) {
-                case "create" -> create(settings, words[1], Integer.parseInt(words[2]));
+            switch (command[0]) {
+                case "create" -> create(settings, command[1], Integer.parseInt(command[2]));
                 case "count" ->
                         produce(
                                 settings,
-                                IntStream.range(0, Integer.parseInt(words[2]))
-                                        .mapToObj(number -> numbered(words[1], number)));
-                default -> produce(settings, Stream.of(new ProducerRecord<>(words[1], words[2])));
+                                IntStream.range(0, Integer.parseInt(command[2]))
+                                        .mapToObj(number -> numberedRecord(command[1], number)));
+                default ->
+                        produce(settings, Stream.of(new ProducerRecord<>(command[1], command[2])));
             }
-            System.out.println("done " + String.join(" ", words));
+            System.out.println("done " + String.join(" ", command));
         } catch (InterruptedException | ExecutionException e) {
-            System.out.println("failed " + String.join(" ", words) + ": " + e);
+            System.out.println("failed " + String.join(" ", command) + ": " + e);
         }
     }
 
     private static void create(Map<String, Object> settings, String topic, int partitions)
             throws InterruptedException, ExecutionException {
         try (Admin admin = Admin.create(settings)) {
-            var wanted = new NewTopic(topic, Optional.of(partitions), Optional.empty());
-            admin.createTopics(List.of(wanted)).all().get();
+            var newTopic = new NewTopic(topic, Optional.of(partitions), Optional.empty());
+            admin.createTopics(List.of(newTopic)).all().get();
         }
     }
 
-    private static ProducerRecord<String, String> numbered(String topic, int number) {
+    private static ProducerRecord<String, String> numberedRecord(String topic, int number) {
         return new ProducerRecord<>(
                 topic, Integer.toString(number % KafkaBroker.KEYS), Integer.toString(number));
     }
@@ -74,8 +76,8 @@ final class KafkaMain {
     private static void produce(
             Map<String, Object> settings, Stream<ProducerRecord<String, String>> records)
             throws InterruptedException, ExecutionException {
-        var text = new StringSerializer();
-        try (var producer = new KafkaProducer<>(settings, text, text)) {
+        var serializer = new StringSerializer();
+        try (var producer = new KafkaProducer<>(settings, serializer, serializer)) {
             for (Future<RecordMetadata> sent : records.map(producer::send).toList()) {
                 sent.get();
             }
@@ -99,7 +101,7 @@ final class KafkaMain {
                         },
                         System.out);
         if (code != 0) {
-            throw new IllegalStateException("not formatted");
+            throw new IllegalStateException("Failed to format the Kafka storage directory");
         }
     }
 }

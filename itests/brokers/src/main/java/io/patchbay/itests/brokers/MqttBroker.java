@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * An MQTT broker that speaks versions 3.1.1 and 5, in the clear and over TLS. Whoever gives no name
- * comes in as well; over TLS a client certificate is needed.
+ * An MQTT 3.1.1 and 5 broker in a child process, with a plaintext and a TLS listener. Anonymous
+ * clients are allowed; the TLS listener requires a client certificate.
  */
 public final class MqttBroker implements AutoCloseable {
     public static final String USER = "alice";
@@ -27,19 +27,19 @@ public final class MqttBroker implements AutoCloseable {
     private static final byte WILL_OF_QOS_1 = 0b1110;
     private static final byte KEEP_ALIVE_S = 60;
 
-    /** Which broker it is. */
+    /** The broker implementation. */
     public enum Kind {
-        /** Apache ActiveMQ Artemis; always there. */
+        /** Apache ActiveMQ Artemis; always available. */
         ARTEMIS,
 
-        /** Eclipse Mosquitto, where the machine has it. */
+        /** Eclipse Mosquitto; available only if installed. */
         MOSQUITTO
     }
 
     private final Kind kind;
     private final Path folder;
-    private final int plain = BrokerProcess.freePort();
-    private final int tls = BrokerProcess.freePort();
+    private final int plainPort = BrokerProcess.freePort();
+    private final int tlsPort = BrokerProcess.freePort();
     private BrokerProcess process;
 
     private MqttBroker(Kind kind, Path folder) {
@@ -47,8 +47,8 @@ public final class MqttBroker implements AutoCloseable {
         this.folder = folder;
     }
 
-    /** Those that this machine can run. */
-    public static List<Kind> kinds() {
+    /** Returns the implementations that can run on this machine. */
+    public static List<Kind> availableKinds() {
         return checkMosquitto() ? List.of(Kind.values()) : List.of(Kind.ARTEMIS);
     }
 
@@ -57,15 +57,16 @@ public final class MqttBroker implements AutoCloseable {
      */
     public static boolean checkMosquitto() {
         boolean isInstalled =
-                mosquitto("mosquitto").isPresent() && mosquitto("mosquitto_sub").isPresent();
+                findMosquitto("mosquitto").isPresent()
+                        && findMosquitto("mosquitto_sub").isPresent();
         if (!isInstalled) {
             Prerequisite.MOSQUITTO.reportMissing();
         }
         return isInstalled;
     }
 
-    /** A program of Mosquitto's: {@code mosquitto}, {@code mosquitto_sub}… */
-    public static Optional<Path> mosquitto(String program) {
+    /** Locates a Mosquitto executable, such as {@code mosquitto} or {@code mosquitto_sub}. */
+    public static Optional<Path> findMosquitto(String program) {
         return Stream.of("/usr/sbin", "/usr/bin", "/usr/local/sbin", "/usr/local/bin")
                 .map(folder -> Path.of(folder, program))
                 .filter(Files::isExecutable)
@@ -73,11 +74,11 @@ public final class MqttBroker implements AutoCloseable {
     }
 
     /**
-     * Starts one; returns once it is ready.
+     * Starts a broker and waits until it is ready.
      *
-     * @param folder where it keeps its files
-     * @param certificate PEM file, also trusted as an authority
-     * @param key PEM file, PKCS#8
+     * @param folder the directory for its configuration and log
+     * @param certificate PEM certificate, also trusted as a CA
+     * @param key PEM private key in PKCS#8 format
      */
     public static MqttBroker start(Kind kind, Path folder, Path certificate, Path key) {
         var broker = new MqttBroker(kind, folder);
@@ -93,28 +94,28 @@ public final class MqttBroker implements AutoCloseable {
         return broker;
     }
 
-    /** Where it listens in the clear, on 127.0.0.1. */
+    /** Returns the plaintext port on 127.0.0.1. */
     public int port() {
-        return plain;
+        return plainPort;
     }
 
-    /** Where it listens with TLS, on 127.0.0.1. */
+    /** Returns the TLS port on 127.0.0.1. */
     public int tlsPort() {
-        return tls;
+        return tlsPort;
     }
 
     /**
-     * Runs {@code mosquitto_sub} until it is closed.
+     * Runs {@code mosquitto_sub} until the returned handle is closed.
      *
-     * @param output the file that it writes to: a line for each message
+     * @param output the file that receives one line per message
      */
     public AutoCloseable subscribe(String filter, Path output) {
-        return BrokerProcess.program(
+        return BrokerProcess.startProgram(
                 output,
                 "",
-                mosquitto("mosquitto_sub").orElseThrow().toString(),
+                findMosquitto("mosquitto_sub").orElseThrow().toString(),
                 "-p",
-                Integer.toString(plain),
+                Integer.toString(plainPort),
                 "-q",
                 "1",
                 "-t",
@@ -123,7 +124,7 @@ public final class MqttBroker implements AutoCloseable {
 
     /** Runs {@code mosquitto_pub}. */
     public void publish(String topic, String message) throws IOException {
-        tell("-t", topic, "-m", message);
+        runMosquittoPub("-t", topic, "-m", message);
     }
 
     /** Publishes each line of the file as one message with QoS 1. */
@@ -131,13 +132,13 @@ public final class MqttBroker implements AutoCloseable {
         publisher("-t", topic, "-l").redirectInput(lines.toFile()).start().onExit().join();
     }
 
-    /** The same with a message that the broker is to keep for whoever subscribes. */
-    public void retain(String topic, String message) throws IOException {
-        tell("-r", "-t", topic, "-m", message);
+    /** Publishes a retained message with {@code mosquitto_pub}. */
+    public void publishRetained(String topic, String message) throws IOException {
+        runMosquittoPub("-r", "-t", topic, "-m", message);
     }
 
-    /** A client whose will that is connects, and is gone without a word. */
-    public void leave(String topic, String will) throws IOException {
+    /** Connects a client with the given will message, then closes its socket without DISCONNECT. */
+    public void triggerWill(String topic, String will) throws IOException {
         var connect = new ByteArrayOutputStream();
         var fields = new DataOutputStream(connect);
         fields.writeUTF("MQTT");
@@ -145,46 +146,46 @@ public final class MqttBroker implements AutoCloseable {
         fields.writeUTF("mortal");
         fields.writeUTF(topic);
         fields.writeUTF(will);
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), plain)) {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), plainPort)) {
             socket.getOutputStream().write(new byte[] {CONNECT, (byte) connect.size()});
             connect.writeTo(socket.getOutputStream());
             socket.getInputStream().readNBytes(CONNACK_BYTES);
         }
     }
 
-    private void tell(String... what) throws IOException {
-        publisher(what).start().onExit().join();
+    private void runMosquittoPub(String... arguments) throws IOException {
+        publisher(arguments).start().onExit().join();
     }
 
-    private ProcessBuilder publisher(String... what) {
+    private ProcessBuilder publisher(String... arguments) {
         var command = new ArrayList<String>();
-        command.add(mosquitto("mosquitto_pub").orElseThrow().toString());
-        command.addAll(List.of("-p", Integer.toString(plain), "-q", "1"));
-        command.addAll(List.of(what));
+        command.add(findMosquitto("mosquitto_pub").orElseThrow().toString());
+        command.addAll(List.of("-p", Integer.toString(plainPort), "-q", "1"));
+        command.addAll(List.of(arguments));
         return new ProcessBuilder(command).inheritIO();
     }
 
-    /** Ends it as a power cut would. It forgets all that it had. */
+    /** Kills the broker without a graceful shutdown. All of its state is lost. */
     public void kill() {
         process.close();
     }
 
-    /** Starts it again, on the same ports. */
+    /** Starts the broker again on the same ports. */
     public void restart() {
         Path log = folder.resolve("log");
         process =
                 switch (kind) {
                     case ARTEMIS ->
-                            BrokerProcess.java(
+                            BrokerProcess.startJava(
                                     ArtemisMain.class.getName(),
                                     log,
                                     "Artemis started",
                                     configuration().toString());
                     case MOSQUITTO ->
-                            BrokerProcess.program(
+                            BrokerProcess.startProgram(
                                     log,
                                     " running",
-                                    mosquitto("mosquitto").orElseThrow().toString(),
+                                    findMosquitto("mosquitto").orElseThrow().toString(),
                                     "-c",
                                     configuration().toString());
                 };
@@ -211,14 +212,14 @@ public final class MqttBroker implements AutoCloseable {
                 configuration(),
                 "plain = %s%ntls = %s%n"
                         .formatted(
-                                listener.formatted(plain),
-                                secured.formatted(tls, identity, certificate)));
+                                listener.formatted(plainPort),
+                                secured.formatted(tlsPort, identity, certificate)));
     }
 
     private void configureMosquitto(Path certificate, Path key) throws IOException {
         Path passwords = folder.resolve("passwords");
         var command = new ArrayList<String>();
-        command.add(mosquitto("mosquitto_passwd").orElseThrow().toString());
+        command.add(findMosquitto("mosquitto_passwd").orElseThrow().toString());
         command.addAll(List.of("-b", "-c", passwords.toString(), USER, PASSWORD));
         new ProcessBuilder(command).inheritIO().start().onExit().join();
         Files.writeString(
@@ -236,6 +237,6 @@ public final class MqttBroker implements AutoCloseable {
                 cafile %4$s
                 require_certificate true
                 """
-                        .formatted(passwords, plain, tls, certificate, key));
+                        .formatted(passwords, plainPort, tlsPort, certificate, key));
     }
 }

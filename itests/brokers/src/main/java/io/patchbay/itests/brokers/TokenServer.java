@@ -17,14 +17,14 @@ import java.security.interfaces.RSAPublicKey;
 import java.util.Arrays;
 import java.util.Base64;
 
-/** An OAuth 2 server that gives signed tokens to the one client that it knows. */
+/** An OAuth 2 server that issues signed JWTs to a single client. */
 public final class TokenServer implements AutoCloseable {
     public static final String CLIENT = "patchbay";
     public static final String SECRET = "patchbay-secret";
     static final String ISSUER = "tests";
     static final String AUDIENCE = "kafka";
 
-    private static final int TOKEN_S = 3600;
+    private static final int TOKEN_TTL_S = 3600;
     private static final int KEY_BITS = 2048;
 
     private final KeyPair keys;
@@ -35,18 +35,18 @@ public final class TokenServer implements AutoCloseable {
         generator.initialize(KEY_BITS);
         keys = generator.generateKeyPair();
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/keys", exchange -> answer(exchange, 200, keySet()));
-        server.createContext("/token", this::give);
+        server.createContext("/keys", exchange -> respond(exchange, 200, jwks()));
+        server.createContext("/token", this::issueToken);
         server.start();
     }
 
-    /** Where clients get tokens. */
+    /** Returns the URL of the token endpoint. */
     public String tokenUrl() {
         return url("/token");
     }
 
-    /** Where brokers get the key by which they know them. */
-    String keysUrl() {
+    /** Returns the URL of the key set with which brokers verify tokens. */
+    String jwksUrl() {
         return url("/keys");
     }
 
@@ -54,16 +54,17 @@ public final class TokenServer implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort() + path;
     }
 
-    private void give(HttpExchange exchange) throws IOException {
-        String known = "Basic " + Base64.getEncoder().encodeToString(bytes(CLIENT + ":" + SECRET));
-        if (known.equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
-            answer(exchange, 200, "{\"access_token\": \"" + token() + "\"}");
+    private void issueToken(HttpExchange exchange) throws IOException {
+        String expected =
+                "Basic " + Base64.getEncoder().encodeToString(bytes(CLIENT + ":" + SECRET));
+        if (expected.equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+            respond(exchange, 200, "{\"access_token\": \"" + token() + "\"}");
         } else {
-            answer(exchange, 401, "{\"error\": \"invalid_client\"}");
+            respond(exchange, 401, "{\"error\": \"invalid_client\"}");
         }
     }
 
-    private static void answer(HttpExchange exchange, int status, String json) throws IOException {
+    private static void respond(HttpExchange exchange, int status, String json) throws IOException {
         try (exchange) {
             exchange.getResponseHeaders().set("Content-Type", "application/json");
             exchange.sendResponseHeaders(status, bytes(json).length);
@@ -75,34 +76,36 @@ public final class TokenServer implements AutoCloseable {
         long now = System.currentTimeMillis() / 1000;
         String claims =
                 "{\"iss\": \"%s\", \"aud\": \"%s\", \"sub\": \"%s\", \"iat\": %d, \"exp\": %d}"
-                        .formatted(ISSUER, AUDIENCE, CLIENT, now, now + TOKEN_S);
-        String signed =
-                text(bytes("{\"alg\": \"RS256\", \"kid\": \"1\"}")) + "." + text(bytes(claims));
+                        .formatted(ISSUER, AUDIENCE, CLIENT, now, now + TOKEN_TTL_S);
+        String signingInput =
+                base64Url(bytes("{\"alg\": \"RS256\", \"kid\": \"1\"}"))
+                        + "."
+                        + base64Url(bytes(claims));
         try {
             Signature signature = Signature.getInstance("SHA256withRSA");
             signature.initSign(keys.getPrivate());
-            signature.update(bytes(signed));
-            return signed + "." + text(signature.sign());
+            signature.update(bytes(signingInput));
+            return signingInput + "." + base64Url(signature.sign());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private String keySet() {
+    private String jwks() {
         var key = (RSAPublicKey) keys.getPublic();
         return """
         {"keys": [{"kty": "RSA", "use": "sig", "alg": "RS256", "kid": "1", "n": "%s", "e": "%s"}]}
         """
-                .formatted(text(key.getModulus()), text(key.getPublicExponent()));
+                .formatted(base64Url(key.getModulus()), base64Url(key.getPublicExponent()));
     }
 
-    /** Without the byte that only holds the sign. */
-    private static String text(BigInteger number) {
+    /** Encodes the number as unsigned, without a leading sign byte. */
+    private static String base64Url(BigInteger number) {
         byte[] bytes = number.toByteArray();
-        return text(bytes[0] == 0 ? Arrays.copyOfRange(bytes, 1, bytes.length) : bytes);
+        return base64Url(bytes[0] == 0 ? Arrays.copyOfRange(bytes, 1, bytes.length) : bytes);
     }
 
-    private static String text(byte[] bytes) {
+    private static String base64Url(byte[] bytes) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 

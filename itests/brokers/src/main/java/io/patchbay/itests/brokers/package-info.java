@@ -1,6 +1,6 @@
 /**
- * Real brokers, each in a process of its own, on free ports of this machine. For the tests of
- * whoever speaks to one; not shipped.
+ * Real Kafka and MQTT brokers for connector tests, each in its own process on free local ports. Not
+ * part of the distribution.
  */
 @NullMarked
 package io.patchbay.itests.brokers;

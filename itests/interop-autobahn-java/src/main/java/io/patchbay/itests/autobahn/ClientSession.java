@@ -27,10 +27,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
-/** A session of the library, and an operation of the tests as a method each. */
+/** An autobahn-java session with one method per operation of the agent protocol. */
 final class ClientSession {
     private static final String REFUSED = "com.example.error.refused";
-    private static final int LIMIT = 16 << 20;
+    private static final int MAX_FRAME_BYTES = 16 << 20;
 
     private interface Endpoint
             extends TriFunction<
@@ -45,32 +45,34 @@ final class ClientSession {
     private final Map<Object, Subscription> subscriptions = new ConcurrentHashMap<>();
     private final Map<Object, Registration> registrations = new ConcurrentHashMap<>();
     private final CompletableFuture<Object> left = new CompletableFuture<>();
-    private final Consumer<Map<String, Object>> news;
+    private final Consumer<Map<String, Object>> notifications;
 
     /**
-     * @param news told what happens without being asked
+     * Creates an unconnected session.
+     *
+     * @param notifications receives notifications of events, invocations and the end of the session
      */
-    ClientSession(Consumer<Map<String, Object>> news) {
-        this.news = news;
+    ClientSession(Consumer<Map<String, Object>> notifications) {
+        this.notifications = notifications;
     }
 
     CompletableFuture<?> connect(String url, String serializer, String realm) {
         var joined = new CompletableFuture<Map<String, Object>>();
-        var handler = new PatientHandler(session);
+        var handler = new RaceGuardHandler(session);
         session.addOnConnectListener(s -> handler.join(() -> join(realm, joined)));
         session.addOnLeaveListener(
                 (s, details) -> {
                     if (!joined.completeExceptionally(new ApplicationError(details.reason))) {
-                        leave(details.reason);
+                        onLeave(details.reason);
                     }
                 });
         session.addOnDisconnectListener(
                 (s, clean) -> {
                     joined.completeExceptionally(new IllegalStateException("disconnected"));
-                    leave("");
+                    onLeave("");
                 });
         var options = new TransportOptions();
-        options.setMaxFramePayloadSize(LIMIT);
+        options.setMaxFramePayloadSize(MAX_FRAME_BYTES);
         try {
             new NettyWebSocket(url, List.of("wamp.2." + serializer)).connect(handler, options);
         } catch (Exception e) {
@@ -91,9 +93,9 @@ final class ClientSession {
                                                 details.realm)));
     }
 
-    private void leave(String reason) {
+    private void onLeave(String reason) {
         if (left.complete(null)) {
-            news.accept(Map.of("news", "left", "reason", reason));
+            notifications.accept(Map.of("news", "left", "reason", reason));
         }
     }
 
@@ -114,14 +116,14 @@ final class ClientSession {
             case "unregister" -> unregister(request.get("procedure"));
             case "call" -> call((String) request.get("procedure"), args, kwargs, options);
             case "leave" -> leave();
-            default -> throw new IllegalArgumentException("no such operation: " + request);
+            default -> throw new IllegalArgumentException("Unknown operation: " + request);
         };
     }
 
     private CompletableFuture<?> subscribe(String topic, Map<String, Object> options) {
         TriConsumer<List<Object>, Map<String, Object>, EventDetails> onEvent =
                 (args, kwargs, details) ->
-                        news.accept(
+                        notifications.accept(
                                 Map.of(
                                         "news",
                                         "event",
@@ -139,10 +141,10 @@ final class ClientSession {
                                                 details.topic,
                                                 "retained",
                                                 details.retained)));
-        var chosen =
+        var libraryOptions =
                 new SubscribeOptions(
                         (String) options.get("match"), true, isSet(options, "get_retained"));
-        return session.subscribe(topic, onEvent, chosen)
+        return session.subscribe(topic, onEvent, libraryOptions)
                 .thenAccept(subscription -> subscriptions.put(topic, subscription));
     }
 
@@ -161,8 +163,8 @@ final class ClientSession {
             Map<String, Object> options) {
         boolean acknowledge = isSet(options, "acknowledge");
         boolean excludeMe = !Boolean.FALSE.equals(options.get("exclude_me"));
-        var chosen = new PublishOptions(acknowledge, excludeMe, isSet(options, "retain"));
-        var published = session.publish(topic, args, kwargs, chosen);
+        var libraryOptions = new PublishOptions(acknowledge, excludeMe, isSet(options, "retain"));
+        var published = session.publish(topic, args, kwargs, libraryOptions);
         return acknowledge
                 ? published.thenApply(publication -> publication.publication)
                 : CompletableFuture.completedFuture(null);
@@ -183,32 +185,33 @@ final class ClientSession {
                     case "details" ->
                             (args, kwargs, details) ->
                                     CompletableFuture.completedFuture(
-                                            new InvocationResult(List.of(), about(details)));
+                                            new InvocationResult(List.of(), toMap(details)));
                     case "session" ->
                             (args, kwargs, details) ->
                                     CompletableFuture.completedFuture(
                                             new InvocationResult(session.getID()));
                     default ->
                             (args, kwargs, details) -> {
-                                news.accept(Map.of("news", "invoked", "procedure", procedure));
+                                notifications.accept(
+                                        Map.of("news", "invoked", "procedure", procedure));
                                 return new CompletableFuture<>();
                             };
                 };
-        var chosen =
+        var libraryOptions =
                 new RegisterOptions((String) options.get("match"), (String) options.get("invoke"));
-        return session.register(procedure, endpoint, chosen)
+        return session.register(procedure, endpoint, libraryOptions)
                 .thenAccept(registration -> registrations.put(procedure, registration));
     }
 
-    private static Map<String, Object> about(InvocationDetails details) {
-        var about = new HashMap<String, Object>();
-        about.put("procedure", details.procedure);
+    private static Map<String, Object> toMap(InvocationDetails details) {
+        var fields = new HashMap<String, Object>();
+        fields.put("procedure", details.procedure);
         if (details.callerSessionID >= 0) {
-            about.put("caller", details.callerSessionID);
-            about.put("caller_authid", details.callerAuthID);
-            about.put("caller_authrole", details.callerAuthRole);
+            fields.put("caller", details.callerSessionID);
+            fields.put("caller_authid", details.callerAuthID);
+            fields.put("caller_authrole", details.callerAuthRole);
         }
-        return about;
+        return fields;
     }
 
     private CompletableFuture<?> unregister(Object procedure) {
@@ -221,8 +224,9 @@ final class ClientSession {
             Map<String, Object> kwargs,
             Map<String, Object> options) {
         int timeout = (int) options.getOrDefault("timeout", 0);
-        CallOptions chosen = timeout == 0 ? null : new CallOptions(timeout);
-        CompletableFuture<CallResult> result = session.call(procedure, args, kwargs, chosen);
+        CallOptions libraryOptions = timeout == 0 ? null : new CallOptions(timeout);
+        CompletableFuture<CallResult> result =
+                session.call(procedure, args, kwargs, libraryOptions);
         return result.thenApply(
                 r ->
                         Map.of(

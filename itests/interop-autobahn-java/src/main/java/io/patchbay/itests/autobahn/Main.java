@@ -23,8 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Serves requests, a JSON object a line, until standard input ends. The protocol is described in
- * {@code Agent}, on the other side.
+ * The autobahn-java agent. Serves newline-delimited JSON requests until standard input closes. The
+ * protocol is documented in {@code Agent} in the interop tests.
  */
 public final class Main {
     private static final String BYTES = "$bytes";
@@ -39,7 +39,7 @@ public final class Main {
 
     public static void main(String[] arguments) throws IOException {
         var main = new Main(new PrintStream(System.out, true, UTF_8));
-        System.setOut(System.err); // the library prints
+        System.setOut(System.err); // keep library output out of the protocol stream
         var in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             main.receive(line);
@@ -50,42 +50,43 @@ public final class Main {
     private void receive(String line) throws IOException {
         Map<String, Object> request = json.readValue(line, new TypeReference<>() {});
         request.replaceAll((key, value) -> toLibrary(value));
-        CompletableFuture<?> answer;
+        CompletableFuture<?> response;
         try {
-            answer = perform(request);
+            response = perform(request);
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
-        answer.whenComplete((value, failure) -> answer(request.get("id"), value, failure));
+        response.whenComplete((value, failure) -> respond(request.get("id"), value, failure));
     }
 
     private CompletableFuture<?> perform(Map<String, Object> request) {
-        Object number = request.get("session");
+        Object sessionNumber = request.get("session");
         if (!request.get("op").equals("connect")) {
-            return sessions.get(number).perform(request);
+            return sessions.get(sessionNumber).perform(request);
         }
-        var session = new ClientSession(news -> tell(number, news));
-        sessions.put(number, session);
+        var session =
+                new ClientSession(notification -> sendNotification(sessionNumber, notification));
+        sessions.put(sessionNumber, session);
         return session.connect(
                 (String) request.get("url"),
                 (String) request.get("serializer"),
                 (String) request.get("realm"));
     }
 
-    private void tell(Object session, Map<String, Object> news) {
-        var message = new HashMap<>(news);
+    private void sendNotification(Object session, Map<String, Object> notification) {
+        var message = new HashMap<>(notification);
         message.put("session", session);
         write(message);
     }
 
-    private void answer(Object id, Object value, Throwable failure) {
+    private void respond(Object id, Object value, Throwable failure) {
         var message = new HashMap<String, Object>();
         message.put("id", id);
         switch (failure) {
             case null -> message.put("value", value);
             case CompletionException e when e.getCause() instanceof ApplicationError error ->
-                    message.put("error", refusal(error));
-            case ApplicationError error -> message.put("error", refusal(error));
+                    message.put("error", errorFields(error));
+            case ApplicationError error -> message.put("error", errorFields(error));
             default ->
                     message.put(
                             "error",
@@ -94,7 +95,7 @@ public final class Main {
         write(message);
     }
 
-    private static Map<String, Object> refusal(ApplicationError error) {
+    private static Map<String, Object> errorFields(ApplicationError error) {
         return Map.of(
                 "uri", error.getMessage(),
                 "args", error.args == null ? List.of() : error.args,
@@ -112,18 +113,18 @@ public final class Main {
     private static Object toLibrary(Object value) {
         return value instanceof Map<?, ?> map && map.containsKey(BYTES)
                 ? Base64.getDecoder().decode((String) map.get(BYTES))
-                : each(value, Main::toLibrary);
+                : mapElements(value, Main::toLibrary);
     }
 
     private static Object toTest(Object value) {
         return switch (value) {
             case byte[] bytes -> Map.of(BYTES, Base64.getEncoder().encodeToString(bytes));
-            case Float number -> number.doubleValue(); // whose text has all digits
-            case null, default -> each(value, Main::toTest);
+            case Float number -> number.doubleValue(); // prints with full precision
+            case null, default -> mapElements(value, Main::toTest);
         };
     }
 
-    private static Object each(Object value, UnaryOperator<Object> conversion) {
+    private static Object mapElements(Object value, UnaryOperator<Object> conversion) {
         return switch (value) {
             case List<?> list -> Arrays.asList(list.stream().map(conversion).toArray());
             case Map<?, ?> map -> {

@@ -1,2 +1,2 @@
-/** autobahn-java behind the protocol of the interop tests; a process of its own. */
+/** A separate process that drives autobahn-java through the agent protocol of the interop tests. */
 package io.patchbay.itests.autobahn;

@@ -24,26 +24,35 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * A process that drives a WAMP library on behalf of the tests. It reads requests from standard
- * input and writes answers and news to standard output, a JSON object a line:
+ * A process that drives a WAMP client library for the tests. It reads requests from standard input
+ * and writes responses and notifications ({@code news}) to standard output, one JSON object per
+ * line:
  *
  * <pre>
  * {"id":1,"op":"connect","session":1,"url":"ws://...","serializer":"json","realm":"realm1","ca":"/a.pem"}
- * {"id":1,"op":"connect",..., "login":{"method":"wampcra","authid":"joe","secret":"..."}}     or so
- * {"id":1,"value":{"session":4711,"realm":"realm1"}}          what WELCOME said
+ * {"id":1,"op":"connect",..., "login":{"method":"wampcra","authid":"joe","secret":"..."}}
+ * {"id":1,"value":{"session":4711,"realm":"realm1"}}          the details of WELCOME
  * {"id":2,"op":"call","session":1,"procedure":"com.example.add","args":[1,2],"kwargs":{},"options":{}}
  * {"id":2,"error":{"uri":"wamp.error.no_such_procedure","args":[],"kwargs":{}}}
  * {"news":"event","session":1,"topic":"com.example.topic","args":[],"kwargs":{},"publication":5,"details":{}}
  * {"news":"left","session":1,"reason":"wamp.close.system_shutdown"}
  * </pre>
  *
- * <p>The operations and their members are the methods of {@link Client}. A procedure that is
- * registered behaves as {@code echo}: answers with what it got; {@code fail}: answers so with an
- * error; {@code progress}: sends each of its arguments as a part, and "the end"; {@code details}:
- * answers with the details of the invocation; {@code session}: answers with the id of its session;
- * or {@code hang}: tells that it was {@code invoked}, perhaps {@code interrupted}, and never
- * answers. Options and details are named as in the specification. Binary values are {@link Bytes}.
- * Several sessions share a process.
+ * <p>The methods of {@link Client} define the operations and their fields. A registered procedure
+ * has one of these behaviours:
+ *
+ * <ul>
+ *   <li>{@code echo} returns its arguments.
+ *   <li>{@code fail} returns its arguments in an error.
+ *   <li>{@code progress} sends each argument as a progressive result, then returns "the end".
+ *   <li>{@code details} returns the invocation details.
+ *   <li>{@code session} returns the callee's session ID.
+ *   <li>{@code hang} sends the notification {@code invoked}, possibly {@code interrupted}, and
+ *       never returns.
+ * </ul>
+ *
+ * <p>Options and details use the names of the WAMP specification. Binary values are {@link Bytes}.
+ * One process serves several sessions.
  */
 final class Agent implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -53,10 +62,10 @@ final class Agent implements AutoCloseable {
     private final String name;
     private final Process process;
     private final BufferedWriter requests;
-    private final Map<Long, CompletableFuture<@Nullable Object>> answers =
+    private final Map<Long, CompletableFuture<@Nullable Object>> pendingRequests =
             new ConcurrentHashMap<>();
     private final Map<Long, Consumer<Map<String, Object>>> listeners = new ConcurrentHashMap<>();
-    private volatile boolean ended;
+    private volatile boolean exited;
 
     private Agent(String name, Process process) {
         this.name = name;
@@ -64,7 +73,7 @@ final class Agent implements AutoCloseable {
         this.requests = process.outputWriter(UTF_8);
     }
 
-    /** Starts the process; what it writes to standard error goes to that file. */
+    /** Starts the process and redirects its standard error to {@code log}. */
     static Agent start(
             String name, List<String> command, Map<String, String> environment, Path log) {
         var builder = new ProcessBuilder(command).redirectError(log.toFile());
@@ -78,39 +87,39 @@ final class Agent implements AutoCloseable {
         }
     }
 
-    /** A number for a session or a request that no other has. */
+    /** Returns a unique session or request ID. */
     static long nextId() {
         return LAST_ID.incrementAndGet();
     }
 
-    /** Tells that listener the news of a session. */
-    void listen(long session, Consumer<Map<String, Object>> listener) {
+    /** Registers the listener for a session's notifications. */
+    void addListener(long session, Consumer<Map<String, Object>> listener) {
         listeners.put(session, listener);
     }
 
-    void forget(long session) {
+    void removeListener(long session) {
         listeners.remove(session);
     }
 
     CompletableFuture<@Nullable Object> request(
-            String operation, long session, Map<String, ?> members) {
-        return request(nextId(), operation, session, members);
+            String operation, long session, Map<String, ?> fields) {
+        return request(nextId(), operation, session, fields);
     }
 
-    /** Sends a request whose number matters, as others refer to it. */
+    /** Sends a request with an explicit ID, so that later requests can refer to it. */
     CompletableFuture<@Nullable Object> request(
-            long id, String operation, long session, Map<String, ?> members) {
-        var message = new HashMap<String, Object>(members);
+            long id, String operation, long session, Map<String, ?> fields) {
+        var message = new HashMap<String, Object>(fields);
         message.put("id", id);
         message.put("op", operation);
         message.put("session", session);
-        var answer = new CompletableFuture<@Nullable Object>();
-        answers.put(id, answer);
+        var response = new CompletableFuture<@Nullable Object>();
+        pendingRequests.put(id, response);
         write(message);
-        if (ended) {
+        if (exited) {
             failAll();
         }
-        return answer;
+        return response;
     }
 
     private void write(Map<String, Object> message) {
@@ -121,7 +130,7 @@ final class Agent implements AutoCloseable {
                 requests.flush();
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(name + " takes no requests", e);
+            throw new UncheckedIOException("Failed to send a request to agent " + name, e);
         }
     }
 
@@ -133,7 +142,7 @@ final class Agent implements AutoCloseable {
         } catch (IOException e) {
             System.err.println(name + ": " + e);
         } finally {
-            ended = true;
+            exited = true;
             failAll();
         }
     }
@@ -147,22 +156,24 @@ final class Agent implements AutoCloseable {
             }
             return;
         }
-        CompletableFuture<@Nullable Object> answer = answers.remove(number(message.get("id")));
-        if (answer == null) {
-            System.err.println(name + " answers what was not asked: " + line);
+        CompletableFuture<@Nullable Object> response =
+                pendingRequests.remove(number(message.get("id")));
+        if (response == null) {
+            System.err.println("Agent " + name + " responded to an unknown request: " + line);
         } else if (message.get("error") instanceof Map<?, ?> error) {
-            answer.completeExceptionally(refusal(JSON.convertValue(error, OBJECT)));
+            response.completeExceptionally(toException(JSON.convertValue(error, OBJECT)));
         } else {
-            answer.complete(message.get("value"));
+            response.complete(message.get("value"));
         }
     }
 
-    private static Refusal refusal(Map<String, Object> error) {
+    private static ClientException toException(Map<String, Object> error) {
         Payload payload = payload(error);
-        return new Refusal(String.valueOf(error.get("uri")), payload.args(), payload.kwargs());
+        return new ClientException(
+                String.valueOf(error.get("uri")), payload.args(), payload.kwargs());
     }
 
-    /** The members {@code args} and {@code kwargs} of a message. */
+    /** Extracts the {@code args} and {@code kwargs} fields of a message. */
     static Payload payload(Map<String, Object> message) {
         return new Payload(
                 JSON.convertValue(message.get("args"), new TypeReference<List<Object>>() {}),
@@ -174,8 +185,8 @@ final class Agent implements AutoCloseable {
     }
 
     private void failAll() {
-        var failure = new IllegalStateException(name + " has ended");
-        answers.values().forEach(answer -> answer.completeExceptionally(failure));
+        var failure = new IllegalStateException("Agent " + name + " has exited");
+        pendingRequests.values().forEach(response -> response.completeExceptionally(failure));
     }
 
     @Override

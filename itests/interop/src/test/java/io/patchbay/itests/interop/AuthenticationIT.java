@@ -10,8 +10,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Users of a realm file that was written for Bondy log in by the clients that others wrote. */
-@ExtendWith(World.Extension.class)
+/** Tests that third-party clients can authenticate as the users of a Bondy realm file. */
+@ExtendWith(InteropFixture.Extension.class)
 class AuthenticationIT {
     private static final String REALM = "com.acme";
 
@@ -19,22 +19,23 @@ class AuthenticationIT {
     private static final String KEY =
             "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
 
-    private final World world;
+    private final InteropFixture fixture;
 
-    AuthenticationIT(World world) {
-        this.world = world;
+    AuthenticationIT(InteropFixture fixture) {
+        this.fixture = fixture;
     }
 
-    static Stream<Dialect> dialects() {
+    static Stream<ClientVariant> variants() {
         return Stream.of(
-                new Dialect(Library.AUTOBAHN_JS, Transport.WEBSOCKET, "json"),
-                new Dialect(Library.WAMPY, Transport.WEBSOCKET, "msgpack"),
-                new Dialect(Library.AUTOBAHN_PYTHON, Transport.RAW_SOCKET, "cbor"),
-                new Dialect(Library.AUTOBAHN_PYTHON, Transport.WEBSOCKET_TLS, "json"));
+                new ClientVariant(Library.AUTOBAHN_JS, Transport.WEBSOCKET, "json"),
+                new ClientVariant(Library.WAMPY, Transport.WEBSOCKET, "msgpack"),
+                new ClientVariant(Library.AUTOBAHN_PYTHON, Transport.RAW_SOCKET, "cbor"),
+                new ClientVariant(Library.AUTOBAHN_PYTHON, Transport.WEBSOCKET_TLS, "json"));
     }
 
-    private Map<String, Object> welcomed(Dialect dialect, String method, String authid, String by) {
-        try (Client client = world.join(dialect, REALM, login(method, authid, by))) {
+    private Map<String, Object> authenticate(
+            ClientVariant variant, String method, String authid, String secret) {
+        try (Client client = fixture.join(variant, REALM, login(method, authid, secret))) {
             return client.welcome();
         }
     }
@@ -44,36 +45,36 @@ class AuthenticationIT {
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void aUserLogsInByWampCra(Dialect dialect) {
-        assertThat(welcomed(dialect, "wampcra", "alice", "correct horse"))
+    @MethodSource("variants")
+    void authenticatesWithWampCra(ClientVariant variant) {
+        assertThat(authenticate(variant, "wampcra", "alice", "correct horse"))
                 .containsEntry("authid", "alice")
                 .containsEntry("authrole", "ops")
                 .containsEntry("authmethod", "wampcra");
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void aUserLogsInByCryptosign(Dialect dialect) {
-        assertThat(welcomed(dialect, "cryptosign", "dev1", KEY))
+    @MethodSource("variants")
+    void authenticatesWithCryptosign(ClientVariant variant) {
+        assertThat(authenticate(variant, "cryptosign", "dev1", KEY))
                 .containsEntry("authid", "dev1")
                 .containsEntry("authmethod", "cryptosign");
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void aUserLogsInByItsPassword(Dialect dialect) {
-        assertThat(welcomed(dialect, "password", "alice", "correct horse"))
+    @MethodSource("variants")
+    void authenticatesWithPassword(ClientVariant variant) {
+        assertThat(authenticate(variant, "password", "alice", "correct horse"))
                 .containsEntry("authid", "alice")
                 .containsEntry("authmethod", "password");
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void aUserLogsInByTheTicketThatItWasIssuedUntilItIsRevoked(Dialect dialect) {
-        String device = dialect.library() + " " + dialect.transport();
+    @MethodSource("variants")
+    void acceptsTicketUntilRevoked(ClientVariant variant) {
+        String device = variant.library() + " " + variant.transport();
         try (Client alice =
-                world.join(dialect, REALM, login("password", "alice", "correct horse"))) {
+                fixture.join(variant, REALM, login("password", "alice", "correct horse"))) {
             Map<?, ?> issued =
                     (Map<?, ?>)
                             alice.call(
@@ -83,34 +84,34 @@ class AuthenticationIT {
                                     .get(0);
             String ticket = (String) issued.get("ticket");
 
-            assertThat(welcomed(dialect, "ticket", "alice", ticket))
+            assertThat(authenticate(variant, "ticket", "alice", ticket))
                     .containsEntry("authid", "alice")
                     .containsEntry("authrole", "ops")
                     .containsEntry("authmethod", "ticket");
-            assertRefused(dialect, login("ticket", "dev1", ticket));
+            assertRejected(variant, login("ticket", "dev1", ticket));
 
             alice.call("bondy.ticket.revoke", Payload.of(ticket));
-            assertRefused(dialect, login("ticket", "alice", ticket));
+            assertRejected(variant, login("ticket", "alice", ticket));
         }
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void whoHasAnotherSecretOrIsNobodyIsRefusedAlike(Dialect dialect) {
-        assertRefused(dialect, login("wampcra", "alice", "incorrect"));
-        assertRefused(dialect, login("wampcra", dialect.library() + "?", "correct horse"));
-        assertRefused(dialect, login("cryptosign", "dev1", KEY.replace('0', '1')));
-        // Whoever comes in need not wait for who failed before.
-        welcomed(dialect, "wampcra", "alice", "correct horse");
-        welcomed(dialect, "cryptosign", "dev1", KEY);
+    @MethodSource("variants")
+    void returnsSameErrorForWrongSecretAndUnknownUser(ClientVariant variant) {
+        assertRejected(variant, login("wampcra", "alice", "incorrect"));
+        assertRejected(variant, login("wampcra", variant.library() + "?", "correct horse"));
+        assertRejected(variant, login("cryptosign", "dev1", KEY.replace('0', '1')));
+        // Earlier failures must not delay a login with valid credentials.
+        authenticate(variant, "wampcra", "alice", "correct horse");
+        authenticate(variant, "cryptosign", "dev1", KEY);
     }
 
-    private void assertRefused(Dialect dialect, Map<String, String> login) {
-        assertThatThrownBy(() -> world.join(dialect, REALM, login).close())
+    private void assertRejected(ClientVariant variant, Map<String, String> login) {
+        assertThatThrownBy(() -> fixture.join(variant, REALM, login).close())
                 .isInstanceOfSatisfying(
-                        Refusal.class,
-                        refusal ->
-                                assertThat(refusal.uri())
+                        ClientException.class,
+                        error ->
+                                assertThat(error.uri())
                                         .isEqualTo("wamp.error.authentication_failed"));
     }
 }

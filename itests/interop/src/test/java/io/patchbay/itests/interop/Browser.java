@@ -30,18 +30,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A Chromium without a window, with a profile of its own and one page, driven by the DevTools
- * protocol. For one test thread.
+ * A headless Chromium with its own profile and a single page, driven by the DevTools protocol. Not
+ * thread-safe.
  */
 final class Browser implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern LISTENING = Pattern.compile("listening on (ws://\\S+)");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Process process;
     private final HttpClient client = HttpClient.newHttpClient();
     private final AtomicInteger lastId = new AtomicInteger();
-    private final Map<Integer, CompletableFuture<JsonNode>> answers = new ConcurrentHashMap<>();
+    private final Map<Integer, CompletableFuture<JsonNode>> pendingRequests =
+            new ConcurrentHashMap<>();
     private final WebSocket devTools;
     private final String page;
 
@@ -50,8 +51,8 @@ final class Browser implements AutoCloseable {
         BufferedReader lines = process.inputReader(UTF_8);
         this.devTools =
                 client.newWebSocketBuilder()
-                        .buildAsync(address(lines), new Answers())
-                        .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                        .buildAsync(address(lines), new ResponseListener())
+                        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                         .join();
         Thread.ofVirtual().name("browser").start(() -> lines.lines().forEach(line -> {}));
         ObjectNode created = JSON.createObjectNode().put("url", "about:blank");
@@ -61,7 +62,7 @@ final class Browser implements AutoCloseable {
     }
 
     /**
-     * Starts one whose profile is in that folder.
+     * Starts a browser with its profile in the given directory.
      *
      * @throws org.opentest4j.TestAbortedException if Chromium is not installed
      */
@@ -78,7 +79,7 @@ final class Browser implements AutoCloseable {
                                 "--remote-debugging-port=0",
                                 "--user-data-dir=" + folder.resolve("chromium")));
         if (System.getProperty("user.name", "").equals("root")) {
-            command.add("--no-sandbox"); // it cannot have one then, and refuses to start
+            command.add("--no-sandbox"); // Chromium does not start as root otherwise
         }
         try {
             Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -94,18 +95,18 @@ final class Browser implements AutoCloseable {
     }
 
     private static URI address(BufferedReader lines) throws IOException {
-        var said = new StringBuilder();
+        var output = new StringBuilder();
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             Matcher address = LISTENING.matcher(line);
             if (address.find()) {
                 return URI.create(address.group(1));
             }
-            said.append(line).append('\n');
+            output.append(line).append('\n');
         }
-        throw new IOException("Chromium has ended: " + said);
+        throw new IOException("Chromium exited during startup: " + output);
     }
 
-    /** Goes to a page and returns once it is loaded. */
+    /** Navigates to a URL and waits until the page has loaded. */
     void open(String url) {
         JsonNode opened = send("Page.navigate", JSON.createObjectNode().put("url", url), page);
         if (opened.has("errorText")) {
@@ -115,10 +116,10 @@ final class Browser implements AutoCloseable {
     }
 
     /**
-     * Evaluates an expression in the page. Of a promise it is the value that counts; {@code await}
-     * needs an async function around it.
+     * Evaluates a JavaScript expression in the page and resolves a resulting promise. {@code await}
+     * requires an enclosing async function.
      *
-     * @throws IllegalStateException if it throws, telling what
+     * @throws IllegalStateException with the exception details if the expression throws
      */
     JsonNode evaluate(String expression) {
         ObjectNode parameters =
@@ -134,18 +135,18 @@ final class Browser implements AutoCloseable {
         return evaluated.path("result").path("value");
     }
 
-    /** Waits until an expression is true, over however many pages that takes. */
+    /** Waits until an expression is truthy, across page navigations. */
     void await(String condition) {
         Awaitility.await(condition)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .ignoreException(IllegalStateException.class)
                 .until(() -> evaluate("!!(" + condition + ")").asBoolean());
     }
 
     private JsonNode send(String method, ObjectNode parameters, String session) {
         int id = lastId.incrementAndGet();
-        var answer = new CompletableFuture<JsonNode>();
-        answers.put(id, answer);
+        var future = new CompletableFuture<JsonNode>();
+        pendingRequests.put(id, future);
         ObjectNode message = JSON.createObjectNode().put("id", id).put("method", method);
         message.set("params", parameters);
         if (!session.isEmpty()) {
@@ -153,19 +154,19 @@ final class Browser implements AutoCloseable {
         }
         devTools.sendText(message.toString(), true);
         try {
-            JsonNode given = answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            if (given.has("error")) {
-                throw new IllegalStateException(method + ": " + given.path("error"));
+            JsonNode response = future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            if (response.has("error")) {
+                throw new IllegalStateException(method + ": " + response.path("error"));
             }
-            return given.path("result");
+            return response.path("result");
         } catch (ExecutionException | TimeoutException e) {
-            throw new AssertionError("Chromium does not answer " + method, e);
+            throw new AssertionError("No response from Chromium to " + method, e);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private final class Answers implements WebSocket.Listener {
+    private final class ResponseListener implements WebSocket.Listener {
         private final StringBuilder text = new StringBuilder();
 
         @Override
@@ -180,10 +181,11 @@ final class Browser implements AutoCloseable {
 
         private void receive(String message) {
             try {
-                JsonNode given = JSON.readTree(message);
-                CompletableFuture<JsonNode> answer = answers.remove(given.path("id").asInt());
-                if (answer != null) {
-                    answer.complete(given);
+                JsonNode response = JSON.readTree(message);
+                CompletableFuture<JsonNode> future =
+                        pendingRequests.remove(response.path("id").asInt());
+                if (future != null) {
+                    future.complete(response);
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 
 class BrowserIT {
     @Test
-    void runsWhatAPageWould(@TempDir Path folder) {
+    void evaluatesScriptInPage(@TempDir Path folder) {
         try (Browser browser = Browser.start(folder)) {
             browser.open("data:text/html,<title>hello</title>");
 

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Base64;
 import java.util.Map;
 
-/** A binary value; {@code {"$bytes": base64}} on the way to an agent and back. */
+/** A binary value, encoded as {@code {"$bytes": base64}} in the agent protocol. */
 record Bytes(String base64) {
     private static final String TAG = "$bytes";
 

@@ -13,75 +13,83 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A session of a library that others wrote. What it asks is answered within seconds or fails. */
+/** A session of a third-party client library. Operations block until they complete or time out. */
 final class Client implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Agent agent;
-    private final Dialect dialect;
+    private final ClientVariant variant;
     private final long session = Agent.nextId();
     private final BlockingQueue<Map<String, Object>> events = new LinkedBlockingQueue<>();
-    private final BlockingQueue<Map<String, Object>> parts = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Map<String, Object>> progressiveResults =
+            new LinkedBlockingQueue<>();
     private final BlockingQueue<Map<String, Object>> invocations = new LinkedBlockingQueue<>();
-    private final CompletableFuture<String> left = new CompletableFuture<>();
+    private final CompletableFuture<String> closeReason = new CompletableFuture<>();
     private Map<String, Object> welcome = Map.of();
 
-    private Client(Agent agent, Dialect dialect) {
+    private Client(Agent agent, ClientVariant variant) {
         this.agent = agent;
-        this.dialect = dialect;
+        this.variant = variant;
     }
 
-    /** An event as a subscriber got it; {@code topic} is what it had subscribed. */
+    /** A received event; {@code topic} is the subscribed URI or pattern. */
     record Event(String topic, Payload payload) {}
 
-    /** What a subscriber was told about an event, and the event. */
-    record Detailed(Map<String, Object> details, Payload payload) {}
+    /** A received event with its details. */
+    record DetailedEvent(Map<String, Object> details, Payload payload) {}
 
     /**
-     * @throws Refusal if the router answers with ABORT
+     * Joins a realm anonymously.
+     *
+     * @throws ClientException if the router responds with ABORT
      */
-    static Client join(Agent agent, Dialect dialect, RunningRouter router, String realm) {
-        return join(agent, dialect, router, realm, Map.of());
+    static Client join(Agent agent, ClientVariant variant, RunningRouter router, String realm) {
+        return join(agent, variant, router, realm, Map.of());
     }
 
     /**
-     * @param login method, authid and secret; empty for an anonymous client
-     * @throws Refusal if the router answers with ABORT
+     * Joins a realm.
+     *
+     * @param login the method, authid and secret; empty for an anonymous client
+     * @throws ClientException if the router responds with ABORT
      */
     static Client join(
             Agent agent,
-            Dialect dialect,
+            ClientVariant variant,
             RunningRouter router,
             String realm,
             Map<String, String> login) {
-        var client = new Client(agent, dialect);
-        agent.listen(client.session, client::hear);
+        var client = new Client(agent, variant);
+        agent.addListener(client.session, client::onNotification);
         var request = new HashMap<String, Object>();
-        request.put("url", router.url(dialect.transport()));
-        request.put("serializer", dialect.serializer());
+        request.put("url", router.url(variant.transport()));
+        request.put("serializer", variant.serializer());
         request.put("realm", realm);
         request.put("ca", router.certificate().toString());
         if (!login.isEmpty()) {
             request.put("login", login);
         }
-        client.welcome = object(await(agent.request("connect", client.session, request)));
+        client.welcome = asMap(await(agent.request("connect", client.session, request)));
         return client;
     }
 
-    private void hear(Map<String, Object> news) {
-        switch (String.valueOf(news.get("news"))) {
-            case "event" -> events.add(news);
-            case "progress" -> parts.add(news);
-            case "left" -> left.complete(String.valueOf(news.get("reason")));
-            default -> invocations.add(news);
+    private void onNotification(Map<String, Object> notification) {
+        switch (String.valueOf(notification.get("news"))) {
+            case "event" -> events.add(notification);
+            case "progress" -> progressiveResults.add(notification);
+            case "left" -> closeReason.complete(String.valueOf(notification.get("reason")));
+            default -> invocations.add(notification);
         }
     }
 
-    Dialect dialect() {
-        return dialect;
+    ClientVariant variant() {
+        return variant;
     }
 
-    /** What the library tells of WELCOME; at least {@code session} and {@code realm}. */
+    /**
+     * Returns the WELCOME details that the library exposes, at least {@code session} and {@code
+     * realm}.
+     */
     Map<String, Object> welcome() {
         return welcome;
     }
@@ -90,9 +98,9 @@ final class Client implements AutoCloseable {
         return Agent.number(welcome.get("session"));
     }
 
-    /** Encrypts for that client from now on, and decrypts what comes of it. */
+    /** Uses the other client's public key to encrypt and decrypt payloads from now on. */
     void trust(Client other) {
-        ask("trust", Map.of("key", String.valueOf(other.welcome.get("key"))));
+        execute("trust", Map.of("key", String.valueOf(other.welcome.get("key"))));
     }
 
     void subscribe(String topic) {
@@ -100,11 +108,11 @@ final class Client implements AutoCloseable {
     }
 
     void subscribe(String topic, Map<String, ?> options) {
-        ask("subscribe", Map.of("topic", topic, "options", options));
+        execute("subscribe", Map.of("topic", topic, "options", options));
     }
 
     void unsubscribe(String topic) {
-        ask("unsubscribe", Map.of("topic", topic));
+        execute("unsubscribe", Map.of("topic", topic));
     }
 
     /** Publishes with an acknowledgement; returns the id of the publication. */
@@ -116,54 +124,53 @@ final class Client implements AutoCloseable {
         return Agent.number(publish(topic, payload, true, options));
     }
 
-    /** Publishes to all, this client included. */
-    void publishToAll(String topic, Payload payload) {
+    /** Publishes with {@code exclude_me=false}. */
+    void publishIncludingSelf(String topic, Payload payload) {
         publish(topic, payload, Map.of("exclude_me", false));
     }
 
-    /** Publishes without an acknowledgement. */
-    void publishSilently(String topic, Payload payload) {
+    void publishUnacknowledged(String topic, Payload payload) {
         publish(topic, payload, false, Map.of());
     }
 
     private @Nullable Object publish(
             String topic, Payload payload, boolean acknowledge, Map<String, ?> options) {
-        var all = new HashMap<String, Object>(options);
-        all.put("acknowledge", acknowledge);
-        var request = members(payload);
+        var allOptions = new HashMap<String, Object>(options);
+        allOptions.put("acknowledge", acknowledge);
+        var request = payloadFields(payload);
         request.put("topic", topic);
-        request.put("options", all);
-        return ask("publish", request);
+        request.put("options", allOptions);
+        return execute("publish", request);
     }
 
-    /** The next event of any subscription. */
+    /** Waits for the next event of any subscription. */
     Event event() {
         Map<String, Object> event = take(events, "event");
         return new Event(String.valueOf(event.get("topic")), Agent.payload(event));
     }
 
-    /** The next event of any subscription, with its details. */
-    Detailed detailedEvent() {
+    /** Waits for the next event of any subscription and returns it with its details. */
+    DetailedEvent detailedEvent() {
         Map<String, Object> event = take(events, "event");
-        return new Detailed(object(event.get("details")), Agent.payload(event));
+        return new DetailedEvent(asMap(event.get("details")), Agent.payload(event));
     }
 
-    /** The next part of the result of any call. */
-    Payload part() {
-        return Agent.payload(take(parts, "part of a result"));
+    /** Waits for the next progressive result of any call. */
+    Payload progressiveResult() {
+        return Agent.payload(take(progressiveResults, "progressive result"));
     }
 
-    /** Registers a procedure that answers with what it gets. */
+    /** Registers a procedure that returns its arguments. */
     void registerEcho(String procedure) {
         register(procedure, "echo");
     }
 
-    /** Registers a procedure that answers with an error, {@code com.example.error.refused}. */
+    /** Registers a procedure that fails with {@code com.example.error.refused}. */
     void registerFailing(String procedure) {
         register(procedure, "fail");
     }
 
-    /** Registers a procedure that never answers by itself. */
+    /** Registers a procedure that never returns. */
     void registerHanging(String procedure) {
         register(procedure, "hang");
     }
@@ -173,123 +180,134 @@ final class Client implements AutoCloseable {
     }
 
     /**
-     * @param behaviour as {@link Agent} has them
+     * Registers a procedure.
+     *
+     * @param behaviour one of the behaviours listed in {@link Agent}
      */
     void register(String procedure, String behaviour, Map<String, ?> options) {
-        ask("register", Map.of("procedure", procedure, "behaviour", behaviour, "options", options));
+        execute(
+                "register",
+                Map.of("procedure", procedure, "behaviour", behaviour, "options", options));
     }
 
     void unregister(String procedure) {
-        ask("unregister", Map.of("procedure", procedure));
+        execute("unregister", Map.of("procedure", procedure));
     }
 
-    /** What the next hanging procedure has to tell: {@code invoked} or {@code interrupted}. */
+    /**
+     * Waits for the next notification from a hanging procedure: {@code invoked} or {@code
+     * interrupted}.
+     */
     String invocation() {
         return String.valueOf(take(invocations, "invocation").get("news"));
     }
 
     Payload call(String procedure, Payload payload) {
-        return begin(procedure, payload).result();
+        return startCall(procedure, payload).result();
     }
 
     Payload call(String procedure, Payload payload, Map<String, ?> options) {
-        return begin(procedure, payload, options).result();
+        return startCall(procedure, payload, options).result();
     }
 
-    /** Calls and does not wait for the result. */
-    Call begin(String procedure, Payload payload) {
-        return begin(procedure, payload, Map.of());
+    /** Starts a call without waiting for its result. */
+    Call startCall(String procedure, Payload payload) {
+        return startCall(procedure, payload, Map.of());
     }
 
-    private Call begin(String procedure, Payload payload, Map<String, ?> options) {
-        var request = members(payload);
+    private Call startCall(String procedure, Payload payload, Map<String, ?> options) {
+        var request = payloadFields(payload);
         request.put("procedure", procedure);
         request.put("options", options);
         long id = Agent.nextId();
         return new Call(id, agent.request(id, "call", session, request));
     }
 
-    /** A call that may wait for its answer. */
+    /** A call that may still be in flight. */
     final class Call {
         private final long id;
-        private final CompletableFuture<@Nullable Object> answer;
+        private final CompletableFuture<@Nullable Object> response;
 
-        private Call(long id, CompletableFuture<@Nullable Object> answer) {
+        private Call(long id, CompletableFuture<@Nullable Object> response) {
             this.id = id;
-            this.answer = answer;
+            this.response = response;
         }
 
         Payload result() {
-            return Agent.payload(object(await(answer)));
+            return Agent.payload(asMap(await(response)));
         }
 
         void cancel(String mode) {
-            ask("cancel", Map.of("call", id, "mode", mode));
+            execute("cancel", Map.of("call", id, "mode", mode));
         }
     }
 
-    /** Says GOODBYE and returns once the connection has ended. */
+    /** Sends GOODBYE and waits until the connection has closed. */
     void leave() {
-        ask("leave", Map.of());
+        execute("leave", Map.of());
     }
 
-    /** Waits until the session has ended; the reason of GOODBYE, empty if the library hides it. */
-    String left() {
-        return await(left);
+    /**
+     * Waits until the session has closed and returns the GOODBYE reason, or an empty string if the
+     * library does not expose it.
+     */
+    String awaitCloseReason() {
+        return await(closeReason);
     }
 
-    private @Nullable Object ask(String operation, Map<String, ?> members) {
-        return await(agent.request(operation, session, members));
+    private @Nullable Object execute(String operation, Map<String, ?> fields) {
+        return await(agent.request(operation, session, fields));
     }
 
-    private static Map<String, Object> members(Payload payload) {
-        var members = new HashMap<String, Object>();
-        members.put("args", payload.args());
-        members.put("kwargs", payload.kwargs());
-        return members;
+    private static Map<String, Object> payloadFields(Payload payload) {
+        var fields = new HashMap<String, Object>();
+        fields.put("args", payload.args());
+        fields.put("kwargs", payload.kwargs());
+        return fields;
     }
 
-    private Map<String, Object> take(BlockingQueue<Map<String, Object>> queue, String what) {
+    private Map<String, Object> take(BlockingQueue<Map<String, Object>> queue, String description) {
         try {
-            Map<String, Object> news = queue.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-            if (news == null) {
-                throw new AssertionError(dialect + " got no " + what + " within " + PATIENCE);
+            Map<String, Object> notification =
+                    queue.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            if (notification == null) {
+                throw new AssertionError(variant + " got no " + description + " within " + TIMEOUT);
             }
-            return news;
+            return notification;
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }
 
-    private static <T extends @Nullable Object> T await(CompletableFuture<T> answer) {
+    private static <T extends @Nullable Object> T await(CompletableFuture<T> response) {
         try {
-            return answer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw failure(e.getCause());
         } catch (TimeoutException e) {
-            throw new AssertionError("no answer within " + PATIENCE, e);
+            throw new AssertionError("No response from the agent within " + TIMEOUT, e);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
     }
 
     private static RuntimeException failure(@Nullable Throwable cause) {
-        return cause instanceof Refusal refusal ? refusal : new IllegalStateException(cause);
+        return cause instanceof ClientException error ? error : new IllegalStateException(cause);
     }
 
-    private static Map<String, Object> object(@Nullable Object value) {
+    private static Map<String, Object> asMap(@Nullable Object value) {
         var object = new LinkedHashMap<String, Object>();
         if (value instanceof Map<?, ?> map) {
-            map.forEach((key, member) -> object.put(String.valueOf(key), member));
+            map.forEach((key, fieldValue) -> object.put(String.valueOf(key), fieldValue));
         }
         return object;
     }
 
     @Override
     public void close() {
-        if (!left.isDone()) {
+        if (!closeReason.isDone()) {
             leave();
         }
-        agent.forget(session);
+        agent.removeListener(session);
     }
 }

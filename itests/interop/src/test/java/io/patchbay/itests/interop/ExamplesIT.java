@@ -11,60 +11,60 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The programs that the README shows to newcomers. */
-@ExtendWith(World.Extension.class)
+/** Runs the example programs of the README. */
+@ExtendWith(InteropFixture.Extension.class)
 class ExamplesIT {
     private static final Path EXAMPLES = Path.of("../../distribution/docs/examples");
 
     @Test
-    void theExampleInJavaScriptCallsAndPublishes(World world) throws Exception {
-        String printed = run(world, Runtimes.node(), "javascript/hello.js");
+    void javaScriptExampleCallsAndPublishes(InteropFixture fixture) throws Exception {
+        String output = run(fixture, Runtimes.node(), "javascript/hello.js");
 
-        assertThat(printed).contains("2 + 3 = 5", "news: hello from JavaScript");
+        assertThat(output).contains("2 + 3 = 5", "news: hello from JavaScript");
     }
 
     @Test
-    void theExampleInPythonCallsAndPublishes(World world) throws Exception {
-        String printed = run(world, Runtimes.python(), "python/hello.py");
+    void pythonExampleCallsAndPublishes(InteropFixture fixture) throws Exception {
+        String output = run(fixture, Runtimes.python(), "python/hello.py");
 
-        assertThat(printed).contains("2 + 3 = 5", "news: hello from Python");
+        assertThat(output).contains("2 + 3 = 5", "news: hello from Python");
     }
 
     @Test
-    void theExampleInJavaCalls(World world) throws Exception {
+    void javaExampleCalls(InteropFixture fixture) throws Exception {
         Path java = Path.of(System.getProperty("java.home"), "bin/java");
 
-        String printed = run(world, java.toString(), "java/Hello.java");
+        String output = run(fixture, java.toString(), "java/Hello.java");
 
-        assertThat(printed).contains("2 + 3 = 5");
+        assertThat(output).contains("2 + 3 = 5");
     }
 
     @Test
-    void theExampleWithoutALibraryPublishes(World world) throws Exception {
-        String url = world.router().url(Transport.LONG_POLL);
+    void longPollExamplePublishes(InteropFixture fixture) throws Exception {
+        String url = fixture.router().url(Transport.LONG_POLL);
 
-        String printed = run(url, Runtimes.node(), "javascript/long-poll.mjs");
+        String output = run(url, Runtimes.node(), "javascript/long-poll.mjs");
 
-        assertThat(printed).contains("joined as", "news: hello over HTTP");
+        assertThat(output).contains("joined as", "news: hello over HTTP");
     }
 
-    private static String run(World world, String runtime, String example)
+    private static String run(InteropFixture fixture, String runtime, String example)
             throws IOException, InterruptedException {
-        return run(world.router().url(Transport.WEBSOCKET), runtime, example);
+        return run(fixture.router().url(Transport.WEBSOCKET), runtime, example);
     }
 
-    /** Runs an example against the router at that URL; returns all that it prints. */
+    /** Runs an example against the router at the given URL and returns its output. */
     private static String run(String url, String runtime, String example)
             throws IOException, InterruptedException {
         String file = EXAMPLES.resolve(example).toAbsolutePath().toString();
         var builder = new ProcessBuilder(List.of(runtime, file, url)).redirectErrorStream(true);
         builder.environment().put("NODE_PATH", Path.of("node_modules").toAbsolutePath().toString());
         builder.environment().put("CLASSPATH", libraries());
-        Path printed = Path.of("target/interop/example.txt");
-        Process process = builder.redirectOutput(printed.toFile()).start();
+        Path output = Path.of("target/interop/example.txt");
+        Process process = builder.redirectOutput(output.toFile()).start();
         try {
-            assertThat(process.waitFor(180, TimeUnit.SECONDS)).as("%s ends", example).isTrue();
-            return Files.readString(printed);
+            assertThat(process.waitFor(180, TimeUnit.SECONDS)).as("%s exits", example).isTrue();
+            return Files.readString(output);
         } finally {
             process.destroyForcibly();
         }

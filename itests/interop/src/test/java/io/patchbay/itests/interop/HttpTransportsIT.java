@@ -17,29 +17,29 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A page in a real browser, of another origin than the router, that uses nothing but HTTP. */
+/** Tests the long-poll and SSE transports from a cross-origin page in a real browser. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(World.Extension.class)
+@ExtendWith(InteropFixture.Extension.class)
 class HttpTransportsIT {
     private static final String TOPIC = "com.example.page";
 
-    private World world;
+    private InteropFixture fixture;
     private HttpServer site;
-    private Relay relay;
+    private TcpProxy proxy;
     private Browser browser;
 
     @BeforeAll
-    void openPage(World shared, @TempDir Path folder) throws IOException {
-        world = shared;
+    void openPage(InteropFixture shared, @TempDir Path folder) throws IOException {
+        fixture = shared;
         browser = Browser.start(folder);
         Runtimes.node();
         site = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         serve("/", "src/test/resources/http-transports.html");
         serve("/autobahn.js", "node_modules/autobahn-browser/autobahn.min.js");
         site.start();
-        relay = new Relay(world.router().port("http-public"));
+        proxy = new TcpProxy(fixture.router().port("http-public"));
         browser.open("http://127.0.0.1:" + site.getAddress().getPort() + "/");
-        browser.evaluate("window.base = 'http://127.0.0.1:" + relay.port() + "/wamp'");
+        browser.evaluate("window.base = 'http://127.0.0.1:" + proxy.port() + "/wamp'");
     }
 
     private void serve(String path, String file) throws IOException {
@@ -61,12 +61,12 @@ class HttpTransportsIT {
         if (site != null) {
             site.stop(0);
         }
-        if (relay != null) {
-            relay.close();
+        if (proxy != null) {
+            proxy.close();
         }
     }
 
-    /** Opens a client of the page, joins and subscribes. */
+    /** Opens a client in the page, joins the realm and subscribes. */
     private void join(String name, String type, String path, String protocol) {
         String open =
                 """
@@ -79,10 +79,10 @@ class HttpTransportsIT {
                 .isTrue();
     }
 
-    /** Publishes by a library over WebSocket. */
+    /** Publishes one event per argument from a WebSocket client. */
     private void publish(String name, Object... args) {
         try (Client publisher =
-                world.join(new Dialect(Library.WAMPY, Transport.WEBSOCKET, "json"))) {
+                fixture.join(new ClientVariant(Library.WAMPY, Transport.WEBSOCKET, "json"))) {
             for (Object arg : args) {
                 publisher.publish(TOPIC + "." + name, Payload.of(arg));
             }
@@ -92,7 +92,7 @@ class HttpTransportsIT {
     @Test
     void longPollOpensReceivesSendsAndCloses() {
         join("poll", "LongPoll", "longpoll", "wamp.2.json");
-        // Nothing comes until it has asked in vain.
+        // Publish only after at least one poll has timed out.
         browser.evaluate("window.next = poll.receive(); 0");
         browser.await("poll.waits > 0");
 
@@ -105,12 +105,12 @@ class HttpTransportsIT {
     }
 
     @Test
-    void longPollGoesOnWhereItWasCutOff() {
+    void longPollResumesAfterConnectionLoss() {
         join("cut", "LongPoll", "longpoll", "wamp.2.json");
         browser.evaluate("window.first = cut.receive(); 0");
         browser.await("cut.waits > 0");
 
-        relay.cut();
+        proxy.dropConnections();
         publish("cut", 1, 2);
 
         assertThat(browser.evaluate("first.then((event) => event[4][0])").asInt()).isEqualTo(1);
@@ -118,9 +118,11 @@ class HttpTransportsIT {
                 .isEqualTo(2);
     }
 
-    /** It sends all of them at once, and the browser over several connections. */
+    /**
+     * AutobahnJS sends all requests at once, and the browser spreads them over several connections.
+     */
     @Test
-    void requestsOfAutobahnMayOvertakeEachOther() {
+    void longPollAcceptsReorderedAutobahnRequests() {
         String subscribe =
                 """
                 (async () => {
@@ -147,13 +149,13 @@ class HttpTransportsIT {
     }
 
     @Test
-    void serverSentEventsGoOnWhereTheyWereCutOff() {
+    void sseResumesAfterConnectionLoss() {
         join("events", "Events", "sse", "wamp.2.json.sse");
         publish("events", 1);
         browser.await("events.messages.length === 1");
         browser.evaluate("window.before = events.opened");
 
-        relay.cut();
+        proxy.dropConnections();
         publish("events", 2, 3);
 
         browser.await("events.opened > before && events.messages.length === 3");
@@ -164,11 +166,11 @@ class HttpTransportsIT {
     }
 
     @Test
-    void whoDoesNotAskForMessagesIsNotWaitedForForever() {
+    void disconnectsLongPollClientThatStopsPolling() {
         join("slow", "LongPoll", "longpoll", "wamp.2.json");
 
-        String much = "x".repeat(3_000_000);
-        publish("slow", much, much, much);
+        String largePayload = "x".repeat(3_000_000);
+        publish("slow", largePayload, largePayload, largePayload);
 
         browser.evaluate("window.request = 1");
         browser.await("slow.send(32, ++request, {}, 'com.example.other').then((ok) => !ok)");

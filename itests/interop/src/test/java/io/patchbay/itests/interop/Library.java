@@ -4,7 +4,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A client that others wrote. */
+/** A third-party WAMP client library and its capabilities. */
 enum Library {
     AUTOBAHN_JS("AutobahnJS") {
         @Override
@@ -44,7 +44,7 @@ enum Library {
     }
 
     /**
-     * The command that starts its agent.
+     * Returns the command that starts the library's agent.
      *
      * @throws org.opentest4j.TestAbortedException if its runtime is not installed
      */
@@ -54,56 +54,61 @@ enum Library {
         return List.of(Runtimes.node(), "src/test/js/" + script);
     }
 
-    /** Whether it tells why the router has closed a session. */
-    boolean tellsReasons() {
+    /** Returns whether the library exposes the reason of the router's GOODBYE. */
+    boolean exposesCloseReason() {
         return this != WAMPY;
     }
 
-    /** Whether it lets invalid URIs through to the router. */
-    boolean sendsAnyUri() {
+    /** Returns whether the library passes invalid URIs to the router instead of rejecting them. */
+    boolean sendsInvalidUris() {
         return this == AUTOBAHN_JS || this == AUTOBAHN_JAVA;
     }
 
-    /** Whether a publisher can ask for its own events. */
-    boolean includesItself() {
+    /** Returns whether a publisher can set {@code exclude_me=false}. */
+    boolean supportsExcludeMe() {
         return this != WAMPY;
     }
 
-    /** Whether it can cancel calls. */
-    boolean cancels() {
+    boolean supportsCancel() {
         return this != AUTOBAHN_JAVA;
     }
 
-    /** Whether it can choose who gets an event. */
-    boolean choosesAudience() {
-        return this != AUTOBAHN_JAVA;
-    }
-
-    /** Whether it can ask for its name to be disclosed, and tells others' names. */
-    boolean disclosesItself() {
-        return this == AUTOBAHN_JS || this == WAMPY;
-    }
-
-    /** Whether it can ask for an event to be retained. Wampy looks at the option and drops it. */
-    boolean retains() {
-        return this != WAMPY;
-    }
-
-    /** Whether it tells a procedure by which URI it was called. */
-    boolean tellsProcedures() {
-        return this != AUTOBAHN_JAVA;
-    }
-
-    /** Whether it takes results in parts. */
-    boolean takesParts() {
+    /** Returns whether a publisher can set eligible and exclude lists. */
+    boolean supportsSubscriberFilters() {
         return this != AUTOBAHN_JAVA;
     }
 
     /**
-     * Whether its procedures answer in parts. AutobahnJS would, but does not announce that it can
-     * be canceled, and then the specification wants to have the former disregarded.
+     * Returns whether the library supports {@code disclose_me} and exposes disclosed identities.
      */
-    boolean givesParts() {
+    boolean supportsDisclosure() {
+        return this == AUTOBAHN_JS || this == WAMPY;
+    }
+
+    /**
+     * Returns whether a publisher can set {@code retain}. Wampy reads the option but does not send
+     * it.
+     */
+    boolean supportsRetain() {
+        return this != WAMPY;
+    }
+
+    /** Returns whether a callee can see the URI that was called. */
+    boolean exposesProcedureUri() {
+        return this != AUTOBAHN_JAVA;
+    }
+
+    /** Returns whether a caller can receive progressive results. */
+    boolean receivesProgress() {
+        return this != AUTOBAHN_JAVA;
+    }
+
+    /**
+     * Returns whether a callee can send progressive results. AutobahnJS implements them but does
+     * not announce {@code call_canceling}, in which case the specification requires the router to
+     * ignore the feature.
+     */
+    boolean sendsProgress() {
         return this == AUTOBAHN_PYTHON;
     }
 

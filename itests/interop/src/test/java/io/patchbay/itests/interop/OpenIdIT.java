@@ -30,10 +30,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Logins by OpenID Connect at a certified provider, as a browser makes them. */
+/** Tests the OpenID Connect browser login against a certified provider implementation. */
 class OpenIdIT {
     private static final Pattern ACTION = Pattern.compile("action=\"([^\"]+)\"");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String REALMS =
             """
             [{ "uri": "com.shop", "authmethods": ["cookie"], "groups": [{ "name": "ops" }],
@@ -43,7 +43,7 @@ class OpenIdIT {
               "sources": [{ "usernames": "all", "authmethod": "cookie", "cidr": "127.0.0.0/8" }] }]
             """;
 
-    /** An API for whoever has logged in. */
+    /** An API that requires an OIDC login. */
     private static final String API =
             """
             { "id": "com.shop.api", "realm_uri": "com.shop", "versions": { "1": {
@@ -55,8 +55,8 @@ class OpenIdIT {
                     "response": { "on_result": { "body": "{{security.authid}} writes" } } } } } } } }
             """;
 
-    /** The router's first answer to a page that opens a WebSocket. */
-    private static final String GREETING =
+    /** A script that sends HELLO over a WebSocket and resolves to the router's response. */
+    private static final String HELLO_SCRIPT =
             """
             new Promise(done => {
                 const socket = new WebSocket('ws://' + location.host + '/ws', 'wamp.2.json');
@@ -93,7 +93,7 @@ class OpenIdIT {
                 etc.resolve("io.patchbay.login-shop.cfg"),
                 "realm = com.shop\ntype = oidc\nbase.path = /shop\n");
         try (HttpClient client = HttpClient.newHttpClient()) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> get(client, site + "/shop/oidc/login").statusCode() == 303);
         }
     }
@@ -114,8 +114,8 @@ class OpenIdIT {
                 HttpRequest.newBuilder(URI.create(uri)).build(), BodyHandlers.ofString());
     }
 
-    /** Follows redirections up to a page, or to the page of our site where the login ends. */
-    private HttpResponse<String> browse(HttpResponse<String> response) throws Exception {
+    /** Follows redirects until a page is returned or the next location is the post-login page. */
+    private HttpResponse<String> followRedirects(HttpResponse<String> response) throws Exception {
         HttpResponse<String> current = response;
         while (current.statusCode() == 303 || current.statusCode() == 302) {
             String location = current.headers().firstValue("location").orElseThrow();
@@ -128,7 +128,7 @@ class OpenIdIT {
         return current;
     }
 
-    /** Answers the question that a page of the provider asks. */
+    /** Submits the form on a page of the provider. */
     private HttpResponse<String> submit(HttpResponse<String> page, String form) throws Exception {
         Matcher action = ACTION.matcher(page.body());
         assertThat(action.find()).as(page.body()).isTrue();
@@ -137,24 +137,24 @@ class OpenIdIT {
                         .header("content-type", "application/x-www-form-urlencoded")
                         .POST(HttpRequest.BodyPublishers.ofString(form))
                         .build();
-        return browse(browser.send(request, BodyHandlers.ofString()));
+        return followRedirects(browser.send(request, BodyHandlers.ofString()));
     }
 
     private HttpResponse<String> login(String user) throws Exception {
-        HttpResponse<String> asked =
-                browse(get(browser, site + "/shop/oidc/login?redirect_uri=%2Fwelcome"));
+        HttpResponse<String> response =
+                followRedirects(get(browser, site + "/shop/oidc/login?redirect_uri=%2Fwelcome"));
         HttpResponse<String> consent =
-                submit(asked, "prompt=login&login=" + user + "&password=anything");
+                submit(response, "prompt=login&login=" + user + "&password=anything");
         return submit(consent, "prompt=consent");
     }
 
-    /** What the router says to a page that opens a WebSocket with the browser's cookies. */
-    private String welcome() throws Exception {
+    /** Sends HELLO over a WebSocket with the browser's cookies and returns the response. */
+    private String joinWithCookies() throws Exception {
         String header =
                 cookies.getCookieStore().getCookies().stream()
                         .map(cookie -> cookie.getName() + "=" + cookie.getValue())
                         .collect(Collectors.joining("; "));
-        var answer = new CompletableFuture<String>();
+        var reply = new CompletableFuture<String>();
         var listener =
                 new WebSocket.Listener() {
                     private final StringBuilder text = new StringBuilder();
@@ -164,7 +164,7 @@ class OpenIdIT {
                             WebSocket socket, CharSequence data, boolean isLast) {
                         text.append(data);
                         if (isLast) {
-                            answer.complete(text.toString());
+                            reply.complete(text.toString());
                         }
                         return WebSocket.Listener.super.onText(socket, data, isLast);
                     }
@@ -174,11 +174,11 @@ class OpenIdIT {
                         .subprotocols("wamp.2.json")
                         .header("cookie", header)
                         .buildAsync(URI.create(router.url(Transport.WEBSOCKET)), listener)
-                        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         socket.sendText(
                 "[1,\"com.shop\",{\"roles\":{\"caller\":{}},\"authmethods\":[\"cookie\"]}]", true);
         try {
-            return answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return reply.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } finally {
             socket.abort();
         }
@@ -192,13 +192,13 @@ class OpenIdIT {
     }
 
     @Test
-    void whoIsInAtTheProviderIsInHere() throws Exception {
-        HttpResponse<String> end = login("jane");
+    void providerLoginAuthenticatesUntilLogout() throws Exception {
+        HttpResponse<String> response = login("jane");
 
-        assertThat(end.headers().firstValue("location")).contains("/welcome");
+        assertThat(response.headers().firstValue("location")).contains("/welcome");
         assertThat(cookie("bondy_ticket_com.shop").isHttpOnly()).isTrue();
         assertThat(cookie("bondy_csrf_com.shop").isHttpOnly()).isFalse();
-        assertThat(welcome())
+        assertThat(joinWithCookies())
                 .startsWith("[2,")
                 .contains("\"authid\":\"jane\"", "\"authrole\":\"ops\"");
 
@@ -207,19 +207,22 @@ class OpenIdIT {
                 HttpRequest.newBuilder(URI.create(site + "/shop/oidc/logout"))
                         .POST(HttpRequest.BodyPublishers.noBody());
         assertThat(browser.send(logout.build(), BodyHandlers.ofString()).statusCode())
-                .as("by another site")
+                .as("logout without a CSRF token")
                 .isEqualTo(403);
         logout.header("x-csrf-token", cookie("bondy_csrf_com.shop").getValue());
         assertThat(browser.send(logout.build(), BodyHandlers.ofString()).statusCode())
                 .isEqualTo(303);
         cookies.getCookieStore()
                 .add(URI.create(site), new HttpCookie("bondy_ticket_com.shop", ticket));
-        assertThat(welcome()).startsWith("[3,");
+        assertThat(joinWithCookies()).startsWith("[3,");
     }
 
-    /** What becomes of cookies, forms and redirections between two servers is up to the browser. */
+    /**
+     * Uses a real browser, because browsers decide how cookies, forms and redirects behave across
+     * origins.
+     */
     @Test
-    void aPageInARealBrowserIsInAfterTheLogin(@TempDir Path profile) {
+    void logsInWithRealBrowser(@TempDir Path profile) {
         try (Browser chromium = Browser.start(profile)) {
             chromium.open(site + "/shop/oidc/login?redirect_uri=%2Fapi%2Fme");
             chromium.await("document.querySelector('input[name=login]')");
@@ -237,13 +240,15 @@ class OpenIdIT {
             assertThat(text(chromium, "document.cookie"))
                     .contains("bondy_csrf_com.shop")
                     .doesNotContain("bondy_ticket");
-            assertThat(text(chromium, GREETING)).startsWith("[2,").contains("\"authid\":\"jane\"");
+            assertThat(text(chromium, HELLO_SCRIPT))
+                    .startsWith("[2,")
+                    .contains("\"authid\":\"jane\"");
             assertThat(text(chromium, post("/api/me", "''"))).startsWith("403");
             String token = "document.cookie.match(/bondy_csrf_com.shop=([^;]+)/)[1]";
             assertThat(text(chromium, post("/api/me", token))).isEqualTo("200 \"jane writes\"");
 
             chromium.evaluate(post("/shop/oidc/logout", token));
-            assertThat(text(chromium, GREETING)).startsWith("[3,");
+            assertThat(text(chromium, HELLO_SCRIPT)).startsWith("[3,");
         }
     }
 
@@ -251,7 +256,7 @@ class OpenIdIT {
         return browser.evaluate(expression).asText();
     }
 
-    /** Sends a request as a page does; yields status and body. */
+    /** Returns a script that sends a POST request and resolves to its status and body. */
     private static String post(String path, String token) {
         return """
         fetch('%s', { method: 'POST', redirect: 'manual', headers: { 'x-csrf-token': %s } })
@@ -261,29 +266,29 @@ class OpenIdIT {
     }
 
     @Test
-    void whoHasNoRoleHereIsNotLetIn() throws Exception {
-        HttpResponse<String> end = login("tom");
+    void rejectsUserWithoutMappedRole() throws Exception {
+        HttpResponse<String> response = login("tom");
 
-        assertThat(end.statusCode()).isEqualTo(403);
-        assertThat(end.body()).contains("no account here");
+        assertThat(response.statusCode()).isEqualTo(403);
+        assertThat(response.body()).contains("no account or role");
     }
 
     @Test
-    void aLoginThatBeganElsewhereEndsNowhere() throws Exception {
-        HttpResponse<String> end =
+    void rejectsCallbackWithUnknownState() throws Exception {
+        HttpResponse<String> response =
                 get(browser, site + "/shop/oidc/test/callback?code=stolen&state=made-up");
 
-        assertThat(end.statusCode()).isEqualTo(403);
+        assertThat(response.statusCode()).isEqualTo(403);
     }
 
     @Test
-    void noLinkLeadsToAnotherSite() throws Exception {
-        HttpResponse<String> asked =
+    void preventsOpenRedirect() throws Exception {
+        HttpResponse<String> response =
                 get(browser, site + "/shop/oidc/login?redirect_uri=https%3A%2F%2Fevil.example%2Fx");
 
-        String kept = cookie("bondy_oidc_com.shop").getValue();
-        assertThat(asked.statusCode()).isEqualTo(303);
-        assertThat(new String(java.util.Base64.getUrlDecoder().decode(kept), UTF_8))
+        String stateCookie = cookie("bondy_oidc_com.shop").getValue();
+        assertThat(response.statusCode()).isEqualTo(303);
+        assertThat(new String(java.util.Base64.getUrlDecoder().decode(stateCookie), UTF_8))
                 .doesNotContain("evil")
                 .contains("\"target\":\"/\"");
     }

@@ -9,8 +9,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Clients that encrypt what they send each other. */
-@ExtendWith(World.Extension.class)
+/** Tests end-to-end encryption in Payload Passthru Mode. */
+@ExtendWith(InteropFixture.Extension.class)
 class PassthruIT {
     private static final String URI = "com.example.secret";
     private static final Payload PLAIN = Payload.of("at noon", 7).with("where", "the old bridge");
@@ -20,24 +20,27 @@ class PassthruIT {
                     "ppt_serializer", "cbor",
                     "ppt_cipher", "xsalsa20poly1305");
 
-    /** Wampy is the one that knows the mode. */
-    static Stream<Dialect> dialects() {
-        return Dialect.all()
-                .filter(dialect -> dialect.library() == Library.WAMPY)
-                .filter(dialect -> dialect.transport() == Transport.WEBSOCKET);
+    /** Returns only Wampy variants, because the other libraries do not support the mode. */
+    static Stream<ClientVariant> variants() {
+        return ClientVariant.all()
+                .filter(variant -> variant.library() == Library.WAMPY)
+                .filter(variant -> variant.transport() == Transport.WEBSOCKET);
     }
 
     @ParameterizedTest
-    @MethodSource("dialects")
-    void whatIsEncryptedIsReadByItsReceiverAlone(Dialect dialect, World world) {
-        dialects().forEach(other -> talk(world, dialect, other));
+    @MethodSource("variants")
+    void onlyRecipientCanDecryptPayload(ClientVariant variant, InteropFixture fixture) {
+        variants().forEach(other -> assertEncryptedExchange(fixture, variant, other));
     }
 
-    private static void talk(World world, Dialect hers, Dialect his) {
-        var python = new Dialect(Library.AUTOBAHN_PYTHON, Transport.WEBSOCKET, his.serializer());
-        try (Client alice = world.join(hers);
-                Client bob = world.join(his);
-                Client eve = world.join(python)) {
+    private static void assertEncryptedExchange(
+            InteropFixture fixture, ClientVariant aliceVariant, ClientVariant bobVariant) {
+        var python =
+                new ClientVariant(
+                        Library.AUTOBAHN_PYTHON, Transport.WEBSOCKET, bobVariant.serializer());
+        try (Client alice = fixture.join(aliceVariant);
+                Client bob = fixture.join(bobVariant);
+                Client eve = fixture.join(python)) {
             alice.trust(bob);
             bob.trust(alice);
             bob.registerEcho(URI);

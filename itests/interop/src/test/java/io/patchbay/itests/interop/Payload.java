@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Arguments of a call, a result, an event or an error. Numbers are equal if their values are: some
- * libraries know but one type of them. Byte arrays are {@link Bytes}.
+ * The arguments of a call, result, event or error. Numbers are compared by value, because some
+ * libraries have only one numeric type. Byte arrays are represented as {@link Bytes}.
  */
 record Payload(List<Object> args, Map<String, Object> kwargs) {
-    private static final long LARGEST_INTEGER = 1L << 53;
+    private static final long MAX_INTEGER = 1L << 53;
 
     static final Payload EMPTY = new Payload(List.of(), Map.of());
 
@@ -28,22 +28,20 @@ record Payload(List<Object> args, Map<String, Object> kwargs) {
     }
 
     Payload with(String key, Object value) {
-        var more = new LinkedHashMap<>(kwargs);
-        more.put(key, value);
-        return new Payload(args, more);
+        var extended = new LinkedHashMap<>(kwargs);
+        extended.put(key, value);
+        return new Payload(args, extended);
     }
 
-    /** What every serializer and library carries unharmed. */
+    /** Returns named payloads that every serializer and library preserves. */
     static Map<String, Payload> samples() {
         var samples = new LinkedHashMap<String, Payload>();
         samples.put("nothing", EMPTY);
-        samples.put(
-                "lists and maps that are empty",
-                of(List.of(), Map.of(), "").with("none", Map.of()));
+        samples.put("empty lists and maps", of(List.of(), Map.of(), "").with("none", Map.of()));
         samples.put("one argument", of("one"));
-        samples.put("names only", EMPTY.with("first", 1).with("second", "two"));
+        samples.put("keyword arguments only", EMPTY.with("first", 1).with("second", "two"));
         samples.put(
-                "text of all planes",
+                "Unicode and escaped strings",
                 of(
                                 "Grüße, 世界 \uD83C\uDF0D",
                                 "e\u0301",
@@ -51,9 +49,9 @@ record Payload(List<Object> args, Map<String, Object> kwargs) {
                                 "\"\\/\b\f\n\r\t\u0001\u007F")
                         .with("schlüssel", "значение"));
         samples.put(
-                "nothing and truth", of(null, true, false).with("none", null).with("yes", true));
+                "null and booleans", of(null, true, false).with("none", null).with("yes", true));
         samples.put(
-                "integers around the widths of the formats",
+                "integers at encoding size boundaries",
                 new Payload(
                         Stream.of(
                                         0, 1, 23, 24, 31, 32, 127, 128, 255, 256, 32_767, 32_768,
@@ -63,8 +61,8 @@ record Payload(List<Object> args, Map<String, Object> kwargs) {
                         Map.of()));
         samples.put(
                 "integers up to 2^53",
-                of(1L << 31, (1L << 31) - 1, -(1L << 31), 1L << 32, LARGEST_INTEGER - 1)
-                        .with("largest", LARGEST_INTEGER));
+                of(1L << 31, (1L << 31) - 1, -(1L << 31), 1L << 32, MAX_INTEGER - 1)
+                        .with("largest", MAX_INTEGER));
         samples.put(
                 "floats",
                 of(0.5, -2.25, Math.PI, 1e-300, -1e300, Double.MAX_VALUE)
@@ -78,7 +76,7 @@ record Payload(List<Object> args, Map<String, Object> kwargs) {
     }
 
     static Payload largeNegatives() {
-        return of(-(1L << 31) - 1, -(1L << 32) - 1).with("least", 1 - LARGEST_INTEGER);
+        return of(-(1L << 31) - 1, -(1L << 32) - 1).with("least", 1 - MAX_INTEGER);
     }
 
     static Payload binary() {
@@ -96,17 +94,17 @@ record Payload(List<Object> args, Map<String, Object> kwargs) {
 
     private static List<Object> normalized(List<?> list) {
         var copy = new ArrayList<Object>();
-        list.forEach(value -> copy.add(normal(value)));
+        list.forEach(value -> copy.add(normalizeValue(value)));
         return Collections.unmodifiableList(copy);
     }
 
     private static Map<String, Object> normalized(Map<?, ?> map) {
         var copy = new LinkedHashMap<String, Object>();
-        map.forEach((key, value) -> copy.put((String) key, normal(value)));
+        map.forEach((key, value) -> copy.put((String) key, normalizeValue(value)));
         return Collections.unmodifiableMap(copy);
     }
 
-    private static Object normal(Object value) {
+    private static Object normalizeValue(Object value) {
         return switch (value) {
             case Number number -> {
                 var decimal = new BigDecimal(number.toString());

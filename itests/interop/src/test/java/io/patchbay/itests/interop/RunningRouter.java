@@ -20,18 +20,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The built distribution, started by its own script, with a base folder of its own: all transports,
- * TLS included, on ports that the system chooses. Besides {@code realm1} there is {@link #GUARDED},
- * and what {@code security_config.json} of the test's resources says.
+ * The built distribution, started by its script in a separate base directory, with all transports
+ * (including TLS) on ephemeral ports. It has the realms {@code realm1}, {@link #RESTRICTED_REALM}
+ * and those of the test resource {@code security_config.json}.
  */
 final class RunningRouter implements AutoCloseable {
-    /**
-     * A realm that lets its peers do nothing but subscribe and call, below {@code com.example.}.
-     */
-    static final String GUARDED = "guarded";
+    /** A realm that only allows subscribing and calling under {@code com.example.}. */
+    static final String RESTRICTED_REALM = "guarded";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
-    private static final Pattern LISTENS = Pattern.compile(" (\\S+) listens on \\S*:(\\d+) \\(");
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
+    private static final Pattern LISTENING = Pattern.compile(" (\\S+) listens on \\S*:(\\d+) \\(");
     private static final Pattern READY = Pattern.compile(" ready in ");
 
     private final Path base;
@@ -44,7 +42,7 @@ final class RunningRouter implements AutoCloseable {
     private RunningRouter(Path base, Certificate certificate) throws IOException {
         this.base = base;
         this.certificate = certificate;
-        // Its path must fit a socket address.
+        // The path of a Unix domain socket is limited in length.
         this.socket = Files.createTempDirectory("patchbay").resolve("raw.sock");
         Path home = Path.of(System.getProperty("patchbay.distribution", ""));
         configure(home);
@@ -62,19 +60,19 @@ final class RunningRouter implements AutoCloseable {
                                 "PATCHBAY_RAWSOCKET_PORT", "0",
                                 "PATCHBAY_CLUSTER_PORT", "0"));
         this.process = builder.start();
-        Thread.ofVirtual().name("router").start(this::follow);
+        Thread.ofVirtual().name("router").start(this::readOutput);
     }
 
-    /** Starts a router with that folder as its own; returns once it serves. */
+    /** Starts a router in the given base directory and waits until it is ready. */
     static RunningRouter start(Path base, Certificate certificate) {
         try {
             var router = new RunningRouter(base, certificate);
-            router.ready.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            router.ready.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             return router;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException("the router does not start, see " + base, e);
+            throw new IllegalStateException("Router failed to start; see " + base, e);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
@@ -95,9 +93,9 @@ final class RunningRouter implements AutoCloseable {
                 "host = 127.0.0.1\nport = 0\n" + certificate.settings());
         Path core = etc.resolve("io.patchbay.core.cfg");
         Files.writeString(core, Files.readString(core) + "\nslow.limit.ms = 3000\n");
-        // AutobahnJS takes 202 for a failure.
+        // AutobahnJS treats status 202 as a failure.
         write("io.patchbay.transport.longpoll", "success.status = 204\npoll.timeout.ms = 2000\n");
-        // More logins fail here in a minute than those of any person would.
+        // Disable login throttling, because the tests fail many logins on purpose.
         write("io.patchbay.security", "failures.address = 0\nfailures.authid = 0\n");
         write("io.patchbay.transport.rawsocket-unix", "port = -1\nunix.path = " + socket + "\n");
     }
@@ -126,7 +124,7 @@ final class RunningRouter implements AutoCloseable {
                   ]
                 },
                 """
-                        .formatted(GUARDED)
+                        .formatted(RESTRICTED_REALM)
                 + Files.readString(Path.of("src/test/resources/security_config.json"))
                         .strip()
                         .substring(1);
@@ -141,16 +139,18 @@ final class RunningRouter implements AutoCloseable {
         }
     }
 
-    /** Reads what the router prints, until it ends. */
-    private void follow() {
+    /**
+     * Copies the router's output to {@code console.log} and scans it for ports and the ready line.
+     */
+    private void readOutput() {
         try (BufferedReader lines = process.inputReader(UTF_8);
                 PrintWriter copy = new PrintWriter(base.resolve("console.log").toFile(), UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 copy.println(line);
                 copy.flush();
-                Matcher listens = LISTENS.matcher(line);
-                if (listens.find()) {
-                    ports.put(listens.group(1), Integer.parseInt(listens.group(2)));
+                Matcher listening = LISTENING.matcher(line);
+                if (listening.find()) {
+                    ports.put(listening.group(1), Integer.parseInt(listening.group(2)));
                 } else if (READY.matcher(line).find()) {
                     ready.complete(null);
                 }
@@ -158,10 +158,10 @@ final class RunningRouter implements AutoCloseable {
         } catch (IOException e) {
             ready.completeExceptionally(e);
         }
-        ready.completeExceptionally(new IllegalStateException("it has ended"));
+        ready.completeExceptionally(new IllegalStateException("Router exited before it was ready"));
     }
 
-    /** Where to connect to, as agents understand it. */
+    /** Returns the URL of a transport in the format that agents expect. */
     String url(Transport transport) {
         return switch (transport) {
             case WEBSOCKET -> "ws://127.0.0.1:" + port("http-public") + "/ws";
@@ -173,30 +173,30 @@ final class RunningRouter implements AutoCloseable {
         };
     }
 
-    /** The TCP port of the listener with that name. */
+    /** Returns the TCP port of the named listener. */
     int port(String listener) {
         Integer port = ports.get(listener);
         if (port == null) {
-            throw new AssertionError(listener + " does not listen, but " + ports);
+            throw new AssertionError("Listener " + listener + " not found in " + ports);
         }
         return port;
     }
 
-    /** The PEM file of the certificate that its TLS listeners show. */
+    /** Returns the PEM certificate of the TLS listeners. */
     Path certificate() {
         return certificate.file();
     }
 
-    /** Tells the router to end, as an operator's SIGTERM does. */
+    /** Sends SIGTERM to the router. */
     void terminate() {
         process.destroy();
     }
 
-    /** Waits until the router has ended. */
+    /** Waits for the router to exit and returns its exit code. */
     int exitCode() {
         try {
-            if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-                throw new AssertionError("the router does not end, see " + base);
+            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new AssertionError("Router did not exit in time; see " + base);
             }
             return process.exitValue();
         } catch (InterruptedException e) {
@@ -208,7 +208,7 @@ final class RunningRouter implements AutoCloseable {
     public void close() {
         terminate();
         try {
-            if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
             }
             Files.deleteIfExists(socket);

@@ -18,7 +18,10 @@ final class Runtimes {
 
     private Runtimes() {}
 
-    /** Node, with the libraries that {@code package-lock.json} names. */
+    /**
+     * Returns the Node.js command, installing the modules of {@code package-lock.json} if
+     * necessary.
+     */
     static String node() {
         if (!succeeds(60, "node", "--version")) {
             throw new TestAbortedException(Prerequisite.NODE.reportMissing());
@@ -51,7 +54,10 @@ final class Runtimes {
         }
     }
 
-    /** The Python that has Debian's AutobahnPython, which need not be the first on the path. */
+    /**
+     * Returns the Python interpreter that has Debian's AutobahnPython, which may not be the first
+     * on the PATH.
+     */
     static String python() {
         String imports = "import autobahn, msgpack, cbor2";
         for (String candidate : List.of("/usr/bin/python3", "python3")) {
@@ -62,7 +68,7 @@ final class Runtimes {
         throw new TestAbortedException(Prerequisite.AUTOBAHN_PYTHON.reportMissing());
     }
 
-    /** A browser, for {@link Browser}. */
+    /** Returns the Chromium command for {@link Browser}. */
     static String chromium() {
         for (String candidate : List.of("chromium", "google-chrome")) {
             if (succeeds(60, candidate, "--version")) {

@@ -9,34 +9,36 @@ import org.opentest4j.TestAbortedException;
 import java.util.ArrayList;
 import java.util.List;
 
-@ExtendWith(World.Extension.class)
+@ExtendWith(InteropFixture.Extension.class)
 class ShutdownIT {
 
     @Test
-    void allClientsAreToldThatTheRouterShutsDown(World world) {
-        try (var router = world.start("router-that-ends")) {
-            List<Client> clients = joinAll(world, router);
+    void sendsGoodbyeToAllClientsOnShutdown(InteropFixture fixture) {
+        try (var router = fixture.start("router-that-ends")) {
+            List<Client> clients = joinAll(fixture, router);
 
             router.terminate();
 
             for (Client client : clients) {
                 String expected =
-                        client.dialect().library().tellsReasons()
+                        client.variant().library().exposesCloseReason()
                                 ? "wamp.close.system_shutdown"
                                 : "";
-                assertThat(client.left()).as("%s", client.dialect()).isEqualTo(expected);
+                assertThat(client.awaitCloseReason())
+                        .as("%s", client.variant())
+                        .isEqualTo(expected);
             }
             assertThat(router.exitCode()).isZero();
         }
     }
 
-    private static List<Client> joinAll(World world, RunningRouter router) {
+    private static List<Client> joinAll(InteropFixture fixture, RunningRouter router) {
         var clients = new ArrayList<Client>();
-        for (Dialect dialect : Dialect.all().toList()) {
+        for (ClientVariant variant : ClientVariant.all().toList()) {
             try {
-                clients.add(world.join(dialect, router, "realm1"));
+                clients.add(fixture.join(variant, router, "realm1"));
             } catch (TestAbortedException e) {
-                System.err.println(dialect + " takes no part: " + e.getMessage());
+                System.err.println("Skipping " + variant + ": " + e.getMessage());
             }
         }
         return clients;

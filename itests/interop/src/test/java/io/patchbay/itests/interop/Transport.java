@@ -1,6 +1,6 @@
 package io.patchbay.itests.interop;
 
-/** A way to the router. */
+/** A transport over which a client connects to the router. */
 enum Transport {
     WEBSOCKET("WebSocket"),
     WEBSOCKET_TLS("WebSocket over TLS"),

@@ -1,7 +1,7 @@
 package io.patchbay.itests.interop;
 
-import static io.patchbay.itests.interop.Wire.bytes;
-import static io.patchbay.itests.interop.Wire.masked;
+import static io.patchbay.itests.interop.RawConnection.bytes;
+import static io.patchbay.itests.interop.RawConnection.masked;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,8 +19,8 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** What comes and goes over a WebSocket, byte by byte. */
-@ExtendWith(World.Extension.class)
+/** Tests the WebSocket transport at the byte level. */
+@ExtendWith(InteropFixture.Extension.class)
 class WebSocketBytesIT {
     private static final int TEXT = 0x81;
     private static final int BINARY = 0x82;
@@ -30,19 +30,19 @@ class WebSocketBytesIT {
     private static final byte[] HELLO =
             "[1,\"realm1\",{\"roles\":{\"caller\":{}}}]".getBytes(UTF_8);
 
-    private Wire wire;
+    private RawConnection connection;
 
     @BeforeEach
-    void connect(World world) throws IOException {
-        wire = new Wire(world.router().port("http-public"));
+    void connect(InteropFixture world) throws IOException {
+        connection = new RawConnection(world.router().port("http-public"));
     }
 
     @AfterEach
     void disconnect() throws IOException {
-        wire.close();
+        connection.close();
     }
 
-    /** Returns the answer to the example of RFC 6455, section 1.2. */
+    /** Sends the example handshake of RFC 6455, section 1.2, and returns the response head. */
     private String upgrade(String protocols) throws IOException {
         String request =
                 """
@@ -56,8 +56,8 @@ class WebSocketBytesIT {
 
                 """
                         .formatted(protocols);
-        wire.send(request.replace("\n", "\r\n").getBytes(US_ASCII));
-        return wire.readHead();
+        connection.send(request.replace("\n", "\r\n").getBytes(US_ASCII));
+        return connection.readHead();
     }
 
     @ParameterizedTest
@@ -69,11 +69,11 @@ class WebSocketBytesIT {
                 "wamp.2.cbor | wamp.2.cbor",
                 "wamp.9.other, wamp.2.cbor | wamp.2.cbor",
             })
-    void theFirstProtocolThatIsKnownIsChosen(String offered, String chosen) throws IOException {
-        String answer = upgrade(offered);
+    void selectsFirstSupportedSubprotocol(String offered, String chosen) throws IOException {
+        String response = upgrade(offered);
 
-        assertThat(answer).startsWith("HTTP/1.1 101 ");
-        assertThat(answer.toLowerCase(Locale.ROOT).lines())
+        assertThat(response).startsWith("HTTP/1.1 101 ");
+        assertThat(response.toLowerCase(Locale.ROOT).lines())
                 .contains(
                         "sec-websocket-accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo="
                                 .toLowerCase(Locale.ROOT),
@@ -81,63 +81,63 @@ class WebSocketBytesIT {
     }
 
     @Test
-    void anUnknownProtocolIsRefused() throws IOException {
+    void rejectsUnknownSubprotocol() throws IOException {
         assertThat(upgrade("wamp.2.other")).startsWith("HTTP/1.1 4");
     }
 
     @Test
-    void aSessionInJson() throws IOException {
+    void runsJsonSession() throws IOException {
         upgrade("wamp.2.json");
 
-        wire.send(masked(TEXT, HELLO));
-        Wire.Frame welcome = wire.readWebSocketFrame();
+        connection.send(masked(TEXT, HELLO));
+        RawConnection.Frame welcome = connection.readWebSocketFrame();
         assertThat(welcome.head()).isEqualTo(TEXT);
         assertThat(welcome.text()).startsWith("[2,").contains("\"realm\":\"realm1\"");
-        wire.send(masked(TEXT, bytes("'[48,1,{},\"com.example.no\"]'")));
-        assertThat(wire.readWebSocketFrame().text())
+        connection.send(masked(TEXT, bytes("'[48,1,{},\"com.example.no\"]'")));
+        assertThat(connection.readWebSocketFrame().text())
                 .startsWith("[8,48,1,{},\"wamp.error.no_such_procedure\"");
-        wire.send(masked(TEXT, bytes("'[6,{},\"wamp.close.close_realm\"]'")));
-        assertThat(wire.readWebSocketFrame().text())
+        connection.send(masked(TEXT, bytes("'[6,{},\"wamp.close.close_realm\"]'")));
+        assertThat(connection.readWebSocketFrame().text())
                 .isEqualTo("[6,{},\"wamp.close.goodbye_and_out\"]");
     }
 
     @Test
-    void binaryFormatsTakeBinaryFrames() throws IOException {
+    void usesBinaryFramesForBinarySerializers() throws IOException {
         upgrade("wamp.2.msgpack");
 
-        wire.send(masked(BINARY, bytes("93 01 a6'realm1' 81 a5'roles' 81 a6'caller' 80")));
+        connection.send(masked(BINARY, bytes("93 01 a6'realm1' 81 a5'roles' 81 a6'caller' 80")));
 
-        Wire.Frame welcome = wire.readWebSocketFrame();
+        RawConnection.Frame welcome = connection.readWebSocketFrame();
         assertThat(welcome.head()).isEqualTo(BINARY);
         assertThat(welcome.payload()).startsWith(bytes("93 02"));
     }
 
     @Test
-    void aMessageMayComeInPiecesWithAPingBetween() throws IOException {
+    void acceptsPingBetweenFragments() throws IOException {
         upgrade("wamp.2.json");
 
-        wire.send(
+        connection.send(
                 masked(0x01, Arrays.copyOf(HELLO, 5)),
                 masked(PING, bytes("'abc'")),
                 masked(0x00, Arrays.copyOfRange(HELLO, 5, 9)),
                 masked(0x80, Arrays.copyOfRange(HELLO, 9, HELLO.length)));
 
-        Wire.Frame pong = wire.readWebSocketFrame();
+        RawConnection.Frame pong = connection.readWebSocketFrame();
         assertThat(pong.head()).isEqualTo(PONG);
         assertThat(pong.text()).isEqualTo("abc");
-        assertThat(wire.readWebSocketFrame().text()).startsWith("[2,");
+        assertThat(connection.readWebSocketFrame().text()).startsWith("[2,");
     }
 
     @Test
-    void closeIsAnsweredWithClose() throws IOException {
+    void echoesCloseFrame() throws IOException {
         upgrade("wamp.2.json");
 
-        wire.send(masked(CLOSE, bytes("03e8")));
+        connection.send(masked(CLOSE, bytes("03e8")));
 
-        Wire.Frame close = wire.readWebSocketFrame();
+        RawConnection.Frame close = connection.readWebSocketFrame();
         assertThat(close.head()).isEqualTo(CLOSE);
         assertThat(close.payload()).startsWith(bytes("03e8"));
-        assertThat(wire.isClosed()).isTrue();
+        assertThat(connection.isClosed()).isTrue();
     }
 
     @ParameterizedTest
@@ -147,19 +147,19 @@ class WebSocketBytesIT {
                 "81 02 '[]' | 1002", // not masked
                 "c1 82 00000000 '[]' | 1002", // a reserved bit
                 "83 82 00000000 '[]' | 1002", // a reserved opcode
-                "09 82 00000000 '[]' | 1002", // a PING in pieces
+                "09 82 00000000 '[]' | 1002", // a fragmented PING
                 "81 82 00000000 c328 | 1007", // invalid UTF-8
             })
-    void violationsEndTheConnectionWithTheirCode(String script, int code) throws IOException {
+    void closesWithStatusCodeOnProtocolViolation(String script, int code) throws IOException {
         upgrade("wamp.2.json");
 
-        wire.send(bytes(script));
+        connection.send(bytes(script));
 
-        Wire.Frame close = wire.readWebSocketFrame();
-        while (close.head() != CLOSE) { // an ABORT may come before
-            close = wire.readWebSocketFrame();
+        RawConnection.Frame close = connection.readWebSocketFrame();
+        while (close.head() != CLOSE) { // an ABORT may precede the close frame
+            close = connection.readWebSocketFrame();
         }
         assertThat(close.payload()).startsWith(bytes("%04x".formatted(code)));
-        assertThat(wire.isClosed()).isTrue();
+        assertThat(connection.isClosed()).isTrue();
     }
 }

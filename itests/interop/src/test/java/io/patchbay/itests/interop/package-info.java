@@ -1,6 +1,6 @@
 /**
- * Clients that others wrote, against the built distribution. Each library runs in a process of its
- * own, an {@link io.patchbay.itests.interop.Agent}, which the tests tell what to do.
+ * Interoperability tests of third-party clients against the built distribution. Each library runs
+ * in a separate process, an {@link io.patchbay.itests.interop.Agent}, controlled by the tests.
  */
 @NullMarked
 package io.patchbay.itests.interop;

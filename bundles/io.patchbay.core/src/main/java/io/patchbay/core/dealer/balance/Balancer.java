@@ -1,34 +1,37 @@
 package io.patchbay.core.dealer.balance;
 
 /**
- * Chooses who takes a call. It is asked by many threads at the same time, takes no lock and
- * allocates nothing. What it remembers is of one registration.
+ * A load balancing strategy. Implementations must be thread-safe, lock-free and allocation-free.
+ * Any state belongs to a single registration.
  */
 public interface Balancer {
     /**
-     * The index of the candidate that takes the call.
+     * Returns the index of the selected candidate.
      *
-     * @param candidates at least one, in the order in which they registered
-     * @param key the hash of the call's routing key, if it is keyed
+     * @param candidates at least one candidate, in registration order
+     * @param key the hash of the routing key, if this balancer is keyed
      */
     int choose(Candidate[] candidates, long key);
 
-    /** The index of the candidate that is next if this one cannot take the call. */
+    /** Returns the index of the candidate to try if the given one is unavailable. */
     default int next(int index, int size) {
         return index + 1 < size ? index + 1 : 0;
     }
 
-    /** Whether {@link #next} says who stands in for another one; else it chooses among the rest. */
+    /**
+     * Returns whether {@link #next} defines the failover order. Otherwise the balancer chooses
+     * again among the remaining candidates.
+     */
     default boolean isOrdered() {
         return true;
     }
 
-    /** Whether it asks for the load of candidates, which is then counted. */
-    default boolean weighs() {
+    /** Returns whether the load of candidates must be tracked. */
+    default boolean usesLoad() {
         return false;
     }
 
-    /** Whether each call must have a routing key. */
+    /** Returns whether every call requires a routing key. */
     default boolean isKeyed() {
         return false;
     }

@@ -1,7 +1,7 @@
 package io.patchbay.core.dealer.balance;
 
-/** One of those who could take a call. */
+/** A target that a balancer can select. */
 public interface Candidate {
-    /** How many calls it is busy with; only asked by a balancer that weighs. Any thread. */
+    /** Returns the number of in-flight calls. Used only by load-aware balancers. Thread-safe. */
     int load();
 }

@@ -1,9 +1,9 @@
 package io.patchbay.core.dealer.balance;
 
 /**
- * Calls with the same routing key go to the same candidate; when candidates come or the last one
- * goes, as few keys as possible move. After Lamping and Veach, "A Fast, Minimal Memory, Consistent
- * Hash Algorithm".
+ * Maps each routing key to a fixed candidate. Appending a candidate or removing the last one remaps
+ * as few keys as possible. See Lamping and Veach, "A Fast, Minimal Memory, Consistent Hash
+ * Algorithm".
  */
 public final class JumpConsistentHash implements Balancer {
     private static final long MULTIPLIER = 2862933555777941757L;

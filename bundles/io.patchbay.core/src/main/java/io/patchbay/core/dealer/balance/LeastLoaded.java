@@ -1,27 +1,27 @@
 package io.patchbay.core.dealer.balance;
 
-/** Who is busy with the fewest calls takes the next; among equals one after the other. */
+/** Selects the candidate with the fewest in-flight calls, breaking ties by round robin. */
 public final class LeastLoaded implements Balancer {
-    private final RoundRobin turns = new RoundRobin();
+    private final RoundRobin tiebreaker = new RoundRobin();
 
     @Override
     public int choose(Candidate[] candidates, long key) {
-        int least = turns.choose(candidates, key);
-        int leastLoad = candidates[least].load();
-        int index = least;
-        for (int i = 1; i < candidates.length && leastLoad > 0; i++) {
+        int minIndex = tiebreaker.choose(candidates, key);
+        int minLoad = candidates[minIndex].load();
+        int index = minIndex;
+        for (int i = 1; i < candidates.length && minLoad > 0; i++) {
             index = next(index, candidates.length);
             int load = candidates[index].load();
-            if (load < leastLoad) {
-                least = index;
-                leastLoad = load;
+            if (load < minLoad) {
+                minIndex = index;
+                minLoad = load;
             }
         }
-        return least;
+        return minIndex;
     }
 
     @Override
-    public boolean weighs() {
+    public boolean usesLoad() {
         return true;
     }
 

@@ -2,12 +2,12 @@ package io.patchbay.core.dealer.balance;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** One takes a call after the other, in the order in which they registered. */
+/** Cycles through the candidates in registration order. */
 public final class RoundRobin implements Balancer {
-    private final AtomicInteger turns = new AtomicInteger();
+    private final AtomicInteger counter = new AtomicInteger();
 
     @Override
     public int choose(Candidate[] candidates, long key) {
-        return Integer.remainderUnsigned(turns.getAndIncrement(), candidates.length);
+        return Integer.remainderUnsigned(counter.getAndIncrement(), candidates.length);
     }
 }

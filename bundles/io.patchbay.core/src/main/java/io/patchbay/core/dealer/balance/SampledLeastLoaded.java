@@ -2,7 +2,7 @@ package io.patchbay.core.dealer.balance;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Of two drawn at random, the one that is busy with fewer calls takes the next. */
+/** Selects the less loaded of two random candidates ("power of two choices"). */
 public final class SampledLeastLoaded implements Balancer {
     @Override
     public int choose(Candidate[] candidates, long key) {
@@ -11,13 +11,13 @@ public final class SampledLeastLoaded implements Balancer {
             return 0;
         }
         ThreadLocalRandom random = ThreadLocalRandom.current();
-        int one = random.nextInt(size);
-        int other = (one + 1 + random.nextInt(size - 1)) % size;
-        return candidates[one].load() <= candidates[other].load() ? one : other;
+        int first = random.nextInt(size);
+        int second = (first + 1 + random.nextInt(size - 1)) % size;
+        return candidates[first].load() <= candidates[second].load() ? first : second;
     }
 
     @Override
-    public boolean weighs() {
+    public boolean usesLoad() {
         return true;
     }
 

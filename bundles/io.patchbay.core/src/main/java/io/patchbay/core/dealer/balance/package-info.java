@@ -1,7 +1,4 @@
-/**
- * How calls are spread over the callees who share a registration: one small class a policy. Private
- * to the core.
- */
+/** Load balancers for shared registrations, one class per strategy. Internal to the core bundle. */
 @NullMarked
 package io.patchbay.core.dealer.balance;
 

@@ -23,29 +23,29 @@ class BalancersTest {
     }
 
     @Test
-    void firstAndLastAlwaysTakeTheSame() {
-        assertThat(chosen(new First(), candidates(9, 0, 0), 3)).containsOnly(0);
-        assertThat(chosen(new Last(), candidates(0, 0, 9), 3)).containsOnly(2);
+    void firstAndLastAlwaysSelectSameCandidate() {
+        assertThat(chosen(new FirstBalancer(), candidates(9, 0, 0), 3)).containsOnly(0);
+        assertThat(chosen(new LastBalancer(), candidates(0, 0, 9), 3)).containsOnly(2);
     }
 
     @Test
-    void whoStandsByIsNextInOrder() {
-        assertThat(new First().next(0, 3)).isEqualTo(1);
-        assertThat(new First().next(2, 3)).isEqualTo(0);
-        assertThat(new Last().next(2, 3)).isEqualTo(1);
-        assertThat(new Last().next(0, 3)).isEqualTo(2);
+    void firstAndLastFailOverInOrder() {
+        assertThat(new FirstBalancer().next(0, 3)).isEqualTo(1);
+        assertThat(new FirstBalancer().next(2, 3)).isEqualTo(0);
+        assertThat(new LastBalancer().next(2, 3)).isEqualTo(1);
+        assertThat(new LastBalancer().next(0, 3)).isEqualTo(2);
     }
 
     @Test
-    void roundRobinBeginsAgainAtTheEnd() {
+    void roundRobinWrapsAround() {
         assertThat(chosen(new RoundRobin(), candidates(0, 0, 0), 7))
                 .containsExactly(0, 1, 2, 0, 1, 2, 0);
     }
 
     @Test
-    void randomTakesEachAboutAsOften() {
+    void randomIsRoughlyUniform() {
         long zeros =
-                Arrays.stream(chosen(new Random(), candidates(0, 0), 10_000))
+                Arrays.stream(chosen(new RandomBalancer(), candidates(0, 0), 10_000))
                         .filter(i -> i == 0)
                         .count();
 
@@ -53,24 +53,24 @@ class BalancersTest {
     }
 
     @Test
-    void theLeastLoadedIsTaken() {
+    void leastLoadedSelectsLowestLoad() {
         assertThat(chosen(new LeastLoaded(), candidates(3, 1, 2), 6)).containsOnly(1);
     }
 
     @Test
-    void amongTheLeastLoadedAllHaveTheirTurn() {
+    void leastLoadedRotatesOnTies() {
         assertThat(chosen(new LeastLoaded(), candidates(1, 1, 1), 3)).containsExactly(0, 1, 2);
     }
 
     @Test
-    void ofTwoSamplesTheLessLoadedIsTaken() {
+    void sampledSelectsLessLoadedOfTwo() {
         assertThat(chosen(new SampledLeastLoaded(), candidates(1, 0), 100)).containsOnly(1);
         assertThat(chosen(new SampledLeastLoaded(), candidates(9, 1, 9), 1000)).contains(0, 1, 2);
         assertThat(chosen(new SampledLeastLoaded(), candidates(9), 1)).containsExactly(0);
     }
 
     @Property
-    void aKeyStaysOrMovesToTheOneThatIsNew(
+    void jumpHashMovesKeysOnlyToNewBucket(
             @ForAll long key, @ForAll @IntRange(min = 1, max = 500) int size) {
         int before = JumpConsistentHash.bucket(key, size);
         int after = JumpConsistentHash.bucket(key, size + 1);
@@ -80,7 +80,7 @@ class BalancersTest {
     }
 
     @Test
-    void keysAreSpreadEvenly() {
+    void jumpHashDistributesKeysEvenly() {
         int[] counts = new int[10];
         for (long key = 0; key < 100_000; key++) {
             counts[JumpConsistentHash.bucket(key * 0x9E3779B97F4A7C15L, 10)]++;

@@ -1,0 +1,233 @@
+package io.patchbay.bench.net;
+
+import io.patchbay.bench.wire.ByteArrayBuilder;
+import io.patchbay.bench.wire.Framing;
+import io.patchbay.bench.wire.MessageTemplate;
+import io.patchbay.bench.wire.WireProtocolException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.util.Arrays;
+
+/**
+ * A non-blocking connection to a router. Writes are flushed in the next event-loop iteration. An
+ * idle connection holds no buffers.
+ */
+public final class NioConnection implements Framing.Sink {
+    private static final byte[] EMPTY = new byte[0];
+    private static final int PENDING_BYTES = 4096;
+
+    private final EventLoop loop;
+    private final SocketChannel channel;
+    private final SelectionKey key;
+    private final Framing framing;
+    private final NioConnectionHandler handler;
+
+    private boolean open;
+    private boolean closed;
+    private boolean flushScheduled;
+
+    private @Nullable ByteArrayBuilder out;
+    private int written;
+    private byte[] pending = EMPTY;
+    private int pendingSize;
+
+    NioConnection(
+            EventLoop loop,
+            SocketChannel channel,
+            SelectionKey key,
+            Framing framing,
+            NioConnectionHandler handler) {
+        this.loop = loop;
+        this.channel = channel;
+        this.key = key;
+        this.framing = framing;
+        this.handler = handler;
+    }
+
+    public void send(byte[] message) {
+        ByteArrayBuilder buffer = out();
+        framing.beginFrame(buffer, message.length);
+        int bodyStart = buffer.size();
+        buffer.put(message);
+        framing.endFrame(buffer, bodyStart);
+    }
+
+    public void send(MessageTemplate message, long id) {
+        ByteArrayBuilder buffer = out();
+        framing.beginFrame(buffer, message.size(id));
+        int bodyStart = buffer.size();
+        message.write(buffer, id);
+        framing.endFrame(buffer, bodyStart);
+    }
+
+    /** Sends the message {@code [from, from + length)} of {@code data}. */
+    public void send(byte[] data, int from, int length) {
+        ByteArrayBuilder buffer = out();
+        framing.beginFrame(buffer, length);
+        int bodyStart = buffer.size();
+        buffer.put(data, from, length);
+        framing.endFrame(buffer, bodyStart);
+    }
+
+    private ByteArrayBuilder out() {
+        ByteArrayBuilder buffer = out;
+        if (buffer == null) {
+            buffer = loop.acquireBuffer();
+            out = buffer;
+        }
+        if (!flushScheduled) {
+            flushScheduled = true;
+            loop.scheduleFlush(this);
+        }
+        return buffer;
+    }
+
+    /** Closes the socket. The handler receives no further callbacks. */
+    public void close() {
+        closed = true;
+        try {
+            channel.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void onReady() {
+        try {
+            if (!key.isValid()) {
+                return;
+            }
+            if (key.isConnectable()) {
+                finishConnect();
+                return;
+            }
+            if (key.isReadable()) {
+                read();
+            }
+            if (!closed && key.isWritable()) {
+                flush();
+            }
+        } catch (IOException | WireProtocolException e) {
+            fail(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void finishConnect() throws IOException {
+        channel.finishConnect();
+        key.interestOps(SelectionKey.OP_READ);
+        out().put(framing.handshakeRequest());
+        readHandshake(EMPTY, 0);
+    }
+
+    private void read() throws IOException {
+        int count = loop.read(channel);
+        if (count < 0) {
+            fail("connection closed by the router");
+        } else if (pendingSize == 0) {
+            bufferRemainder(loop.received(), consume(loop.received(), count), count);
+        } else {
+            append(loop.received(), count);
+            discardPending(consume(pending, pendingSize));
+        }
+    }
+
+    private void append(byte[] data, int count) {
+        if (pendingSize + count > pending.length) {
+            pending = Arrays.copyOf(pending, Math.max(2 * pending.length, pendingSize + count));
+        }
+        System.arraycopy(data, 0, pending, pendingSize, count);
+        pendingSize += count;
+    }
+
+    /** Decodes all complete frames in {@code data} and returns the number of bytes consumed. */
+    private int consume(byte[] data, int size) {
+        int position = open ? 0 : readHandshake(data, size);
+        int previous = -1;
+        while (open && !closed && position < size && position != previous) {
+            previous = position;
+            position = framing.readFrame(data, position, size, this);
+        }
+        return position;
+    }
+
+    private int readHandshake(byte[] data, int size) {
+        int position = framing.readHandshakeResponse(data, 0, size);
+        if (position < 0) {
+            return 0;
+        }
+        open = true;
+        handler.onOpen();
+        return position;
+    }
+
+    private void bufferRemainder(byte[] data, int from, int to) {
+        pendingSize = to - from;
+        if (pendingSize > 0) {
+            pending = new byte[Math.max(PENDING_BYTES, 2 * pendingSize)];
+            System.arraycopy(data, from, pending, 0, pendingSize);
+        }
+    }
+
+    private void discardPending(int count) {
+        pendingSize -= count;
+        if (pendingSize == 0) {
+            pending = EMPTY;
+        } else {
+            System.arraycopy(pending, count, pending, 0, pendingSize);
+        }
+    }
+
+    @Override
+    public void onMessage(byte[] data, int from, int length) {
+        handler.onMessage(data, from, length);
+    }
+
+    @Override
+    public void onPing(byte[] data, int from, int length) {
+        framing.writePong(out(), data, from, length);
+    }
+
+    @Override
+    public void onClose(String reason) {
+        fail(reason);
+    }
+
+    void flush() {
+        flushScheduled = false;
+        ByteArrayBuilder buffer = out;
+        if (closed || buffer == null) {
+            return;
+        }
+        try {
+            written += loop.write(channel, buffer.array(), written, buffer.size());
+            if (written == buffer.size()) {
+                onDrained(buffer);
+            } else {
+                key.interestOps(SelectionKey.OP_READ | SelectionKey.OP_WRITE);
+            }
+        } catch (IOException e) {
+            fail("write failed: " + e.getMessage());
+        }
+    }
+
+    private void onDrained(ByteArrayBuilder buffer) {
+        out = null;
+        written = 0;
+        loop.releaseBuffer(buffer);
+        if ((key.interestOps() & SelectionKey.OP_WRITE) != 0) {
+            key.interestOps(SelectionKey.OP_READ);
+        }
+    }
+
+    private void fail(String reason) {
+        if (!closed) {
+            close();
+            handler.onFailure(reason);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.patchbay.api.bridge;
+
+import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.wamp.Uri;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A connection to an external broker, shared by all mappings that refer to its link. The
+ * implementation is responsible for reconnecting. A one-way connector overrides only one of {@link
+ * #sink} and {@link #source}.
+ */
+@ConsumerType
+public interface BrokerConnection extends AutoCloseable {
+    /**
+     * Creates the sink of an outbound mapping. Called on the mapping's thread; may block for a few
+     * seconds.
+     *
+     * @param mapping the mapping name combined with the node name; unique among sinks, stable
+     *     across restarts, and suitable for client IDs and logs
+     * @param options the constant {@code options} of the mapping's action. Options that contain
+     *     expressions are passed with each record instead. Keys that have not been read when this
+     *     method returns are reported to the operator as unknown
+     * @throws InvalidOptionException if an option is invalid; the mapping stays stopped until it is
+     *     changed
+     * @throws Exception on a transient failure; the bridge retries later
+     */
+    default Sink sink(String mapping, ConfigReader options) throws Exception {
+        throw new UnsupportedOperationException(
+                "this connector does not support outbound mappings");
+    }
+
+    /**
+     * Starts consuming for an inbound mapping and passes the records to the handler. Called on the
+     * mapping's thread; may block for a few seconds. Unknown options and exceptions are treated as
+     * for {@link #sink}.
+     *
+     * @param mapping the mapping name, identical on all nodes and suitable as a consumer group name
+     * @param shard the zero-based index of this source among the sources, on any node, that share
+     *     the mapping's records
+     * @param options the {@code from} object of the mapping
+     */
+    default Source source(String mapping, int shard, ConfigReader options, RecordHandler handler)
+            throws Exception {
+        throw new UnsupportedOperationException("this connector does not support inbound mappings");
+    }
+
+    /**
+     * Returns the current connection error for display to operators, or empty if the connection is
+     * healthy. The text must not contain secrets. Called from any thread; must not block.
+     */
+    default Optional<String> currentError() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the variables available to the expressions of this link's mappings in addition to
+     * {@code broker} and {@code event}, for example {@code {kafka: {topics: {…}}}}. Called once
+     * after the connection is opened.
+     */
+    default Map<String, Object> context() {
+        return Map.of();
+    }
+
+    /**
+     * Converts a WAMP topic to a broker topic, for outbound mappings that do not specify one.
+     * Called from any thread.
+     */
+    default String topicOf(Uri uri) {
+        return uri.toString();
+    }
+
+    /**
+     * Converts a broker topic to a WAMP topic, for inbound mappings that do not specify one. This
+     * is the inverse of {@link #topicOf}.
+     */
+    default Uri uriOf(String topic) {
+        return Uri.of(topic);
+    }
+
+    /**
+     * Closes the connection. Called after all its sinks and sources have been closed; must return
+     * within a few seconds.
+     */
+    @Override
+    void close();
+}

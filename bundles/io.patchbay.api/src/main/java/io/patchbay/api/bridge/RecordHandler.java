@@ -1,0 +1,25 @@
+package io.patchbay.api.bridge;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.util.concurrent.CompletionStage;
+
+/** The callback to which a {@link Source} passes consumed records. Thread-safe and non-blocking. */
+@ProviderType
+public interface RecordHandler {
+    /**
+     * Accepts a record. Records with the same topic and key are published in call order.
+     *
+     * <p>The stage completes once the record has been handed to the router or dead-lettered. Only
+     * then may the source acknowledge it or commit its offset. If the stage fails, the mapping is
+     * stopping and the record was not accepted; leave it unacknowledged so that the broker
+     * redelivers it to the next consumer.
+     */
+    CompletionStage<Void> accept(BridgeRecord record);
+
+    /**
+     * Sends an unreadable record, which has no payload, to the dead-letter queue with the given
+     * cause. The stage has the same meaning as for {@link #accept}.
+     */
+    CompletionStage<Void> deadLetter(BridgeRecord record, String cause);
+}

@@ -1,0 +1,36 @@
+package io.patchbay.api.bridge;
+
+/**
+ * The result of sending a record to a broker. Causes are shown to operators and must not contain
+ * secrets or payload data.
+ */
+public sealed interface SendResult {
+    /** The broker has durably accepted the record. */
+    SendResult ACCEPTED = new Accepted();
+
+    /**
+     * Returns a retriable failure, for example because the broker is unreachable, busy or full. The
+     * bridge retries with backoff until the record exceeds the maximum age of its mapping.
+     */
+    static SendResult retry(String cause) {
+        return new Retry(cause);
+    }
+
+    /**
+     * Returns a permanent failure, for example an oversized record, an unknown topic or a missing
+     * permission. The record goes to the dead-letter queue, where an operator can inspect and
+     * resend it.
+     */
+    static SendResult rejected(String cause) {
+        return new Rejected(cause);
+    }
+
+    /** A successful send; see {@link #ACCEPTED}. */
+    record Accepted() implements SendResult {}
+
+    /** A retriable failure; see {@link #retry}. */
+    record Retry(String cause) implements SendResult {}
+
+    /** A permanent failure; see {@link #rejected}. */
+    record Rejected(String cause) implements SendResult {}
+}

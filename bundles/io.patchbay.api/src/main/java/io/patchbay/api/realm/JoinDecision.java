@@ -1,0 +1,26 @@
+package io.patchbay.api.realm;
+
+import io.patchbay.api.session.Identity;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+
+/** A realm's decision on a join request. */
+public sealed interface JoinDecision {
+    /**
+     * The rejection for all authentication failures. It is deliberately generic, so that it reveals
+     * nothing to an attacker.
+     */
+    Rejected AUTHENTICATION_FAILED =
+            new Rejected(WampError.AUTHENTICATION_FAILED, "authentication failed");
+
+    /** The client is admitted with the given identity. */
+    record Admitted(Identity identity) implements JoinDecision {}
+
+    /**
+     * The client is rejected with ABORT.
+     *
+     * @param reason the reason URI
+     * @param message the message in the ABORT details
+     */
+    record Rejected(Uri reason, String message) implements JoinDecision {}
+}

@@ -1,0 +1,62 @@
+package io.patchbay.api.realm;
+
+import io.patchbay.api.auth.CredentialType;
+import io.patchbay.api.auth.Principal;
+import io.patchbay.api.session.Identity;
+import io.patchbay.wamp.Dict;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The state of one client's attempt to join a realm. Confined to the client's event loop; no method
+ * blocks.
+ */
+@ProviderType
+public interface LoginAttempt {
+    /**
+     * Returns a rejection that applies regardless of the authentication method, or empty if
+     * authentication may proceed.
+     */
+    Optional<JoinDecision.Rejected> rejection();
+
+    /** Returns whether the client may use the given authentication method. */
+    boolean allowsMethod(String method);
+
+    /** Returns whether the claimed user has the credentials that a method requires. */
+    boolean hasCredentials(String method, Set<CredentialType> required);
+
+    /**
+     * Resolves the claimed user, or a dummy principal if there is no such user. If a dynamic
+     * authenticator is called, the stage may complete on any thread.
+     *
+     * @param method the authentication method
+     * @param session the session ID that the client will have
+     * @param details {@code HELLO.Details}
+     */
+    CompletionStage<Principal> principal(String method, long session, Dict details);
+
+    /**
+     * Decides whether an authenticated client may join.
+     *
+     * @param authenticated the identity established by the authentication method
+     * @param details {@code HELLO.Details}
+     */
+    JoinDecision authorizeJoin(Identity authenticated, Dict details);
+
+    /**
+     * Checks for a concurrent revocation. Called after the session has joined and become visible to
+     * session termination.
+     *
+     * @param admitted the identity admitted by {@link #authorizeJoin}
+     * @return {@code false} if the credentials were invalidated during the login and the session
+     *     must end
+     */
+    boolean confirmJoin(Identity admitted);
+
+    /** Records an authentication failure against the claimed user and the client address. */
+    void failed();
+}

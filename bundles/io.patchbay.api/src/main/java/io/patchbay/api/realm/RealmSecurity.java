@@ -1,0 +1,28 @@
+package io.patchbay.api.realm;
+
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** The authentication and authorization policy of one realm. Thread-safe and non-blocking. */
+@ProviderType
+public interface RealmSecurity {
+    /** Returns the realm URI. */
+    Uri uri();
+
+    /** Returns the current routing rules. */
+    RealmRules rules();
+
+    /**
+     * Starts a login attempt.
+     *
+     * @param authid the {@code authid} from HELLO, or {@code null} if there is none
+     */
+    LoginAttempt login(@Nullable String authid, ConnectionInfo connection);
+
+    /** Returns the permissions of an identity under the current grants. */
+    SessionPermissions permissions(Identity identity);
+}

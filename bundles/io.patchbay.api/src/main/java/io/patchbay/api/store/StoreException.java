@@ -1,0 +1,29 @@
+package io.patchbay.api.store;
+
+import org.jspecify.annotations.Nullable;
+
+/** Signals that a store operation failed. */
+public final class StoreException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final Reason reason;
+
+    public StoreException(Reason reason, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        this.reason = reason;
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+
+    /** The category of a failure. */
+    public enum Reason {
+        /** The write queue is full. Nothing was changed, and the operation can be retried. */
+        OVERLOADED,
+        /** A backup could not be written or read; nothing was changed. */
+        BACKUP,
+        /** The disk failed or the store was closed. It rejects all changes until it is reopened. */
+        STOPPED
+    }
+}

@@ -1,0 +1,35 @@
+package io.patchbay.api.transport;
+
+import io.patchbay.wamp.Uri;
+
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * The inbound callbacks of a connection. The transport calls all methods on the connection's event
+ * loop.
+ */
+@ProviderType
+public interface ConnectionHandler {
+    /**
+     * Handles one complete message. The array is borrowed and may be reused after this method
+     * returns.
+     */
+    void receive(byte[] data, int offset, int length);
+
+    /**
+     * Handles a violation of the transport protocol by aborting the session, if any, with the given
+     * message.
+     */
+    void onProtocolViolation(String message);
+
+    /** Called when {@link Connection#pendingBytes} drops to zero. */
+    void drained();
+
+    /**
+     * Ends the session, if any, with GOODBYE and the given reason, and then closes the connection.
+     */
+    void shutDown(Uri reason);
+
+    /** Called when the connection has closed. No calls follow. */
+    void closed();
+}

@@ -1,0 +1,91 @@
+package io.patchbay.auth.cryptosign;
+
+import io.patchbay.api.auth.AuthExchange;
+import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.api.auth.ChannelBinding;
+import io.patchbay.api.auth.CredentialType;
+import io.patchbay.api.auth.Principal;
+import io.patchbay.wamp.Dict;
+
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The Cryptosign challenge/response exchange with one client. Confined to the client's event loop.
+ */
+final class CryptosignExchange implements AuthExchange {
+    static final int CHALLENGE_BYTES = 32;
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final HexFormat HEX = HexFormat.of();
+
+    private final Principal principal;
+    private final byte[] publicKey;
+    private final ChannelBinding binding;
+    private final byte[] challenge = new byte[CHALLENGE_BYTES];
+    private final byte[] message;
+
+    CryptosignExchange(Principal principal, byte[] publicKey, ChannelBinding binding) {
+        this.principal = principal;
+        this.publicKey = publicKey;
+        this.binding = binding;
+        RANDOM.nextBytes(challenge);
+        this.message = binding.isNone() ? challenge : xor(challenge, binding.data());
+    }
+
+    static byte[] xor(byte[] challenge, byte[] channelId) {
+        byte[] bound = challenge.clone();
+        for (int i = 0; i < bound.length; i++) {
+            bound[i] ^= channelId[i];
+        }
+        return bound;
+    }
+
+    @Override
+    public CompletionStage<AuthOutcome> start() {
+        var extra = new HashMap<String, Object>();
+        extra.put("challenge", HEX.formatHex(challenge));
+        if (!binding.isNone()) {
+            extra.put("channel_binding", binding.kind());
+        }
+        return CompletableFuture.completedStage(new AuthOutcome.Challenge(Dict.of(extra)));
+    }
+
+    @Override
+    public CompletionStage<AuthOutcome> authenticate(String signature, Dict extra) {
+        boolean valid = isValidSignature(signature) & isAuthorizedKey();
+        return CompletableFuture.completedStage(
+                AuthOutcome.of(
+                        valid,
+                        principal,
+                        CredentialType.KEY,
+                        principal.identity(CryptosignAuth.NAME)));
+    }
+
+    /** Verifies a hex-encoded signature, optionally followed by the signed message. */
+    private boolean isValidSignature(String response) {
+        int digits = 2 * Ed25519.SIGNATURE_BYTES;
+        String expected = HEX.formatHex(message);
+        if (response.length() != digits
+                && !(response.length() == digits + expected.length()
+                        && response.substring(digits).equalsIgnoreCase(expected))) {
+            return false;
+        }
+        try {
+            return Ed25519.verify(publicKey, message, HEX.parseHex(response, 0, digits));
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private boolean isAuthorizedKey() {
+        boolean authorized = false;
+        for (byte[] key : principal.authorizedKeys()) {
+            authorized |= MessageDigest.isEqual(key, publicKey);
+        }
+        return authorized;
+    }
+}

@@ -1,0 +1,168 @@
+package io.patchbay.auth.jwt;
+
+import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.Settings;
+import io.patchbay.api.session.WampException;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A JWT issuer trusted by one or more realms. Verification may have to fetch keys, so it runs on a
+ * dedicated thread that terminates when idle. Thread-safe.
+ */
+@Component(
+        name = JwtIssuer.PID,
+        configurationPolicy = ConfigurationPolicy.REQUIRE,
+        immediate = true,
+        service = JwtIssuer.class)
+@Designate(ocd = JwtIssuer.Config.class, factory = true)
+public final class JwtIssuer {
+    static final String PID = "io.patchbay.auth.jwt";
+    private static final Logger LOG = LoggerFactory.getLogger(JwtIssuer.class);
+    private static final int QUEUE_CAPACITY = 1000;
+    private static final int KEEP_ALIVE_S = 10;
+
+    /** {@code etc/io.patchbay.auth.jwt-<name>.cfg}. */
+    @ObjectClassDefinition(name = "Issuer of JSON Web Tokens")
+    @interface Config {
+        @AttributeDefinition(description = "Required value of the iss claim")
+        String issuer() default "";
+
+        @AttributeDefinition(description = "JWKS URL; empty to use OpenID Connect Discovery")
+        String jwks_url() default "";
+
+        @AttributeDefinition(
+                description = "Whether keys may be fetched over plain HTTP from non-loopback hosts")
+        boolean jwks_insecure() default false;
+
+        @AttributeDefinition(description = "Accepted values of the aud claim")
+        String audience() default "";
+
+        @AttributeDefinition(description = "Realms that trust this issuer")
+        String realms() default "";
+
+        @AttributeDefinition(description = "Accepted signature algorithms")
+        String algorithms() default "RS256,ES256,EdDSA";
+
+        @AttributeDefinition(description = "Claim that contains the authid")
+        String authid_claim() default "sub";
+
+        @AttributeDefinition(
+                description = "Claim that contains the roles; empty to use the realm user's roles")
+        String roles_claim() default "";
+
+        @AttributeDefinition(
+                description =
+                        "Role mapping as value=role pairs; empty to use claim values as roles")
+        String roles_map() default "";
+
+        @AttributeDefinition(description = "Maximum clock skew, in seconds")
+        int clock_skew_s() default 30;
+
+        @AttributeDefinition(description = "Time to live of the JWKS cache, in seconds")
+        int keys_lifetime_s() default 300;
+
+        @AttributeDefinition(description = "Rate limit interval for JWKS fetches, in seconds")
+        int keys_pause_s() default 30;
+
+        @AttributeDefinition(description = "Timeout for requests to the issuer, in milliseconds")
+        int fetch_timeout_ms() default 2000;
+    }
+
+    private final ThreadPoolExecutor worker =
+            new ThreadPoolExecutor(
+                    1,
+                    1,
+                    KEEP_ALIVE_S,
+                    TimeUnit.SECONDS,
+                    new ArrayBlockingQueue<>(QUEUE_CAPACITY),
+                    Thread.ofPlatform().name("patchbay-jwt").daemon().factory());
+    private volatile @Nullable IssuerSettings settings;
+    private volatile @Nullable TokenVerifier verifier;
+
+    /** Creates the issuer. No realm trusts it until its configuration is valid. */
+    @Activate
+    public JwtIssuer(Map<String, Object> properties) {
+        worker.allowCoreThreadTimeOut(true);
+        modified(properties);
+    }
+
+    /** Applies a configuration. An invalid one is logged once and the previous one is kept. */
+    @Modified
+    synchronized void modified(Map<String, Object> properties) {
+        try {
+            IssuerSettings next = IssuerSettings.of(Settings.of(PID, Config.class, properties));
+            if (!next.equals(settings)) {
+                settings = next;
+                verifier = null;
+            }
+        } catch (InvalidSettingException e) {
+            String suffix = settings == null ? "" : "; keeping the previous configuration";
+            LOG.error("{}{}", e.getMessage(), suffix);
+        }
+    }
+
+    @Deactivate
+    void deactivate() {
+        worker.shutdown();
+    }
+
+    boolean isTrustedBy(Uri realm) {
+        IssuerSettings current = settings;
+        return current != null && current.realms().contains(realm.toString());
+    }
+
+    boolean isNamed(String issuer) {
+        IssuerSettings current = settings;
+        return current != null && current.issuer().equals(issuer);
+    }
+
+    /**
+     * Verifies a token and returns its subject, or empty if the token is invalid. Fails with {@link
+     * WampException} if the keys cannot be fetched or the queue is full.
+     */
+    CompletionStage<Optional<JwtSubject>> verify(String token) {
+        try {
+            return CompletableFuture.supplyAsync(() -> verifier().verify(token), worker);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedStage(
+                    new WampException(WampError.UNAVAILABLE, Payload.EMPTY));
+        }
+    }
+
+    /** Returns the verifier, which is created lazily because the JWT library is large. */
+    private synchronized TokenVerifier verifier() {
+        TokenVerifier cached = verifier;
+        IssuerSettings current = settings;
+        if (cached == null) {
+            if (current == null) {
+                throw new WampException(WampError.UNAVAILABLE, Payload.EMPTY);
+            }
+            cached = new TokenVerifier(current);
+            verifier = cached;
+        }
+        return cached;
+    }
+}

@@ -1,0 +1,33 @@
+package io.patchbay.auth.jwt;
+
+import io.patchbay.api.auth.AuthRequest;
+import io.patchbay.api.session.Identity;
+import io.patchbay.wamp.Dict;
+
+import java.util.List;
+
+/**
+ * The subject and roles of a verified JWT.
+ *
+ * @param roles the roles granted by the token; empty if the realm determines them
+ */
+record JwtSubject(String authid, List<String> roles) {
+    /** Returns whether HELLO either has no authid or names this subject. */
+    boolean matchesAuthid(AuthRequest request) {
+        return !request.details().has("authid")
+                || authid.equalsIgnoreCase(request.principal().username())
+                || authid.equals(request.details().string("authid"));
+    }
+
+    Identity identity() {
+        return roles.isEmpty()
+                ? Identity.ofUser(authid, JwtAuth.NAME)
+                : new Identity(
+                        authid,
+                        roles.get(0),
+                        JwtAuth.NAME,
+                        JwtAuth.NAME,
+                        Dict.EMPTY,
+                        roles.size() == 1 ? List.of() : roles);
+    }
+}

@@ -1,0 +1,77 @@
+package io.patchbay.bridge.kafka;
+
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.bridge.RecordHandler;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.bridge.Source;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A connection to one or more Kafka clusters, which mappings select by {@code client_id}. Each
+ * mapping has its own producer or consumer, configured from its options.
+ */
+final class KafkaBrokerConnection implements BrokerConnection {
+    static final String DEFAULT_CLIENT_ID = "default";
+
+    private static final String CLIENT_ID = "client_id";
+
+    private final Map<String, KafkaCluster> clusters;
+    private final Map<String, Object> topicAliases;
+
+    /**
+     * Creates a connection.
+     *
+     * @param topicAliases topic aliases available to mapping expressions
+     */
+    KafkaBrokerConnection(Map<String, KafkaCluster> clusters, Map<String, Object> topicAliases) {
+        this.clusters = clusters;
+        this.topicAliases = topicAliases;
+    }
+
+    private KafkaCluster selectCluster(ConfigReader options) {
+        KafkaCluster cluster = clusters.get(options.getString(CLIENT_ID, DEFAULT_CLIENT_ID));
+        if (cluster == null) {
+            throw options.invalid(CLIENT_ID, "one of " + clusters.keySet());
+        }
+        return cluster;
+    }
+
+    @Override
+    public Sink sink(String mapping, ConfigReader options) {
+        KafkaCluster cluster = selectCluster(options);
+        return new KafkaSink(
+                new ProducerSettings(mapping, options, cluster.clientConfig()),
+                PartitionSelector.of(options),
+                cluster::isTopicMissing);
+    }
+
+    @Override
+    public Source source(String mapping, int shard, ConfigReader options, RecordHandler handler)
+            throws Exception {
+        KafkaCluster cluster = selectCluster(options);
+        var settings = ConsumerSettings.of(mapping, shard, options, cluster.clientConfig());
+        cluster.requireTopics(settings.topics());
+        return KafkaSource.start(settings, handler);
+    }
+
+    @Override
+    public Optional<String> currentError() {
+        return clusters.values().stream()
+                .map(KafkaCluster::currentError)
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    @Override
+    public Map<String, Object> context() {
+        return Map.of("kafka", Map.of("topics", topicAliases));
+    }
+
+    @Override
+    public void close() {
+        clusters.values().forEach(KafkaCluster::close);
+    }
+}

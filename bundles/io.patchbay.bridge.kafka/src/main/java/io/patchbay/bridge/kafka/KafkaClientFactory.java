@@ -1,0 +1,22 @@
+package io.patchbay.bridge.kafka;
+
+import java.util.function.Supplier;
+
+/**
+ * Creates Kafka clients with this bundle's class loader as the thread context class loader, which
+ * Kafka uses to load its classes.
+ */
+final class KafkaClientFactory {
+    private KafkaClientFactory() {}
+
+    static <T> T create(Supplier<T> factory) {
+        Thread thread = Thread.currentThread();
+        ClassLoader previousLoader = thread.getContextClassLoader();
+        thread.setContextClassLoader(KafkaClientFactory.class.getClassLoader());
+        try {
+            return factory.get();
+        } finally {
+            thread.setContextClassLoader(previousLoader);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.patchbay.bridge.kafka;
+
+import io.patchbay.api.bridge.ConfigReader;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * The client configuration of a Kafka cluster and an admin client for health and topic checks.
+ * Thread-safe.
+ */
+final class KafkaCluster implements AutoCloseable {
+    private static final int REQUEST_TIMEOUT_MS = 5000;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Bondy settings that are accepted but are unnecessary or have no equivalent. */
+    private static final List<String> IGNORED_BONDY_SETTINGS =
+            List.of(
+                    "auto_start_producers",
+                    "max_metadata_sock_retry",
+                    "producer",
+                    "reconnect_cool_down_seconds",
+                    "restart_delay_seconds");
+
+    private final Map<String, Object> clientConfig;
+    private final boolean autoCreateTopics;
+    private final Admin admin;
+    private final KafkaHealthCheck healthCheck;
+
+    /**
+     * Creates the admin client.
+     *
+     * @param name the name from which client IDs are derived
+     */
+    KafkaCluster(String name, ConfigReader settings) {
+        this.clientConfig = ClientSettings.of(name, settings);
+        this.autoCreateTopics = settings.getBoolean("allow_topic_auto_creation", false);
+        IGNORED_BONDY_SETTINGS.forEach(settings::value);
+        this.admin = KafkaClientFactory.create(() -> Admin.create(clientConfig));
+        this.healthCheck = new KafkaHealthCheck(admin);
+    }
+
+    /** Returns the Kafka configuration shared by all clients of this cluster. */
+    Map<String, Object> clientConfig() {
+        return clientConfig;
+    }
+
+    /**
+     * Returns whether the topic does not exist and automatic creation is disabled. If no broker
+     * responds, blocks until the request times out and returns {@code false}.
+     */
+    boolean isTopicMissing(String topic) {
+        if (autoCreateTopics) {
+            return false;
+        }
+        try {
+            requireTopics(List.of(topic));
+            return false;
+        } catch (Exception e) {
+            return KafkaErrorClassifier.unwrap(e) instanceof UnknownTopicOrPartitionException;
+        }
+    }
+
+    /** Throws unless all topics exist. Blocks like {@link #isTopicMissing}. */
+    void requireTopics(Collection<String> topics) throws Exception {
+        try {
+            admin.describeTopics(topics, new DescribeTopicsOptions().timeoutMs(REQUEST_TIMEOUT_MS))
+                    .allTopicNames()
+                    .get();
+        } catch (ExecutionException e) {
+            if (KafkaErrorClassifier.unwrap(e) instanceof UnknownTopicOrPartitionException) {
+                throw new UnknownTopicOrPartitionException("no such topic among " + topics);
+            }
+            throw new IOException(KafkaErrorClassifier.describe(e), e);
+        }
+    }
+
+    Optional<String> currentError() {
+        return healthCheck.currentError();
+    }
+
+    @Override
+    public void close() {
+        admin.close(CLOSE_TIMEOUT);
+    }
+}

@@ -1,0 +1,59 @@
+package io.patchbay.bridge.kafka;
+
+import io.patchbay.api.bridge.SendResult;
+
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.SerializationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnsupportedForMessageFormatException;
+
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+
+/** Classifies Kafka client exceptions as retriable or permanent. */
+final class KafkaErrorClassifier {
+    private KafkaErrorClassifier() {}
+
+    static SendResult classify(Throwable failure) {
+        Throwable cause = unwrap(failure);
+        String message = cause.getClass().getSimpleName() + ": " + cause.getMessage();
+        return isPermanent(cause) ? SendResult.rejected(message) : SendResult.retry(message);
+    }
+
+    /** Returns whether the failure is specific to the record and would recur on a retry. */
+    private static boolean isPermanent(Throwable cause) {
+        return cause instanceof RecordTooLargeException
+                || cause instanceof RecordBatchTooLargeException
+                || cause instanceof InvalidTopicException
+                || cause instanceof InvalidRecordException
+                || cause instanceof SerializationException
+                || cause instanceof UnsupportedForMessageFormatException
+                || cause instanceof AuthorizationException;
+    }
+
+    /** Returns a description of the failure for logs and status output. */
+    static String describe(Throwable failure) {
+        Throwable cause = unwrap(failure);
+        return cause instanceof TimeoutException
+                ? "timed out waiting for a Kafka broker"
+                : String.valueOf(cause.getMessage());
+    }
+
+    /** Removes wrapper exceptions, stopping at an authentication failure. */
+    static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null
+                && !(cause instanceof AuthenticationException)
+                && (cause instanceof ExecutionException
+                        || cause instanceof CompletionException
+                        || cause.getClass() == org.apache.kafka.common.KafkaException.class)) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+}

@@ -1,0 +1,117 @@
+package io.patchbay.bridge.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.wamp.Dict;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntSupplier;
+
+/**
+ * Selects the partition for a record: an explicit partition, a hash of a value, or Kafka's default
+ * partitioning by key. Options that are expressions are evaluated per record and passed with it.
+ */
+final class PartitionSelector {
+    private static final String PARTITION = "partition";
+    private static final String PARTITIONER = "partitioner";
+    private static final String VALUE = "value";
+
+    /** Selects Kafka's default partitioner. */
+    private static final String HASH = "hash";
+
+    private static final String RANDOM = "random";
+
+    /** Used when a partitioner does not specify an algorithm. */
+    private static final String DEFAULT_ALGORITHM = "fnv32a";
+
+    private final @Nullable Long partition;
+    private final String algorithm;
+    private final @Nullable String value;
+
+    private PartitionSelector(@Nullable Long partition, String algorithm, @Nullable String value) {
+        this.partition = partition;
+        this.algorithm = algorithm;
+        this.value = value;
+    }
+
+    /** Thrown when the requested partition does not exist. */
+    static final class NoSuchPartitionException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        NoSuchPartitionException(String message) {
+            super(message);
+        }
+    }
+
+    static PartitionSelector of(ConfigReader options) {
+        Long partition =
+                options.has(PARTITION) ? options.getLong(PARTITION, 0, 0, Integer.MAX_VALUE) : null;
+        if (!options.has(PARTITIONER)) {
+            return new PartitionSelector(partition, HASH, null);
+        }
+        ConfigReader partitioner = options.getSection(PARTITIONER);
+        String algorithm =
+                partitioner.getChoice(
+                        "algorithm",
+                        "fnv32a",
+                        "fnv32",
+                        "fnv32m",
+                        "fnv64",
+                        "fnv64a",
+                        "fnv128",
+                        "fnv128a",
+                        HASH,
+                        RANDOM);
+        return new PartitionSelector(
+                partition, algorithm, partitioner.findString(VALUE).orElse(null));
+    }
+
+    /**
+     * Returns the partition, or {@code null} to let Kafka select it.
+     *
+     * @param partitionCount supplies the topic's partition count; may block
+     * @throws NoSuchPartitionException if the requested partition does not exist
+     */
+    @Nullable Integer select(BridgeRecord record, IntSupplier partitionCount) {
+        Dict evaluated = record.options().dict(PARTITIONER);
+        Object requested = record.options().get(PARTITION);
+        Long number =
+                requested == null ? partition : Long.valueOf(String.valueOf(requested).strip());
+        if (number != null) {
+            int count = partitionCount.getAsInt();
+            if (number < 0 || number >= count) {
+                throw new NoSuchPartitionException(
+                        "topic %s has no partition %d, expected 0 to %d"
+                                .formatted(record.topic(), number, count - 1));
+            }
+            return number.intValue();
+        }
+        String effectiveAlgorithm =
+                evaluated.string("algorithm", evaluated.isEmpty() ? algorithm : DEFAULT_ALGORITHM);
+        return switch (effectiveAlgorithm) {
+            case HASH -> null;
+            case RANDOM -> ThreadLocalRandom.current().nextInt(partitionCount.getAsInt());
+            default -> {
+                String input = hashInput(record, evaluated.get(VALUE));
+                yield input == null
+                        ? null
+                        : Fnv.partition(
+                                effectiveAlgorithm,
+                                input.getBytes(UTF_8),
+                                partitionCount.getAsInt());
+            }
+        };
+    }
+
+    /** Returns the partitioner's value, or the record key if there is none. */
+    private @Nullable String hashInput(BridgeRecord record, @Nullable Object evaluated) {
+        if (evaluated != null) {
+            return String.valueOf(evaluated);
+        }
+        return value == null ? record.key() : value;
+    }
+}

@@ -1,0 +1,119 @@
+package io.patchbay.bridge.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.OrderingBarrier;
+import io.patchbay.api.bridge.SendResult;
+
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A Kafka producer that is used until its first retriable failure and then replaced. */
+class ProducerSession {
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The content type header name that Kafka tools recognize. */
+    static final String CONTENT_TYPE = "content-type";
+
+    protected final Producer<byte[], byte[]> producer;
+    private final OrderingBarrier barrier = new OrderingBarrier();
+
+    ProducerSession(Producer<byte[], byte[]> producer) {
+        this.producer = producer;
+    }
+
+    /**
+     * Returns whether the record is a retry of one that failed in this session, which requires a
+     * new session.
+     */
+    final boolean needsReplacement(BridgeRecord record) {
+        return barrier.wasRejected(record);
+    }
+
+    /** Sends a record. Must be called on the mapping's thread. */
+    CompletionStage<SendResult> send(BridgeRecord record, PartitionSelector partitionSelector) {
+        SendResult rejection = barrier.rejectIfTripped(record);
+        if (rejection != null) {
+            return CompletableFuture.completedStage(rejection);
+        }
+        var future = new CompletableFuture<SendResult>();
+        try {
+            producer.send(
+                    toProducerRecord(record, partitionSelector),
+                    (metadata, failure) ->
+                            future.complete(
+                                    failure == null
+                                            ? SendResult.ACCEPTED
+                                            : handleFailure(record, failure)));
+        } catch (PartitionSelector.NoSuchPartitionException | IllegalArgumentException e) {
+            future.complete(SendResult.rejected(String.valueOf(e.getMessage())));
+        } catch (KafkaException | IllegalStateException e) {
+            // The producer failed on a different record, so this one can be retried.
+            var retry = new SendResult.Retry(KafkaErrorClassifier.describe(e));
+            abort(record, retry);
+            future.complete(retry);
+        }
+        return future;
+    }
+
+    private ProducerRecord<byte[], byte[]> toProducerRecord(
+            BridgeRecord record, PartitionSelector partitionSelector) {
+        String key = record.key();
+        var producerRecord =
+                new ProducerRecord<>(
+                        record.topic(),
+                        partitionSelector.select(
+                                record, () -> producer.partitionsFor(record.topic()).size()),
+                        record.timestamp(),
+                        key == null ? null : key.getBytes(UTF_8),
+                        record.payload());
+        record.headers()
+                .forEach(
+                        (name, value) -> producerRecord.headers().add(name, value.getBytes(UTF_8)));
+        String type = record.contentType();
+        if (type != null && !record.headers().containsKey(CONTENT_TYPE)) {
+            producerRecord.headers().add(CONTENT_TYPE, type.getBytes(UTF_8));
+        }
+        return producerRecord;
+    }
+
+    private SendResult handleFailure(BridgeRecord record, Exception failure) {
+        SendResult result = KafkaErrorClassifier.classify(failure);
+        if (result instanceof SendResult.Rejected rejected && !mayReject()) {
+            result = new SendResult.Retry(rejected.cause());
+        }
+        if (result instanceof SendResult.Retry retry) {
+            abort(record, retry);
+        }
+        return result;
+    }
+
+    /** Returns whether a permanent failure can be attributed to the current record. Thread-safe. */
+    protected boolean mayReject() {
+        return true;
+    }
+
+    /**
+     * Trips the ordering barrier and closes the producer, which also fails all its unsent records.
+     * Thread-safe.
+     */
+    protected final void abort(BridgeRecord record, SendResult.Retry retry) {
+        if (barrier.trip(record, retry)) {
+            producer.close(Duration.ZERO);
+        }
+    }
+
+    /** Marks the end of a batch. */
+    void flush() {}
+
+    /** Closes the producer, waiting up to five seconds for in-flight records. */
+    void close() {
+        producer.close(CLOSE_TIMEOUT);
+    }
+}

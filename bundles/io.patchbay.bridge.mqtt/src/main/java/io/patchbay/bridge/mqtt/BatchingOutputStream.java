@@ -1,0 +1,128 @@
+package io.patchbay.bridge.mqtt;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * An output stream that coalesces Paho's PUBLISH packets into fewer socket writes.
+ *
+ * <p>Paho's writer thread would otherwise wake up for every message and contend for the locks
+ * needed to publish the next one. This stream parks that thread until the batch is complete.
+ * Thread-safe.
+ */
+final class BatchingOutputStream extends OutputStream {
+    private static final int MAX_BUFFER_BYTES = 64 << 10;
+    private static final int PACKET_TYPE_MASK = 0xf0;
+    private static final int PUBLISH = 0x30;
+
+    private final OutputStream socket;
+    private final Runnable onWritten;
+    private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+    private final AtomicInteger expectedMessages = new AtomicInteger();
+    private boolean isWithinPacket;
+    private boolean isPublishPacket;
+
+    /** Whether the next PUBLISH packet parks the writer thread until the batch ends. */
+    private volatile boolean isBatching = true;
+
+    private volatile @Nullable Thread parkedWriter;
+
+    /**
+     * Wraps a socket stream.
+     *
+     * @param onWritten runs after every socket write, even a failed one
+     */
+    BatchingOutputStream(OutputStream socket, Runnable onWritten) {
+        this.socket = socket;
+        this.onWritten = onWritten;
+    }
+
+    /** Announces a PUBLISH packet. Does not block. */
+    void expectMessage() {
+        expectedMessages.incrementAndGet();
+    }
+
+    /** Ends the batch and unparks the writer thread. Does not block. */
+    void endBatch() {
+        isBatching = false;
+        LockSupport.unpark(parkedWriter);
+    }
+
+    /** Cancels an announced PUBLISH packet. */
+    void cancelExpectedMessage() throws IOException {
+        if (expectedMessages.decrementAndGet() <= 0) {
+            synchronized (this) {
+                if (!isWithinPacket) {
+                    writeBuffer();
+                }
+            }
+        }
+    }
+
+    @Override
+    public void write(int b) throws IOException {
+        write(new byte[] {(byte) b}, 0, 1);
+    }
+
+    @Override
+    public synchronized void write(byte[] bytes, int offset, int length) throws IOException {
+        if (length == 0) {
+            return;
+        }
+        if (!isWithinPacket) {
+            isWithinPacket = true;
+            isPublishPacket = (bytes[offset] & PACKET_TYPE_MASK) == PUBLISH;
+            if (isPublishPacket) {
+                awaitBatchEnd();
+            }
+        }
+        if (buffer.size() + length > MAX_BUFFER_BYTES) {
+            writeBuffer();
+        }
+        buffer.write(bytes, offset, length);
+    }
+
+    private void awaitBatchEnd() throws IOException {
+        parkedWriter = Thread.currentThread();
+        while (isBatching) {
+            LockSupport.park(this);
+            if (Thread.currentThread().isInterrupted()) {
+                throw new InterruptedIOException();
+            }
+        }
+        parkedWriter = null;
+    }
+
+    /** Marks the end of a packet. Paho calls this after each one. */
+    @Override
+    public synchronized void flush() throws IOException {
+        if (!isWithinPacket) {
+            return;
+        }
+        isWithinPacket = false;
+        if (!isPublishPacket) {
+            writeBuffer();
+        } else if (expectedMessages.decrementAndGet() <= 0) {
+            isBatching = true;
+            if (expectedMessages.get() > 0) {
+                endBatch(); // the next batch may already have ended
+            }
+            writeBuffer();
+        }
+    }
+
+    private void writeBuffer() throws IOException {
+        try {
+            buffer.writeTo(socket);
+        } finally {
+            buffer.reset();
+            onWritten.run();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.patchbay.bridge.mqtt;
+
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.session.WampException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Classifies MQTT client exceptions as retriable or permanent. */
+final class MqttErrorClassifier {
+    private MqttErrorClassifier() {}
+
+    static SendResult classify(Throwable failure) {
+        Throwable cause = unwrap(failure);
+        return isPermanent(cause)
+                ? SendResult.rejected(describe(cause))
+                : SendResult.retry(describe(cause));
+    }
+
+    /** Returns whether the failure would recur on a retry. */
+    private static boolean isPermanent(Throwable cause) {
+        return cause instanceof IllegalArgumentException
+                || (cause instanceof MqttRejectedException rejection && rejection.isPermanent());
+    }
+
+    /** Returns a description of the failure for logs and status output. */
+    static String describe(Throwable failure) {
+        Throwable cause = unwrap(failure);
+        Throwable nestedCause = cause.getCause();
+        String description = cause.getMessage();
+        if (nestedCause != null && isGenericMessage(description)) {
+            String message = nestedCause.getMessage();
+            return nestedCause.getClass().getSimpleName() + (message == null ? "" : ": " + message);
+        }
+        if (description == null) {
+            description =
+                    cause instanceof TimeoutException
+                            ? "timed out waiting for the MQTT broker"
+                            : cause.toString();
+        }
+        return nestedCause == null || nestedCause.getMessage() == null
+                ? description
+                : description + ": " + nestedCause.getMessage();
+    }
+
+    /** Returns whether the message is a Paho placeholder that does not describe the cause. */
+    private static boolean isGenericMessage(@Nullable String description) {
+        return description == null
+                || description.startsWith("Untranslated")
+                || description.equals("MqttException");
+    }
+
+    /**
+     * Waits for the stage and converts a failure or timeout to an {@link IOException} with a
+     * readable message.
+     */
+    static void await(CompletionStage<?> future, int timeoutSeconds)
+            throws IOException, InterruptedException {
+        try {
+            future.toCompletableFuture().get(timeoutSeconds, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException(describe(e), e);
+        }
+    }
+
+    private static Throwable unwrap(Throwable failure) {
+        return Objects.requireNonNull(WampException.unwrap(failure));
+    }
+}

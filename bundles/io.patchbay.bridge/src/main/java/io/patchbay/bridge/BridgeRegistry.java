@@ -1,0 +1,339 @@
+package io.patchbay.bridge;
+
+import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.bridge.spec.LinkSpec;
+import io.patchbay.bridge.spec.MappingSpec;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * All links and mappings that are at work on this node. Any thread may look; whoever changes
+ * something may have to wait some seconds for a connector.
+ *
+ * <p>Inbound mappings (sources) may feed outbound mappings (sinks). Sources therefore stop and
+ * settle before sinks stop, and sinks start before sources.
+ */
+final class BridgeRegistry implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BridgeRegistry.class);
+
+    private final BridgeContext context;
+    private final UnaryOperator<Map<String, Object>> secretResolver;
+    private final Map<String, BridgeConnector> connectors = new HashMap<>();
+    private final Map<String, ConnectionSupervisor> links = new ConcurrentSkipListMap<>();
+    private final Map<String, Mapping> mappings = new ConcurrentSkipListMap<>();
+
+    /**
+     * Taps of outbound mappings that failed to start. They reject events until the next attempt.
+     */
+    private final List<MappingSubscription> rejecting = new ArrayList<>();
+
+    private volatile boolean isStopping;
+
+    BridgeRegistry(BridgeContext context, UnaryOperator<Map<String, Object>> secretResolver) {
+        this.context = context;
+        this.secretResolver = secretResolver;
+    }
+
+    synchronized void addConnector(String name, BridgeConnector connector) {
+        connectors.put(name, connector);
+        links.values().forEach(this::updateConnector);
+    }
+
+    /** Removes a connector and blocks until it is no longer in use or the wait times out. */
+    synchronized void removeConnector(String name, BridgeConnector connector)
+            throws InterruptedException {
+        if (connectors.remove(name, connector)) {
+            links.values().forEach(this::updateConnector);
+            for (ConnectionSupervisor link : links.values()) {
+                link.awaitStaleConnectionClosed();
+            }
+        }
+    }
+
+    private void updateConnector(ConnectionSupervisor link) {
+        LinkSpec spec = link.spec();
+        link.update(spec, spec == null ? null : connectors.get(spec.connector()));
+    }
+
+    /** Starts, updates and stops links and mappings to match the given specifications. */
+    synchronized void apply(Collection<LinkSpec> linkSpecs, Collection<MappingSpec> mappingSpecs) {
+        if (isStopping) {
+            return;
+        }
+        var byName = new HashMap<String, MappingSpec>();
+        mappingSpecs.forEach(spec -> byName.put(spec.name(), spec));
+        var specs = new HashMap<String, LinkSpec>();
+        linkSpecs.forEach(spec -> specs.put(spec.name(), spec));
+        List<Mapping> obsolete =
+                mappings.values().stream()
+                        .filter(mapping -> isObsolete(mapping, byName, specs))
+                        .toList();
+
+        stopChangedSources(obsolete, byName);
+        // New taps open before old ones close, because a topic may move to another mapping.
+        Map<String, PendingMapping> starting = prepare(mappingSpecs, obsolete);
+        context.taps().closeSuspendedTaps(RealmSessionTracker.BRIDGE_IDENTITY);
+        closeObsolete(obsolete, byName);
+
+        specs.keySet().forEach(this::getOrCreateLink);
+        links.forEach(
+                (name, link) -> {
+                    LinkSpec spec = specs.get(name);
+                    link.update(spec, spec == null ? null : connectors.get(spec.connector()));
+                });
+        mappingSpecs.forEach(spec -> applyMapping(spec, starting.get(spec.name())));
+        links.entrySet().stream()
+                .filter(link -> !specs.containsKey(link.getKey()) && !isUsed(link.getKey()))
+                .forEach(
+                        unused -> {
+                            links.remove(unused.getKey());
+                            unused.getValue().close();
+                        });
+    }
+
+    /** A mapping about to start. If it is outbound, its tap already buffers events. */
+    private record PendingMapping(MappingStats stats, @Nullable MappingSubscription subscription) {}
+
+    private Map<String, PendingMapping> prepare(
+            Collection<MappingSpec> mappingSpecs, List<Mapping> obsolete) {
+        var starting = new HashMap<String, PendingMapping>();
+        for (MappingSpec spec : mappingSpecs) {
+            Mapping running = mappings.get(spec.name());
+            if (running == null || obsolete.contains(running)) {
+                MappingStats stats = running == null ? new MappingStats() : running.stats;
+                starting.put(
+                        spec.name(),
+                        new PendingMapping(stats, acquireSubscription(running, spec, stats)));
+            }
+        }
+        return starting;
+    }
+
+    private void closeObsolete(List<Mapping> obsolete, Map<String, MappingSpec> mappingSpecs) {
+        rejecting.forEach(MappingSubscription::close);
+        rejecting.clear();
+        obsolete.forEach(Mapping::beforeStop);
+        for (Mapping mapping : obsolete) {
+            if (mappingSpecs.containsKey(mapping.spec().name())) {
+                mapping.close();
+                mapping.stats.clearOngoingError(); // the new specification may have fixed the error
+            } else {
+                removeMapping(mapping.spec().name());
+            }
+        }
+    }
+
+    /** Returns whether the mapping must be removed or restarted. */
+    private static boolean isObsolete(
+            Mapping mapping,
+            Map<String, MappingSpec> mappingSpecs,
+            Map<String, LinkSpec> linkSpecs) {
+        MappingSpec spec = mappingSpecs.get(mapping.spec().name());
+        return spec == null
+                || !mapping.spec().equalsIgnoringPaused(spec)
+                || (mapping instanceof InboundMapping
+                        && !Objects.equals(mapping.link.spec(), linkSpecs.get(spec.link())));
+    }
+
+    /** Stops the sources that are obsolete or being paused, and waits until they have settled. */
+    private void stopChangedSources(List<Mapping> obsolete, Map<String, MappingSpec> mappingSpecs) {
+        for (InboundMapping source : sources()) {
+            MappingSpec spec = mappingSpecs.get(source.spec().name());
+            if (spec == null || obsolete.contains(source)) {
+                source.beforeStop();
+            } else if (spec.isPaused()) {
+                source.updatePaused(spec);
+                source.closeImporters();
+            }
+        }
+        awaitSourcesSettled();
+    }
+
+    /**
+     * Stops all sources permanently and waits until they have settled. Sinks keep running. Takes no
+     * lock, because a reconfiguration may be waiting for a connector.
+     */
+    void stopSources() {
+        isStopping = true;
+        sources().forEach(InboundMapping::beforeStop);
+        awaitSourcesSettled();
+    }
+
+    /** Waits until the sources that are stopping have finished publishing. */
+    void awaitSourcesSettled() {
+        sources().forEach(InboundMapping::awaitSettled);
+    }
+
+    private List<InboundMapping> sources() {
+        return mappings.values().stream()
+                .filter(InboundMapping.class::isInstance)
+                .map(InboundMapping.class::cast)
+                .toList();
+    }
+
+    private boolean isUsed(String link) {
+        return mappings.values().stream().anyMatch(mapping -> mapping.spec().link().equals(link));
+    }
+
+    private ConnectionSupervisor getOrCreateLink(String name) {
+        return links.computeIfAbsent(name, key -> new ConnectionSupervisor(name, secretResolver));
+    }
+
+    private void applyMapping(MappingSpec spec, @Nullable PendingMapping pending) {
+        if (pending == null) {
+            mapping(spec.name())
+                    .filter(running -> !running.spec().json().equals(spec.json()))
+                    .ifPresent(running -> running.updatePaused(spec));
+            return;
+        }
+        MappingStats stats = pending.stats();
+        MappingSubscription subscription = pending.subscription();
+        try {
+            ConnectionSupervisor link = getOrCreateLink(spec.link());
+            Mapping started =
+                    subscription == null
+                            ? new InboundMapping(spec, link, context, stats)
+                            : new OutboundMapping(spec, link, context, stats, subscription);
+            mappings.put(spec.name(), started);
+            if (isStopping && started instanceof InboundMapping) {
+                started.beforeStop(); // a concurrent stopSources() may have missed it
+            }
+            started.start();
+        } catch (IOException | RuntimeException e) {
+            LOG.error("Failed to start mapping {}", spec.name(), e);
+            mappings.remove(spec.name());
+            if (subscription != null) {
+                rejecting.add(subscription);
+                subscription.writer().close();
+                subscription.writer().rejectPending();
+            }
+        }
+    }
+
+    /**
+     * Reuses or creates the subscription before the running mapping stops, so that no events are
+     * missed. Returns {@code null} for an inbound mapping.
+     */
+    private @Nullable MappingSubscription acquireSubscription(
+            @Nullable Mapping running, MappingSpec spec, MappingStats stats) {
+        MappingSpec.Match match = spec.match();
+        if (match == null) {
+            return null;
+        }
+        Optional<MappingSubscription> transferred =
+                running == null ? Optional.empty() : running.transferSubscription(match);
+        return transferred.orElseGet(
+                () -> new MappingSubscription(spec.name(), match, context.taps(), stats));
+    }
+
+    private void removeMapping(String name) {
+        Mapping removed = mappings.remove(name);
+        if (removed == null) {
+            return;
+        }
+        removed.close();
+        try {
+            long remaining = removed.remainingEvents();
+            if (remaining == 0) {
+                deleteRecursively(removed.directory());
+            } else {
+                LOG.warn(
+                        "Mapping {} was removed; {} undelivered events remain in {}"
+                                + " until a mapping with the same name is added",
+                        name,
+                        remaining,
+                        removed.directory());
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "Mapping {} was removed, but its queue in {} cannot be read;"
+                            + " keeping the files",
+                    name,
+                    removed.directory(),
+                    e);
+        }
+    }
+
+    private static void deleteRecursively(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            LOG.warn("Failed to delete queue directory {}", directory, e);
+        }
+    }
+
+    Collection<Mapping> mappings() {
+        return mappings.values();
+    }
+
+    Optional<Mapping> mapping(String name) {
+        return Optional.ofNullable(mappings.get(name));
+    }
+
+    Map<String, ConnectionSupervisor> links() {
+        return links;
+    }
+
+    BridgeContext context() {
+        return context;
+    }
+
+    /**
+     * Returns the template context of a link. It includes the connector's variables only while the
+     * link is open.
+     */
+    TemplateContext templateContext(String link) {
+        ConnectionSupervisor supervisor = links.get(link);
+        return TemplateContext.of(
+                supervisor == null ? null : supervisor.connection(), context.broker());
+    }
+
+    /** Returns whether the link is open, and its template context therefore complete. */
+    boolean isOpen(String link) {
+        ConnectionSupervisor supervisor = links.get(link);
+        return supervisor != null && supervisor.isOpen();
+    }
+
+    /**
+     * Returns the link's current error, an empty string if it is healthy, or {@code null} if it
+     * does not exist.
+     */
+    @Nullable String linkError(String link) {
+        ConnectionSupervisor supervisor = links.get(link);
+        return supervisor == null ? null : supervisor.currentError();
+    }
+
+    @Override
+    public synchronized void close() {
+        stopSources();
+        rejecting.forEach(MappingSubscription::suspend);
+        for (Mapping mapping : mappings.values()) {
+            if (mapping instanceof OutboundMapping sink) {
+                sink.suspend();
+            }
+        }
+        mappings.values().parallelStream().forEach(Mapping::close);
+        mappings.clear();
+        links.values().parallelStream().forEach(ConnectionSupervisor::close);
+        links.clear();
+    }
+}

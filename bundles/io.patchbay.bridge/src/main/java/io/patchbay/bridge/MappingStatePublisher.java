@@ -1,0 +1,61 @@
+package io.patchbay.bridge;
+
+import io.patchbay.api.management.ManagementEvents;
+import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Publishes events in the master realm when a mapping is added, is removed or changes state. Not
+ * thread-safe.
+ */
+final class MappingStatePublisher {
+    private static final Uri ADDED = Uri.of("bondy.bridge.added");
+    private static final Uri REMOVED = Uri.of("bondy.bridge.removed");
+    private static final Uri CHANGED = Uri.of("bondy.bridge.state_changed");
+
+    private final Map<String, String> publishedStates = new HashMap<>();
+
+    /**
+     * Publishes the changes since they were last published.
+     *
+     * @param events the event service, or {@code null} if it is unavailable
+     */
+    void publishChanges(BridgeRegistry bridges, @Nullable ManagementEvents events) {
+        if (events == null) {
+            return;
+        }
+        for (Mapping mapping : bridges.mappings()) {
+            String name = mapping.spec().name();
+            String state = mapping.state();
+            String previous = publishedStates.put(name, state);
+            if (previous == null) {
+                publish(events, ADDED, name, Map.of("state", state));
+            } else if (!previous.equals(state)) {
+                publish(
+                        events,
+                        CHANGED,
+                        name,
+                        Map.of("state", state, "trouble", mapping.currentError()));
+            }
+        }
+        for (String name : Set.copyOf(publishedStates.keySet())) {
+            if (bridges.mapping(name).isEmpty()) {
+                publishedStates.remove(name);
+                publish(events, REMOVED, name, Map.of());
+            }
+        }
+    }
+
+    private static void publish(
+            ManagementEvents events, Uri topic, String name, Map<String, Object> details) {
+        events.publish(RealmDirectory.MASTER, topic, Payload.of(List.of(name), details));
+    }
+}

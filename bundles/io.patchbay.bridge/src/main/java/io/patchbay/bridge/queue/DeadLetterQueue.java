@@ -1,0 +1,186 @@
+package io.patchbay.bridge.queue;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * The persistent dead-letter queue of a mapping. The oldest entries are evicted when the size limit
+ * is exceeded. Thread-safe.
+ */
+public final class DeadLetterQueue implements AutoCloseable {
+    private static final byte TYPE_DEAD_LETTER = 1;
+    private static final byte TYPE_REMOVAL = 2;
+    private static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
+
+    private final Path directory;
+    private final long limitBytes;
+    private Journal journal;
+    private boolean hasFailed;
+    private boolean isClosed;
+
+    /** Maps each entry's start position in the journal, which is its ID, to its end position. */
+    private final TreeMap<Long, Long> index = new TreeMap<>();
+
+    private long bytes;
+    private long dropped;
+
+    /**
+     * Opens the queue and rebuilds its index from the journal.
+     *
+     * @param limitBytes the maximum total size of the entries
+     */
+    public DeadLetterQueue(Path directory, long limitBytes) throws IOException {
+        this.directory = directory;
+        this.limitBytes = limitBytes;
+        this.journal = open();
+        try (var reader = new JournalReader(journal, journal.start())) {
+            for (byte[] record = reader.next(); record != null; record = reader.next()) {
+                long start = reader.position() - record.length - Journal.HEADER_BYTES;
+                apply(ByteBuffer.wrap(record), start, reader.position());
+            }
+        }
+    }
+
+    private Journal open() throws IOException {
+        return Journal.open(directory, Math.max(1, limitBytes / 8));
+    }
+
+    private void apply(ByteBuffer record, long start, long end) {
+        if (record.get() == TYPE_DEAD_LETTER) {
+            addToIndex(start, end);
+        } else {
+            while (record.hasRemaining()) {
+                removeFromIndex(record.getLong());
+            }
+        }
+    }
+
+    private void addToIndex(long start, long end) {
+        index.put(start, end);
+        bytes += end - start;
+    }
+
+    private void removeFromIndex(long id) {
+        Long end = index.remove(id);
+        if (end != null) {
+            bytes -= end - id;
+        }
+    }
+
+    /** Appends dead letters. They are durable when this method returns. */
+    public synchronized void add(Collection<DeadLetter> batch) throws IOException {
+        reopenIfFailed();
+        var added = new TreeMap<Long, Long>();
+        for (DeadLetter deadLetter : batch) {
+            byte[] cause = deadLetter.cause().getBytes(UTF_8);
+            var record =
+                    ByteBuffer.allocate(HEADER_BYTES + cause.length + deadLetter.content().length);
+            record.put(TYPE_DEAD_LETTER).putLong(deadLetter.time()).putInt(cause.length).put(cause);
+            record.put(deadLetter.content());
+            long start = journal.append(record.array(), record.capacity());
+            added.put(start, start + Journal.HEADER_BYTES + record.capacity());
+        }
+        commit();
+        added.forEach(this::addToIndex);
+        while (bytes > limitBytes) {
+            removeFromIndex(index.firstKey());
+            dropped++;
+        }
+        deleteUnusedSegments();
+    }
+
+    /** Reopens the journal after a failed write, because disk errors may be transient. */
+    private void reopenIfFailed() throws IOException {
+        if (hasFailed && !isClosed) {
+            journal.close();
+            journal = open();
+            hasFailed = false;
+        }
+    }
+
+    private void commit() throws IOException {
+        hasFailed = true;
+        journal.commit();
+        hasFailed = false;
+    }
+
+    /** Returns the dead letters after the given ID, oldest first. */
+    public synchronized List<DeadLetter> list(long after, int limit) throws IOException {
+        var list = new ArrayList<DeadLetter>();
+        Long first = index.higherKey(after);
+        if (first == null) {
+            return list;
+        }
+        try (var reader = new JournalReader(journal, first)) {
+            byte[] record = reader.next();
+            while (record != null && list.size() < limit) {
+                long id = reader.position() - record.length - Journal.HEADER_BYTES;
+                if (index.containsKey(id)) {
+                    list.add(decode(id, ByteBuffer.wrap(record)));
+                }
+                record = reader.next();
+            }
+        }
+        return list;
+    }
+
+    private static DeadLetter decode(long id, ByteBuffer record) {
+        long time = record.position(1).getLong();
+        byte[] cause = new byte[record.getInt()];
+        record.get(cause);
+        byte[] content = new byte[record.remaining()];
+        record.get(content);
+        return new DeadLetter(id, time, new String(cause, UTF_8), content);
+    }
+
+    /** Returns the IDs of all dead letters. */
+    public synchronized List<Long> ids() {
+        return List.copyOf(index.keySet());
+    }
+
+    /**
+     * Removes dead letters.
+     *
+     * @return the number of entries removed
+     */
+    public synchronized int remove(Collection<Long> ids) throws IOException {
+        List<Long> existing = ids.stream().filter(index::containsKey).distinct().toList();
+        if (existing.isEmpty()) {
+            return 0;
+        }
+        reopenIfFailed();
+        var record = ByteBuffer.allocate(1 + existing.size() * Long.BYTES).put(TYPE_REMOVAL);
+        existing.forEach(record::putLong);
+        journal.append(record.array(), record.capacity());
+        commit();
+        existing.forEach(this::removeFromIndex);
+        deleteUnusedSegments();
+        return existing.size();
+    }
+
+    private void deleteUnusedSegments() throws IOException {
+        journal.deleteSegmentsBefore(index.isEmpty() ? journal.end() : index.firstKey());
+    }
+
+    public synchronized int size() {
+        return index.size();
+    }
+
+    /** Returns the number of entries evicted because of the size limit. */
+    public synchronized long dropped() {
+        return dropped;
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        isClosed = true;
+        journal.close();
+    }
+}

@@ -1,0 +1,36 @@
+package io.patchbay.bridge.spec;
+
+import io.patchbay.api.bridge.ConfigReader;
+
+import java.util.regex.Pattern;
+
+/** Validates and normalizes link and mapping names, which are also used as directory names. */
+public final class SpecNames {
+    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,99}");
+    private static final Pattern BONDY_BRIDGE_NAME = Pattern.compile("bondy_(.+)_bridge");
+
+    private SpecNames() {}
+
+    static String readName(ConfigReader options, String key) {
+        String name = options.getString(key);
+        if (!NAME.matcher(name).matches()) {
+            throw options.invalid(key, "up to 100 letters, digits and . _ -");
+        }
+        return name;
+    }
+
+    /**
+     * Converts a Bondy name such as {@code bondy_kafka_bridge} to a connector or link name. Returns
+     * other names unchanged.
+     */
+    public static String normalize(String name) {
+        var matcher = BONDY_BRIDGE_NAME.matcher(name);
+        return matcher.matches() ? matcher.group(1).replace('_', '.') : name;
+    }
+
+    /** Replaces or removes invalid characters and truncates the result to 80 characters. */
+    static String sanitize(String text) {
+        String clean = text.replaceAll("[^a-zA-Z0-9._-]", "_").replaceAll("^[^a-zA-Z0-9]+", "");
+        return clean.substring(0, Math.min(clean.length(), 80));
+    }
+}

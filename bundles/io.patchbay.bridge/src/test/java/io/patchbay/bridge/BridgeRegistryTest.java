@@ -1,0 +1,275 @@
+package io.patchbay.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.bridge.spec.LinkSpec;
+import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.takeover.QueueReplicator;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+
+/** Tests adding, updating and removing mappings, with real queues and an in-memory broker. */
+class BridgeRegistryTest {
+    private static final FormatLookup NO_FORMATS = name -> Optional.empty();
+    private static final String TOPIC = "com.example.orders";
+
+    @TempDir Path directory;
+
+    private final FakeRealm realm = new FakeRealm();
+    private final BlockingIoLoop diskLoop = new BlockingIoLoop("replicas");
+    private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
+    private final List<String> paths = new CopyOnWriteArrayList<>();
+    private volatile String origin = "own";
+
+    /** Whether the next send interrupts its thread, as a forced link close does. */
+    private final AtomicBoolean interruptNextSend = new AtomicBoolean();
+
+    private volatile Runnable onSinkClose = () -> {};
+
+    private BridgeRegistry bridges;
+
+    @BeforeEach
+    void open() {
+        var replicas = directory.resolve("_replicas");
+        var context =
+                new BridgeContext(
+                        realm,
+                        realm,
+                        () -> true,
+                        NO_FORMATS,
+                        directory,
+                        () -> origin,
+                        Map.of(),
+                        new ShardAssignment(),
+                        new QueueReplicator(replicas, NO_FORMATS, Duration.ofSeconds(5), diskLoop));
+        bridges = new BridgeRegistry(context, settings -> settings);
+        bridges.addConnector("list", new ListConnector());
+    }
+
+    @AfterEach
+    void close() {
+        bridges.close();
+        diskLoop.close();
+    }
+
+    private final class ListConnector implements BridgeConnector {
+        @Override
+        public BrokerConnection open(String name, ConfigReader settings) {
+            return new BrokerConnection() {
+                @Override
+                public Sink sink(String mapping, ConfigReader options) {
+                    return new ListSink();
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+    }
+
+    private final class ListSink implements Sink {
+        @Override
+        public CompletionStage<SendResult> send(BridgeRecord record) {
+            paths.add(record.headers().get(LoopDetector.HEADER));
+            received.add(new String(record.payload(), UTF_8));
+            if (interruptNextSend.getAndSet(false)) {
+                Thread.currentThread().interrupt();
+            }
+            return CompletableFuture.completedStage(SendResult.ACCEPTED);
+        }
+
+        @Override
+        public void close() {
+            onSinkClose.run();
+        }
+    }
+
+    /** Creates a mapping whose record payloads start with the given prefix. */
+    private static MappingSpec ordersMapping(String match, String topic, String prefix)
+            throws Exception {
+        return MappingSpec.read(
+                Map.of(
+                        "name",
+                        "orders",
+                        "bridge",
+                        "list",
+                        "match",
+                        Map.of(
+                                "realm",
+                                FakeRealm.NAME,
+                                "topic",
+                                topic,
+                                "options",
+                                Map.of("match", match)),
+                        "action",
+                        Map.of(
+                                "value",
+                                prefix + "{{event.args |> head}}",
+                                "options",
+                                Map.of("encoding", "string"))));
+    }
+
+    private void apply(MappingSpec... mappings) {
+        bridges.apply(List.of(new LinkSpec("list", "list", Map.of())), List.of(mappings));
+    }
+
+    /** Returns the next payloads, stopping early on a timeout. */
+    private List<String> awaitRecords(int count) throws InterruptedException {
+        var payloads = new ArrayList<String>();
+        String next = "";
+        while (payloads.size() < count && next != null) {
+            next = received.poll(1, TimeUnit.MINUTES);
+            payloads.add(String.valueOf(next));
+        }
+        return payloads;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"exact, com.example.orders", "prefix, com.example."})
+    void deliversEventsOnceAndInOrderDuringMappingUpdate(String match, String topic)
+            throws Exception {
+        apply(ordersMapping("exact", TOPIC, "old "));
+        realm.publish(TOPIC, 1).join();
+        assertThat(awaitRecords(1)).containsExactly("old 1");
+        var acknowledged = new ArrayList<CompletableFuture<Void>>();
+        onSinkClose =
+                () -> {
+                    for (int i = 2; i < 100; i++) {
+                        acknowledged.add(realm.publish(TOPIC, i));
+                    }
+                };
+
+        apply(ordersMapping(match, topic, "new "));
+        onSinkClose = () -> {};
+        acknowledged.add(realm.publish(TOPIC, 100));
+
+        CompletableFuture.allOf(acknowledged.toArray(CompletableFuture[]::new)).join();
+        assertThat(awaitRecords(99))
+                .isEqualTo(IntStream.rangeClosed(2, 100).mapToObj(i -> "new " + i).toList());
+        assertThat(received).isEmpty();
+    }
+
+    @Test
+    void deliversAcknowledgedEventsAfterMappingIsRecreated() throws Exception {
+        MappingSpec orders = ordersMapping("exact", TOPIC, "");
+        apply(orders);
+        realm.publish(TOPIC, 1);
+        assertThat(awaitRecords(1)).containsExactly("1");
+        apply(orders.withPaused(true));
+        CompletableFuture<Void> acknowledged = realm.publish(TOPIC, 2);
+
+        apply();
+
+        acknowledged.join();
+        apply(orders);
+        assertThat(awaitRecords(1)).containsExactly("2");
+    }
+
+    @Test
+    void renamingAMappingLeavesNoGap() throws Exception {
+        MappingSpec orders = ordersMapping("exact", TOPIC, "");
+        apply(orders);
+        var renamed = new HashMap<>(orders.json());
+        renamed.put("name", "renamed");
+        realm.afterTapClosed = () -> realm.publish(TOPIC, 1);
+
+        apply(MappingSpec.read(renamed));
+
+        assertThat(awaitRecords(1)).containsExactly("1");
+    }
+
+    @Test
+    void mappingThatFailsToStartRejectsEventsUntilRemoved() throws Exception {
+        Files.writeString(directory.resolve("orders"), "not a directory");
+
+        apply(ordersMapping("exact", TOPIC, ""));
+        assertThat(realm.publish(TOPIC, 1)).isCompletedExceptionally();
+
+        apply();
+        assertThat(realm.publish(TOPIC, 2)).isCompleted();
+    }
+
+    @Test
+    void reconfigurationAfterCloseStartsNothing() throws Exception {
+        bridges.close();
+
+        apply(ordersMapping("exact", TOPIC, ""));
+
+        assertThat(bridges.mappings()).isEmpty();
+    }
+
+    @Test
+    void keepsUnreadableQueueWhenMappingIsRemoved() throws Exception {
+        Path queue = directory.resolve("orders/queue");
+        Files.createDirectories(queue.getParent());
+        Files.writeString(queue, "no folder");
+        apply(ordersMapping("exact", TOPIC, ""));
+
+        apply();
+
+        assertThat(queue).exists();
+    }
+
+    @Test
+    void reopensQueueClosedByInterrupt() throws Exception {
+        apply(ordersMapping("exact", TOPIC, ""));
+        interruptNextSend.set(true);
+
+        realm.publish(TOPIC, 1).join();
+
+        assertThat(awaitRecords(2))
+                .as("redelivered because the checkpoint could not be written")
+                .containsOnly("1");
+        realm.publish(TOPIC, 2).join();
+        assertThat(awaitRecords(1)).containsExactly("2");
+        apply();
+        assertThat(directory.resolve("orders")).doesNotExist();
+    }
+
+    @Test
+    void usesUpdatedClusterIdInPathHeader() throws Exception {
+        apply(ordersMapping("exact", TOPIC, ""));
+        realm.publish(TOPIC, 1);
+        awaitRecords(1);
+
+        origin = "common";
+        realm.publish(TOPIC, 2);
+        awaitRecords(1);
+
+        assertThat(paths)
+                .containsExactly(
+                        new LoopDetector(() -> "own", "list").inboundPath(Map.of(), TOPIC),
+                        new LoopDetector(() -> "common", "list").inboundPath(Map.of(), TOPIC));
+    }
+}

@@ -1,0 +1,143 @@
+package io.patchbay.bridge;
+
+import io.patchbay.api.session.EventTaps;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.LocalSessions;
+import io.patchbay.api.session.RawSession;
+import io.patchbay.api.session.RawSessionHandler;
+import io.patchbay.api.session.Session;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import java.lang.reflect.Proxy;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/**
+ * A fake router with one realm that supports publish taps and records the bridge's publications.
+ * Thread-safe.
+ */
+final class FakeRealm implements LocalSessions, EventTaps {
+    static final String NAME = "realm1";
+
+    private final Collection<InstalledTap> taps = new CopyOnWriteArrayList<>();
+
+    /** The bridge's publications. The test completes their results. */
+    final BlockingQueue<Publication> publications = new LinkedBlockingQueue<>();
+
+    volatile Runnable afterTapClosed = () -> {};
+
+    record Publication(Payload payload, CompletableFuture<Long> result) {}
+
+    private record InstalledTap(String topic, boolean isPrefix, LocalSession.TapHandler handler) {
+        boolean matches(String published) {
+            return isPrefix ? published.startsWith(topic) : published.equals(topic);
+        }
+    }
+
+    /** Publishes an event. The future completes when all matching taps have stored it. */
+    CompletableFuture<Void> publish(String topic, long number) {
+        return CompletableFuture.allOf(
+                taps.stream()
+                        .filter(tap -> tap.matches(topic))
+                        .map(
+                                tap ->
+                                        tap.handler()
+                                                .onPublish(
+                                                        number,
+                                                        Dict.of("topic", topic),
+                                                        Payload.of(number)))
+                        .map(CompletionStage::toCompletableFuture)
+                        .toArray(CompletableFuture[]::new));
+    }
+
+    @Override
+    public Optional<LocalSession> open(Uri realm, Identity identity) {
+        return Optional.of(
+                (LocalSession)
+                        Proxy.newProxyInstance(
+                                LocalSession.class.getClassLoader(),
+                                new Class<?>[] {LocalSession.class},
+                                (session, method, arguments) ->
+                                        switch (method.getName()) {
+                                            case "close" -> null;
+                                            case "publish" -> publish((Payload) arguments[2]);
+                                            default -> throw new UnsupportedOperationException();
+                                        }));
+    }
+
+    @Override
+    public Tap openTap(
+            Identity owner, Uri realm, MatchPolicy match, Uri topic, LocalSession.TapHandler sink) {
+        var tap = new InstalledTap(topic.toString(), match == MatchPolicy.PREFIX, sink);
+        taps.add(tap);
+        return new Tap() {
+            @Override
+            public Optional<String> error() {
+                return Optional.empty();
+            }
+
+            @Override
+            public void suspend() {
+                close();
+            }
+
+            @Override
+            public void close() {
+                if (taps.remove(tap)) {
+                    afterTapClosed.run();
+                }
+            }
+        };
+    }
+
+    @Override
+    public void closeSuspendedTaps(Identity owner) {}
+
+    private CompletionStage<Long> publish(Payload payload) {
+        var publication = new Publication(payload, new CompletableFuture<>());
+        publications.add(publication);
+        return publication.result();
+    }
+
+    @Override
+    public ListenerRegistration watch(RealmListener listener) {
+        listener.opened(Uri.of(NAME));
+        return () -> {};
+    }
+
+    @Override
+    public Optional<RawSession> open(
+            Uri realm,
+            Identity identity,
+            Dict roles,
+            EventLoopExecutor loop,
+            RawSessionHandler client) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<LocalSession> join(
+            Uri realm,
+            Dict hello,
+            String secret,
+            ConnectionInfo connection,
+            Optional<EventLoopExecutor> loop) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<Session> find(Uri realm, long id) {
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,87 @@
+package io.patchbay.bridge.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+
+class DeadLetterQueueTest {
+    private static final long LIMIT = 1 << 20;
+
+    @TempDir Path directory;
+
+    private static List<DeadLetter> deadLetters(int count, int bytes) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> new DeadLetter(0, i, "cause " + i, new byte[bytes]))
+                .toList();
+    }
+
+    private static List<String> causes(DeadLetterQueue queue) throws IOException {
+        return queue.list(-1, 100).stream().map(DeadLetter::cause).toList();
+    }
+
+    @Test
+    void persistsEntriesUntilRemoved() throws IOException {
+        try (var queue = new DeadLetterQueue(directory, LIMIT)) {
+            queue.add(deadLetters(3, 10));
+            assertThat(causes(queue)).containsExactly("cause 0", "cause 1", "cause 2");
+
+            assertThat(queue.remove(List.of(queue.ids().get(1), 4711L))).isEqualTo(1);
+        }
+
+        try (var queue = new DeadLetterQueue(directory, LIMIT)) {
+            assertThat(causes(queue)).containsExactly("cause 0", "cause 2");
+            queue.remove(queue.ids());
+        }
+
+        try (var queue = new DeadLetterQueue(directory, LIMIT)) {
+            assertThat(queue.size()).isZero();
+        }
+    }
+
+    @Test
+    void paginatesEntries() throws IOException {
+        try (var queue = new DeadLetterQueue(directory, LIMIT)) {
+            queue.add(deadLetters(5, 10));
+
+            List<DeadLetter> first = queue.list(-1, 2);
+            List<DeadLetter> next = queue.list(first.getLast().id(), 2);
+
+            assertThat(next).extracting(DeadLetter::cause).containsExactly("cause 2", "cause 3");
+        }
+    }
+
+    @Test
+    void evictsOldestEntriesAtSizeLimit() throws IOException {
+        try (var queue = new DeadLetterQueue(directory, 10_000)) {
+            for (int i = 0; i < 10; i++) {
+                queue.add(deadLetters(5, 1000));
+            }
+
+            assertThat(queue.size()).isBetween(5, 10);
+            assertThat(queue.dropped()).isEqualTo(50 - queue.size());
+            assertThat(causes(queue)).endsWith("cause 3", "cause 4");
+        }
+    }
+
+    @Test
+    void recoversFromFailedWrite() throws IOException {
+        try (var queue = new DeadLetterQueue(directory, LIMIT)) {
+            queue.add(deadLetters(1, 10));
+            Thread.currentThread().interrupt(); // closes the file
+            assertThatThrownBy(() -> queue.add(deadLetters(5, 10))).isInstanceOf(IOException.class);
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(queue.size()).isEqualTo(1);
+
+            queue.add(deadLetters(2, 10));
+
+            assertThat(causes(queue)).containsExactly("cause 0", "cause 0", "cause 1");
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.patchbay.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.patchbay.api.cluster.ClusterIdentity;
+import io.patchbay.api.cluster.ClusterProtocol;
+import io.patchbay.api.cluster.Node;
+import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.cluster.HandshakeRejectedException.Reason;
+import io.patchbay.transport.netty.EventLoops;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.DoubleAdder;
+
+/** A running cluster node with its own event loops and an ephemeral port. */
+final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
+    /** Long enough for a busy machine. */
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final EventLoops loops = new EventLoops(Map.of("loops", 2));
+    private final Map<String, Object> properties = new HashMap<>();
+    private final AtomicBoolean shutdownRequested = new AtomicBoolean();
+    private final ClusterComponent cluster;
+    private volatile Claim claim = Claim.EMPTY;
+
+    /**
+     * @param settings alternating keys and values
+     */
+    ClusterNodeFixture(Path base, String name, String... settings) {
+        properties.putAll(Map.of("name", name, "port", "0"));
+        put(settings);
+        cluster =
+                new ClusterComponent(
+                        loops, base.resolve(name), properties, () -> shutdownRequested.set(true));
+        cluster.addIdentity(this);
+    }
+
+    @Override
+    public Claim claim() {
+        return claim;
+    }
+
+    void claim(Claim next) {
+        claim = next;
+        cluster.announceIdentity();
+    }
+
+    @Override
+    public Verdict negotiate(Claim peer) {
+        return claim.id().isEmpty() || peer.id().isEmpty() || claim.equals(peer)
+                ? Verdict.ACCEPT
+                : Verdict.MISMATCH;
+    }
+
+    ClusterComponent cluster() {
+        return cluster;
+    }
+
+    Node self() {
+        return cluster.self();
+    }
+
+    /** Returns the advertised address. */
+    String address() {
+        return cluster.address().orElseThrow();
+    }
+
+    boolean isShutdownRequested() {
+        return shutdownRequested.get();
+    }
+
+    /** Returns the number of connections rejected for the given reason. */
+    int rejectedCount(Reason reason) {
+        return (int) count("patchbay_cluster_refused_total", reason.label());
+    }
+
+    /** The sum of the samples of that counter with that label. */
+    private double count(String counter, String label) {
+        var sum = new DoubleAdder();
+        cluster.collect(
+                new Sink() {
+                    @Override
+                    public void counter(String name, String help, double value, String... labels) {
+                        if (name.equals(counter) && labels[1].equals(label)) {
+                            sum.add(value);
+                        }
+                    }
+
+                    @Override
+                    public void gauge(String name, String help, double value, String... labels) {}
+                });
+        return sum.sum();
+    }
+
+    ClusterNodeFixture withProtocol(ClusterProtocol protocol) {
+        cluster.addProtocol(protocol);
+        return this;
+    }
+
+    /** Applies a configuration update. */
+    void modify(String... settings) {
+        put(settings);
+        cluster.modified(properties);
+    }
+
+    /** Waits until exactly the given nodes and this one are reachable. */
+    void awaitReachable(ClusterNodeFixture... others) {
+        var names = new TreeSet<>(Set.of(self().name()));
+        for (ClusterNodeFixture other : others) {
+            names.add(other.self().name());
+        }
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(reachableNames()).isEqualTo(names));
+    }
+
+    Set<String> reachableNames() {
+        var names = new TreeSet<String>();
+        cluster.reachableNodes().forEach(node -> names.add(node.name()));
+        return names;
+    }
+
+    /** Stops the node without notifying its peers. */
+    void crash() {
+        loops.close();
+    }
+
+    @Override
+    public void close() {
+        cluster.deactivate();
+        loops.close();
+    }
+
+    private void put(String... settings) {
+        for (int i = 0; i < settings.length; i += 2) {
+            properties.put(settings[i], settings[i + 1]);
+        }
+    }
+}

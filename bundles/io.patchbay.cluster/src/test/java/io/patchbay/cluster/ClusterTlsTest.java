@@ -1,0 +1,129 @@
+package io.patchbay.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.patchbay.cluster.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.RecordingProtocol.RecordedChannel;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+@Timeout(300)
+class ClusterTlsTest {
+    @TempDir static Path trustedBase;
+    @TempDir static Path untrustedBase;
+    @TempDir Path data;
+    private final List<ClusterNodeFixture> nodes = new ArrayList<>();
+
+    @BeforeAll
+    static void createCertificates() {
+        for (Path base : List.of(trustedBase, untrustedBase)) {
+            var tool = new CertificateTool(base, System.out, System.err);
+            assertThat(tool.run(List.of("ca"))).isZero();
+        }
+        var tool = new CertificateTool(trustedBase, System.out, System.err);
+        assertThat(tool.run(List.of("cert", "a"))).isZero();
+        assertThat(tool.run(List.of("cert", "b"))).isZero();
+        assertThat(
+                        new CertificateTool(untrustedBase, System.out, System.err)
+                                .run(List.of("cert", "mallory")))
+                .isZero();
+    }
+
+    @AfterEach
+    void close() {
+        nodes.forEach(ClusterNodeFixture::close);
+    }
+
+    private ClusterNodeFixture start(Path base, String name, String certificate, String... seeds) {
+        var node =
+                new ClusterNodeFixture(
+                        data,
+                        name,
+                        "tls.certificate.file",
+                        base + "/etc/tls/" + certificate + ".crt",
+                        "tls.key.file",
+                        base + "/etc/tls/" + certificate + ".key",
+                        "tls.client.ca.file",
+                        base + "/etc/tls/cluster-ca.crt",
+                        "seeds",
+                        String.join(",", seeds));
+        nodes.add(node);
+        return node;
+    }
+
+    @Test
+    void connectsNodesWithCertificatesFromSameCa() {
+        var local = new RecordingProtocol("x", 1);
+        var remote = new RecordingProtocol("x", 1);
+        ClusterNodeFixture a = start(trustedBase, "a", "a").withProtocol(local);
+        ClusterNodeFixture b = start(trustedBase, "b", "b", a.address()).withProtocol(remote);
+
+        a.awaitReachable(b);
+        b.awaitReachable(a);
+        RecordedChannel channel = local.nextChannel();
+        assertThat(channel.connection().info().secure()).isTrue();
+        channel.send(new byte[1_000_000]);
+        assertThat(remote.nextChannel().next()).hasSize(1_000_000);
+    }
+
+    @Test
+    void rejectsCertificateFromDifferentCa() {
+        ClusterNodeFixture a = start(trustedBase, "a", "a");
+        ClusterNodeFixture mallory = start(untrustedBase, "mallory", "mallory", a.address());
+
+        awaitRejected(a, Reason.CERTIFICATE);
+        assertThat(mallory.reachableNames()).containsExactly("mallory");
+        assertThat(a.reachableNames()).containsExactly("a");
+    }
+
+    @Test
+    void rejectsCertificateIssuedToDifferentNode() {
+        ClusterNodeFixture a = start(trustedBase, "a", "a");
+        ClusterNodeFixture impostor = start(trustedBase, "c", "b", a.address());
+
+        awaitRejected(a, Reason.CERTIFICATE);
+        assertThat(impostor.reachableNames()).containsExactly("c");
+    }
+
+    @Test
+    void rejectsPlaintextPeerOnTlsListener() throws IOException {
+        ClusterNodeFixture a = start(trustedBase, "a", "a");
+        try (RawLinkClient plain = RawLinkClient.connect(a.address())) {
+            plain.send(HandshakeAttributes.of("name", "b")).awaitClosed();
+        }
+
+        awaitRejected(a, Reason.CERTIFICATE);
+    }
+
+    @Test
+    void rejectsTlsPeerOnPlaintextListener() {
+        var plain = new ClusterNodeFixture(data, "plain");
+        nodes.add(plain);
+        ClusterNodeFixture secure = start(trustedBase, "a", "a", plain.address());
+
+        awaitRejected(plain, Reason.MALFORMED);
+        assertThat(secure.reachableNames()).containsExactly("a");
+    }
+
+    @Test
+    void describesDisconnectDuringTlsHandshake() {
+        assertThat(HandshakeRejectedException.tlsFailure(new ClosedChannelException()))
+                .hasMessage("TLS handshake failed: the peer closed the connection");
+    }
+
+    private static void awaitRejected(ClusterNodeFixture node, Reason reason) {
+        await().atMost(ClusterNodeFixture.TIMEOUT)
+                .untilAsserted(() -> assertThat(node.rejectedCount(reason)).isPositive());
+    }
+}

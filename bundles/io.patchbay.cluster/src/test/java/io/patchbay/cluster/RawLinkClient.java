@@ -1,0 +1,65 @@
+package io.patchbay.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.Socket;
+
+/** A socket client that sends arbitrary data to a node's cluster port. */
+final class RawLinkClient implements AutoCloseable {
+    private final Socket socket;
+    private final DataInputStream in;
+    private final DataOutputStream out;
+
+    private RawLinkClient(Socket socket) throws IOException {
+        this.socket = socket;
+        socket.setSoTimeout((int) ClusterNodeFixture.TIMEOUT.toMillis());
+        this.in = new DataInputStream(socket.getInputStream());
+        this.out = new DataOutputStream(socket.getOutputStream());
+    }
+
+    static RawLinkClient connect(String address) throws IOException {
+        return new RawLinkClient(new Socket(Addresses.host(address), Addresses.port(address)));
+    }
+
+    static RawLinkClient wrap(Socket socket) throws IOException {
+        return new RawLinkClient(socket);
+    }
+
+    HandshakeAttributes receive() throws IOException {
+        byte[] message = new byte[in.readInt()];
+        in.readFully(message);
+        return HandshakeAttributes.decode(message, 0, message.length);
+    }
+
+    RawLinkClient send(HandshakeAttributes attributes) throws IOException {
+        byte[] message = attributes.encode();
+        out.writeInt(message.length);
+        return send(message);
+    }
+
+    RawLinkClient send(byte[] bytes) throws IOException {
+        out.write(bytes);
+        out.flush();
+        return this;
+    }
+
+    /** Discards input until the node closes the connection. */
+    void awaitClosed() {
+        try {
+            int read = 0;
+            while (read >= 0) {
+                read = in.read();
+            }
+        } catch (IOException reset) {
+            assertThat(reset).isNotInstanceOf(java.net.SocketTimeoutException.class);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

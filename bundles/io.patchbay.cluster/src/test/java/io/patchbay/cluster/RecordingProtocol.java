@@ -1,0 +1,125 @@
+package io.patchbay.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.cluster.ClusterProtocol;
+import io.patchbay.api.cluster.Node;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.wamp.Uri;
+
+import java.util.Arrays;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** A cluster protocol that records its channels and the messages received on them. */
+final class RecordingProtocol implements ClusterProtocol {
+    private final String name;
+    private final int channels;
+    private final BlockingQueue<RecordedChannel> openedChannels = new LinkedBlockingQueue<>();
+
+    RecordingProtocol(String name, int channels) {
+        this.name = name;
+        this.channels = channels;
+    }
+
+    /** A channel with its received messages. */
+    static final class RecordedChannel implements ConnectionHandler {
+        private final Connection connection;
+        private final Node node;
+        private final int index;
+        private final BlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
+        private final BlockingQueue<Boolean> closed = new LinkedBlockingQueue<>();
+
+        RecordedChannel(Connection connection, Node node, int index) {
+            this.connection = connection;
+            this.node = node;
+            this.index = index;
+        }
+
+        Connection connection() {
+            return connection;
+        }
+
+        Node node() {
+            return node;
+        }
+
+        int index() {
+            return index;
+        }
+
+        void send(byte[] message) {
+            connection
+                    .loop()
+                    .execute(() -> connection.send(message, message.length, message, 0, 0));
+        }
+
+        byte[] next() {
+            return take(received);
+        }
+
+        void awaitClosed() {
+            assertThat(take(closed)).isTrue();
+        }
+
+        @Override
+        public void receive(byte[] data, int offset, int length) {
+            received.add(Arrays.copyOfRange(data, offset, offset + length));
+        }
+
+        @Override
+        public void onProtocolViolation(String message) {
+            throw new AssertionError("unexpected protocol violation");
+        }
+
+        @Override
+        public void drained() {}
+
+        @Override
+        public void shutDown(Uri reason) {}
+
+        @Override
+        public void closed() {
+            closed.add(true);
+        }
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public int channels() {
+        return channels;
+    }
+
+    @Override
+    public ConnectionHandler open(Connection channel, Node node, int index) {
+        var recorded = new RecordedChannel(channel, node, index);
+        openedChannels.add(recorded);
+        return recorded;
+    }
+
+    /** Waits for the next opened channel. */
+    RecordedChannel nextChannel() {
+        return take(openedChannels);
+    }
+
+    /** Returns whether any opened channel has not been taken yet. */
+    boolean hasPendingChannels() {
+        return !openedChannels.isEmpty();
+    }
+
+    private static <T> T take(BlockingQueue<T> queue) {
+        try {
+            T next = queue.poll(ClusterNodeFixture.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(next).isNotNull();
+            return next;
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.patchbay.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
+import io.patchbay.api.cluster.ClusterIdentity.Claim;
+import io.patchbay.api.cluster.Node;
+import io.patchbay.cluster.HandshakeRejectedException.Reason;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/** Tests that invalid peers are rejected without affecting existing links. */
+@Timeout(300)
+class UntrustedPeerTest {
+    @TempDir Path directory;
+    private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    private ClusterNodeFixture a;
+    private ClusterNodeFixture b;
+    private Node linked;
+
+    @BeforeEach
+    void start() {
+        logged.start();
+        ((Logger) LoggerFactory.getLogger(RejectionReporter.class)).addAppender(logged);
+        a = new ClusterNodeFixture(directory, "a");
+        b = new ClusterNodeFixture(directory, "b", "seeds", a.address());
+        a.awaitReachable(b);
+        linked = b.self();
+    }
+
+    @AfterEach
+    void close() {
+        assertThat(a.cluster().reachableNodes()).contains(linked);
+        b.close();
+        a.close();
+        ((Logger) LoggerFactory.getLogger(RejectionReporter.class)).detachAppender(logged);
+    }
+
+    private void awaitRejected(Reason reason, int count) {
+        await().atMost(ClusterNodeFixture.TIMEOUT)
+                .untilAsserted(() -> assertThat(a.rejectedCount(reason)).isEqualTo(count));
+    }
+
+    private HandshakeRequest request(String cluster, Node node) {
+        return new HandshakeRequest(
+                cluster, node, "127.0.0.1:1", HandshakeRequest.CONTROL, 0, Claim.EMPTY);
+    }
+
+    /** Sends the request with the correct nonce and returns the response. */
+    private HandshakeAttributes handshake(RawLinkClient client, HandshakeRequest request)
+            throws IOException {
+        return client.send(request.toAttributes(client.receive().get("nonce"))).receive();
+    }
+
+    @Test
+    void rejectsMalformedHandshakeAndLogsOncePerAddress() throws IOException {
+        for (int i = 0; i < 5; i++) {
+            try (RawLinkClient http = RawLinkClient.connect(a.address())) {
+                http.send("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII)).awaitClosed();
+            }
+        }
+
+        awaitRejected(Reason.MALFORMED, 5);
+        assertThat(logged.list).hasSize(1);
+    }
+
+    @Test
+    void rejectsOversizedFrameAtHeader() throws IOException {
+        try (RawLinkClient client = RawLinkClient.connect(a.address())) {
+            client.send(ByteBuffer.allocate(4).putInt(1_000_000_000).array()).awaitClosed();
+        }
+
+        awaitRejected(Reason.MALFORMED, 1);
+    }
+
+    @Test
+    void rejectsNodeOfDifferentCluster() throws IOException {
+        try (RawLinkClient client = RawLinkClient.connect(a.address())) {
+            HandshakeAttributes response = handshake(client, request("another", new Node("c", 1)));
+
+            assertThat(response.get("refused")).isEqualTo("cluster");
+            assertThat(response.get("because")).contains("'another'", "'patchbay'");
+            client.awaitClosed();
+        }
+        awaitRejected(Reason.CLUSTER, 1);
+    }
+
+    @Test
+    void rejectsReplayedHandshake() throws IOException {
+        HandshakeAttributes captured;
+        try (RawLinkClient first = RawLinkClient.connect(a.address())) {
+            captured =
+                    request("patchbay", new Node("Z", 1))
+                            .toAttributes(first.receive().get("nonce"));
+            assertThat(first.send(captured).receive().has("refused")).isFalse();
+        }
+        try (RawLinkClient second = RawLinkClient.connect(a.address())) {
+            second.receive();
+
+            assertThat(second.send(captured).receive().get("refused")).isEqualTo("replayed");
+        }
+        awaitRejected(Reason.REPLAYED, 1);
+    }
+
+    @Test
+    void rejectsIncompatibleProtocolVersion() throws IOException {
+        try (RawLinkClient client = RawLinkClient.connect(a.address())) {
+            var attributes =
+                    new java.util.TreeMap<>(
+                            request("patchbay", new Node("c", 1))
+                                    .toAttributes(client.receive().get("nonce"))
+                                    .entries());
+            attributes.put("oldest", "7");
+            attributes.put("newest", "9");
+
+            assertThat(client.send(new HandshakeAttributes(attributes)).receive().get("refused"))
+                    .isEqualTo("version");
+        }
+        awaitRejected(Reason.VERSION, 1);
+    }
+
+    @Test
+    void rejectsPeerWithNameOfConnectedNode() throws IOException {
+        try (RawLinkClient client = RawLinkClient.connect(a.address())) {
+            HandshakeAttributes response =
+                    handshake(client, request("patchbay", new Node("b", 666)));
+
+            assertThat(response.get("refused")).isEqualTo("name_taken");
+            assertThat(response.get("because")).contains(b.address());
+        }
+        try (RawLinkClient client = RawLinkClient.connect(a.address())) {
+            assertThat(handshake(client, request("patchbay", linked)).get("refused"))
+                    .isEqualTo("not_now");
+        }
+        awaitRejected(Reason.NAME_TAKEN, 1);
+        assertThat(a.cluster().reachableNodes()).contains(linked);
+    }
+
+    @Test
+    void reportsClockSkew() throws IOException {
+        try (RawLinkClient ahead = RawLinkClient.connect(a.address())) {
+            handshake(ahead, request("patchbay", new Node("Ahead", 1)));
+            long time = System.currentTimeMillis() + 600_000;
+            ahead.send(HandshakeAttributes.of("time", Long.toString(time)));
+
+            await().atMost(ClusterNodeFixture.TIMEOUT)
+                    .until(
+                            () ->
+                                    a.cluster().links().stream()
+                                            .anyMatch(link -> link.skewMillis() > 500_000));
+        }
+    }
+
+    @Test
+    void negotiatesCurrentVersionWithNewerNode() throws IOException {
+        try (RawLinkClient newer = RawLinkClient.connect(a.address())) {
+            var attributes =
+                    new java.util.TreeMap<>(
+                            request("patchbay", new Node("Newer", 1))
+                                    .toAttributes(newer.receive().get("nonce"))
+                                    .entries());
+            attributes.put("newest", Integer.toString(HandshakeRequest.MAX_VERSION + 1));
+            attributes.put("unheard-of", "x");
+
+            assertThat(newer.send(new HandshakeAttributes(attributes)).receive().getLong("version"))
+                    .isEqualTo(HandshakeRequest.MAX_VERSION);
+            newer.send(HandshakeAttributes.of("unheard-of", "x", "users", ""));
+            await().atMost(ClusterNodeFixture.TIMEOUT)
+                    .until(() -> a.reachableNames().contains("Newer"));
+        }
+    }
+
+    @Test
+    void disconnectsUnresponsiveNode() throws IOException {
+        try (RawLinkClient frozen = RawLinkClient.connect(a.address())) {
+            assertThat(handshake(frozen, request("patchbay", new Node("Frozen", 1))).has("refused"))
+                    .isFalse();
+            await().atMost(ClusterNodeFixture.TIMEOUT)
+                    .until(() -> a.reachableNames().contains("Frozen"));
+
+            frozen.awaitClosed();
+
+            await().atMost(ClusterNodeFixture.TIMEOUT)
+                    .until(() -> !a.reachableNames().contains("Frozen"));
+        }
+    }
+}

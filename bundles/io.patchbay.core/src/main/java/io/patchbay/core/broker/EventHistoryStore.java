@@ -1,0 +1,182 @@
+package io.patchbay.core.broker;
+
+import io.patchbay.api.store.Change;
+import io.patchbay.api.store.Store;
+import io.patchbay.api.store.StoreException;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message.Publish;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.Format;
+import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.codec.ProtocolViolationException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+
+/**
+ * Persists event history in a node-local map of the store. Each record is a length-prefixed
+ * serializer name followed by a PUBLISH message in the format of its payload. Thread-safe.
+ */
+public final class EventHistoryStore {
+    private static final Logger LOG = LoggerFactory.getLogger(EventHistoryStore.class);
+    private static final String MAP = "local.history";
+
+    private static final int REMOVAL_BATCH_SIZE = 10_000;
+
+    private final Supplier<? extends Collection<? extends Format>> formats;
+    private volatile @Nullable Store store;
+
+    /**
+     * @param formats supplies the currently available serializers
+     */
+    public EventHistoryStore(Supplier<? extends Collection<? extends Format>> formats) {
+        this.formats = formats;
+    }
+
+    public synchronized void setStore(Store newStore) {
+        store = newStore;
+    }
+
+    /** Unsets the store unless it has already been replaced. */
+    public synchronized void unsetStore(Store oldStore) {
+        if (store == oldStore) {
+            store = null;
+        }
+    }
+
+    /**
+     * Writes an event and deletes the evicted events in one commit.
+     *
+     * @param codecs the codecs of the calling thread
+     */
+    CompletableFuture<Void> replace(
+            Uri realm, List<HistoryEvent> evicted, HistoryEvent event, Codecs codecs) {
+        List<Change> changes = removals(realm, evicted);
+        Format format = event.payload().format();
+        MessageCodec codec = codecs.of(format == null ? formats.get().iterator().next() : format);
+        changes.add(Change.put(MAP, key(realm, event), encode(event, codec)));
+        return commit(changes);
+    }
+
+    void remove(Uri realm, List<HistoryEvent> evicted) {
+        List<Change> changes = removals(realm, evicted);
+        for (int i = 0; i < changes.size(); i += REMOVAL_BATCH_SIZE) {
+            commit(changes.subList(i, Math.min(i + REMOVAL_BATCH_SIZE, changes.size())));
+        }
+    }
+
+    private static List<Change> removals(Uri realm, List<HistoryEvent> evicted) {
+        var changes = new ArrayList<Change>();
+        evicted.forEach(event -> changes.add(Change.remove(MAP, key(realm, event))));
+        return changes;
+    }
+
+    private CompletableFuture<Void> commit(List<Change> changes) {
+        Store current = store;
+        return current == null
+                ? CompletableFuture.failedFuture(
+                        new StoreException(
+                                StoreException.Reason.STOPPED, "the store is not available", null))
+                : current.commit(changes).toCompletableFuture();
+    }
+
+    /** Returns a key that sorts in publication order within the realm. */
+    private static String key(Uri realm, HistoryEvent event) {
+        HexFormat hex = HexFormat.of();
+        return realm
+                + " "
+                + hex.toHexDigits(event.position().timestampMicros())
+                + hex.toHexDigits(event.position().publication());
+    }
+
+    private static byte[] encode(HistoryEvent event, MessageCodec codec) {
+        var options = new LinkedHashMap<String, Object>(event.filter().options());
+        options.put(PublishOptions.PUBLISHED, event.position().timestampMicros());
+        options.put(PublishOptions.DETAILS, event.details().asMap());
+        codec.encode(
+                new Publish(
+                        event.position().publication(),
+                        Dict.of(options),
+                        event.topic(),
+                        event.payload()));
+        byte[] message = codec.toBytes();
+        byte[] name = codec.format().name().getBytes(StandardCharsets.US_ASCII);
+        byte[] encoded = new byte[1 + name.length + message.length];
+        encoded[0] = (byte) name.length;
+        System.arraycopy(name, 0, encoded, 1, name.length);
+        System.arraycopy(message, 0, encoded, 1 + name.length, message.length);
+        return encoded;
+    }
+
+    /**
+     * Reads a realm's events in publication order. Events whose serializer is unavailable are
+     * skipped and remain in the store.
+     *
+     * @param isLoaded selects the publication IDs to skip
+     */
+    void read(Uri realm, LongPredicate isLoaded, Consumer<HistoryEvent> consumer) {
+        Store current = store;
+        if (current == null) {
+            return;
+        }
+        var codecs = new Codecs();
+        String prefix = realm + " ";
+        current.map(MAP)
+                .forEach(
+                        prefix,
+                        (key, value) -> {
+                            long publication =
+                                    HexFormat.fromHexDigitsToLong(
+                                            key, key.length() - 16, key.length());
+                            if (!isLoaded.test(publication)) {
+                                HistoryEvent event = read(key, value, codecs);
+                                if (event != null) {
+                                    consumer.accept(event);
+                                }
+                            }
+                        });
+    }
+
+    private @Nullable HistoryEvent read(String key, byte[] value, Codecs codecs) {
+        String name = new String(value, 1, value[0], StandardCharsets.US_ASCII);
+        int start = 1 + value[0];
+        for (Format format : formats.get()) {
+            if (format.name().equals(name)) {
+                try {
+                    return toHistoryEvent(
+                            (Publish)
+                                    codecs.of(format)
+                                            .decodeTrusted(value, start, value.length - start));
+                } catch (ProtocolViolationException e) {
+                    LOG.error("Failed to decode event history record {}; skipping it", key, e);
+                    return null;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static HistoryEvent toHistoryEvent(Publish message) {
+        return new HistoryEvent(
+                new EventPosition(
+                        message.options().integer(PublishOptions.PUBLISHED, 0), message.request()),
+                message.topic(),
+                message.options().dict(PublishOptions.DETAILS),
+                message.payload().detach(),
+                SubscriberFilter.of(message.options()),
+                EventSizeEstimator.of(message));
+    }
+}

@@ -1,0 +1,64 @@
+package io.patchbay.core.broker;
+
+import io.patchbay.core.session.LoopState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.function.LongConsumer;
+
+/** The subscribers of one subscription that share an event loop. Confined to that event loop. */
+final class PerLoopSubscribers {
+    final LoopState loopState;
+    private @Nullable Subscriber[] subscribers = new Subscriber[1];
+    private int size;
+
+    PerLoopSubscribers(LoopState loopState) {
+        this.loopState = loopState;
+    }
+
+    boolean isEmpty() {
+        return size == 0;
+    }
+
+    void add(Subscriber subscriber) {
+        if (size == subscribers.length) {
+            subscribers = Arrays.copyOf(subscribers, size * 2);
+        }
+        subscriber.index = size;
+        subscribers[size++] = subscriber;
+    }
+
+    void remove(Subscriber subscriber) {
+        Subscriber last = subscribers[--size];
+        if (last != null) {
+            subscribers[subscriber.index] = last;
+            last.index = subscriber.index;
+        }
+        subscribers[size] = null;
+        if (subscribers.length > 16 && size * 4 < subscribers.length) {
+            subscribers = Arrays.copyOf(subscribers, subscribers.length / 2);
+        }
+    }
+
+    void visit(LongConsumer visitor) {
+        for (int i = 0; i < size; i++) {
+            Subscriber subscriber = subscribers[i];
+            if (subscriber != null) {
+                visitor.accept(subscriber.session.id());
+            }
+        }
+    }
+
+    /** Delivers an event to the subscribers that match its shard key and subscriber filter. */
+    void deliver(EncodedEvent event, Publication publication) {
+        for (int i = size - 1; i >= 0; i--) {
+            Subscriber subscriber = subscribers[i];
+            if (subscriber != null
+                    && event.matchesShard(subscriber.shardKey)
+                    && publication.isEligible(subscriber.session)) {
+                subscriber.session.deliver(event, publication.publisher());
+            }
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.patchbay.core.broker;
+
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Iterator;
+
+/**
+ * Delivers retained events to a new pattern subscriber in batches, pausing while the client is
+ * congested. Confined to the session's event loop.
+ */
+final class RetainedEventReplay {
+    private static final int BATCH_SIZE = 1000;
+
+    private final RetainedEvents events;
+    private final Subscriber subscriber;
+    private final RouterSession session;
+    private final Iterator<Uri> topics;
+
+    RetainedEventReplay(RetainedEvents events, Subscriber subscriber) {
+        this.events = events;
+        this.subscriber = subscriber;
+        this.session = subscriber.session;
+        this.topics = events.topics();
+    }
+
+    /** Starts the replay unless one is already running for the subscriber. */
+    void start() {
+        if (!subscriber.isReplaying) {
+            subscriber.isReplaying = true;
+            session.loopState().incrementalTasks().add(this::step);
+        }
+    }
+
+    /** Processes one batch and returns whether to reschedule the task. */
+    private boolean step() {
+        for (int i = 0; i < BATCH_SIZE; i++) {
+            if (!topics.hasNext() || !isStillSubscribed()) {
+                subscriber.isReplaying = false;
+                return false;
+            }
+            if (session.isCongested()) {
+                session.whenDrained(() -> session.loopState().incrementalTasks().add(this::step));
+                return false;
+            }
+            deliverIfMatching(topics.next());
+        }
+        return true;
+    }
+
+    private boolean isStillSubscribed() {
+        Subscription subscription = subscriber.subscription;
+        return session.subscriptions().get(subscription.id()) == subscriber;
+    }
+
+    private void deliverIfMatching(Uri topic) {
+        Subscription subscription = subscriber.subscription;
+        if (subscription.match().matches(subscription.topic(), topic)) {
+            deliverLatest(events, topic, subscriber);
+        }
+    }
+
+    /** Delivers the topic's latest retained event for which the session is eligible, if any. */
+    static void deliverLatest(RetainedEvents events, Uri topic, Subscriber subscriber) {
+        RouterSession session = subscriber.session;
+        @Nullable RetainedEvent latest =
+                events.latest(topic, session, session.loopState().loop().nanoTime());
+        if (latest != null) {
+            session.deliver(new EncodedEvent(latest.toEvent(subscriber.subscription)), session);
+        }
+    }
+}

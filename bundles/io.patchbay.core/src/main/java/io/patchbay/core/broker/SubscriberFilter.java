@@ -1,0 +1,160 @@
+package io.patchbay.core.broker;
+
+import io.patchbay.api.session.Identity;
+import io.patchbay.core.session.NameList;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.InvalidOptionException;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The eligible and exclude lists of a publication. Immutable.
+ *
+ * <p>Specification: Advanced Profile, "Subscriber Black- and Whitelisting".
+ *
+ * @param lists one list per option; a subscriber must pass all of them
+ * @param excludedSession the ID of a session that is excluded regardless of the lists, or 0
+ */
+public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
+    static final SubscriberFilter ALL = new SubscriberFilter(List.of(), 0);
+
+    /**
+     * One eligible or exclude list.
+     *
+     * @param isEligibleList whether listed subscribers are eligible rather than excluded
+     * @param sessions the listed IDs, when filtering by session
+     * @param names the listed names, when filtering by authid or authrole
+     */
+    record FilterList(
+            Attribute attribute, boolean isEligibleList, Set<Long> sessions, NameList names) {
+        boolean passes(long session, Identity identity) {
+            boolean isListed =
+                    switch (attribute) {
+                        case SESSION -> sessions.contains(session);
+                        case AUTHID -> names.hasPrincipal(identity);
+                        case AUTHROLE -> names.hasRole(identity);
+                    };
+            return isListed == isEligibleList;
+        }
+
+        /** Returns the values as specified by the publisher. */
+        List<?> members() {
+            return List.copyOf(attribute == Attribute.SESSION ? sessions : names.names());
+        }
+    }
+
+    /** The subscriber attribute that a list is matched against. */
+    enum Attribute {
+        SESSION("exclude", "eligible"),
+        AUTHID("exclude_authid", "eligible_authid"),
+        AUTHROLE("exclude_authrole", "eligible_authrole");
+
+        private final String excludeOption;
+        private final String eligibleOption;
+
+        Attribute(String excludeOption, String eligibleOption) {
+            this.excludeOption = excludeOption;
+            this.eligibleOption = eligibleOption;
+        }
+    }
+
+    /**
+     * Parses the filter from {@code PUBLISH.Options}.
+     *
+     * @throws InvalidOptionException if a list has the wrong type
+     */
+    static SubscriberFilter of(Dict options) {
+        var lists = new ArrayList<FilterList>();
+        for (Attribute attribute : Attribute.values()) {
+            add(lists, options, attribute.excludeOption, attribute, false);
+            add(lists, options, attribute.eligibleOption, attribute, true);
+        }
+        return lists.isEmpty() ? ALL : new SubscriberFilter(List.copyOf(lists), 0);
+    }
+
+    private static void add(
+            List<FilterList> lists,
+            Dict options,
+            String option,
+            Attribute attribute,
+            boolean isEligibleList) {
+        if (options.has(option)) {
+            lists.add(
+                    attribute == Attribute.SESSION
+                            ? new FilterList(
+                                    attribute,
+                                    isEligibleList,
+                                    Set.copyOf(options.ids(option)),
+                                    NameList.NONE)
+                            : new FilterList(
+                                    attribute,
+                                    isEligibleList,
+                                    Set.of(),
+                                    NameList.of(options.strings(option))));
+        } else if (options.asMap().containsKey(option)) {
+            throw InvalidOptionException.forNullValue(
+                    option, "a list"); // null must not disable the filter
+        }
+    }
+
+    /** Returns whether the PUBLISH option is an eligible or exclude list. */
+    static boolean isFilterOption(String option) {
+        return Arrays.stream(Attribute.values())
+                .anyMatch(
+                        attribute ->
+                                option.equals(attribute.excludeOption)
+                                        || option.equals(attribute.eligibleOption));
+    }
+
+    /** Returns the lists as PUBLISH options. */
+    Map<String, Object> options() {
+        var options = new LinkedHashMap<String, Object>();
+        for (FilterList list : lists) {
+            options.put(
+                    list.isEligibleList
+                            ? list.attribute.eligibleOption
+                            : list.attribute.excludeOption,
+                    list.members());
+        }
+        return options;
+    }
+
+    /** Returns a copy that also excludes the publisher's session. */
+    SubscriberFilter excluding(long session) {
+        return new SubscriberFilter(lists, session);
+    }
+
+    /** Returns whether the session passes the filter. Thread-safe. */
+    boolean includes(RouterSession session) {
+        return session.id() != excludedSession
+                && (lists.isEmpty() || includes(session.id(), session.identity()));
+    }
+
+    private boolean includes(long session, Identity identity) {
+        for (FilterList list : lists) {
+            if (!list.passes(session, identity)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether no list refers to session IDs, which are ephemeral. */
+    boolean isSessionIndependent() {
+        return lists.stream().noneMatch(list -> list.attribute == Attribute.SESSION);
+    }
+
+    /**
+     * Returns whether the identity passes this {@link #isSessionIndependent session-independent}
+     * filter. Thread-safe.
+     */
+    boolean includes(Identity identity) {
+        return includes(0, identity);
+    }
+}

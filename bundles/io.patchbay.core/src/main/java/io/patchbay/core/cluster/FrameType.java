@@ -1,0 +1,54 @@
+package io.patchbay.core.cluster;
+
+/**
+ * The first byte of each frame on a routing channel. Unknown types are ignored for forward
+ * compatibility. Unless noted otherwise, the realm's {@link SymbolTable} ID follows.
+ */
+final class FrameType {
+    /** The first frame: protocol version and serializer names. */
+    static final int INIT = 0;
+
+    static final int PROTOCOL_VERSION = 1;
+
+    /** Defines the name for the next symbol ID. */
+    static final int SYMBOL = 1;
+
+    /** A WAMP message: serializer, realm, session, and the message. */
+    static final int MESSAGE = 2;
+
+    /** Route entries of a realm. */
+    static final int ROUTE_UPDATE = 3;
+
+    /**
+     * Tells the receiver to stop reading from one of its sessions, or to throttle results for a
+     * caller on the sending node. Each PAUSE needs a matching {@link #RESUME}.
+     */
+    static final int PAUSE = 4;
+
+    static final int RESUME = 5;
+
+    /** Requests a snapshot of a realm's routes. */
+    static final int SYNC_REQUEST = 6;
+
+    /**
+     * A query for the peer router itself, on behalf of a session. Has the same layout as {@link
+     * #MESSAGE}.
+     */
+    static final int QUERY = 7;
+
+    static final int QUERY_RESULT = 8;
+
+    /** The digest of a realm's routes, for anti-entropy. */
+    static final int ROUTE_DIGEST = 9;
+
+    /** Routes recorded for the receiver, which replies with their current state. */
+    static final int VERIFY_ROUTES = 10;
+
+    /**
+     * Marks the end of all pending snapshots. Carries the number of {@link #SYNC_REQUEST} frames
+     * served, and no realm.
+     */
+    static final int SYNC_COMPLETE = 11;
+
+    private FrameType() {}
+}

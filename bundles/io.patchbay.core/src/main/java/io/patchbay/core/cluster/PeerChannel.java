@@ -1,0 +1,250 @@
+package io.patchbay.core.cluster;
+
+import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.registry.LongMap;
+import io.patchbay.core.session.LoopState;
+import io.patchbay.core.session.RouterCounters;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionContext;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.Format;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Iterator;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * One routing channel to a peer node. Most frames are WAMP messages, encoded in the format of their
+ * payload and prefixed with a header that identifies the realm and session. Confined to the
+ * connection's event loop.
+ */
+final class PeerChannel implements ConnectionHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
+
+    private final RoutingProtocol protocol;
+    private final PeerNode peerNode;
+    private final int index;
+    private final Connection connection;
+    private final LoopState loopState;
+    private final RouteAdvertiser advertiser = new RouteAdvertiser(this);
+    private final RouteAntiEntropy antiEntropy = new RouteAntiEntropy(this);
+    private final ChannelReader reader;
+    private final ChannelWriter writer;
+    private final ChannelFlowControl flow;
+    private final PendingNodeRequests pendingRequests;
+    private final LongMap<AnnouncedCaller> announcedCallers = new LongMap<>();
+
+    /**
+     * A local caller whose session details have been sent to the peer.
+     *
+     * @param closeListener notifies the peer when the session ends
+     */
+    private record AnnouncedCaller(RouterSession caller, Runnable closeListener) {}
+
+    PeerChannel(
+            RoutingProtocol protocol,
+            PeerNode peerNode,
+            int index,
+            Connection connection,
+            LoopState loopState) {
+        this.protocol = protocol;
+        this.peerNode = peerNode;
+        this.index = index;
+        this.connection = connection;
+        this.loopState = loopState;
+        var symbols = new SymbolTable();
+        this.reader = new ChannelReader(this, protocol, peerNode, symbols);
+        this.writer = new ChannelWriter(connection, loopState, symbols);
+        this.flow = new ChannelFlowControl(connection, protocol.context());
+        this.pendingRequests = new PendingNodeRequests(writer);
+    }
+
+    int index() {
+        return index;
+    }
+
+    LoopState loopState() {
+        return loopState;
+    }
+
+    ChannelWriter writer() {
+        return writer;
+    }
+
+    ChannelFlowControl flow() {
+        return flow;
+    }
+
+    PendingNodeRequests pendingRequests() {
+        return pendingRequests;
+    }
+
+    RouteAntiEntropy antiEntropy() {
+        return antiEntropy;
+    }
+
+    /** Returns the route advertiser, which is used only on the control channel (index 0). */
+    RouteAdvertiser advertiser() {
+        return advertiser;
+    }
+
+    SessionContext context() {
+        return protocol.context();
+    }
+
+    RouterCounters counters() {
+        return protocol.host().counters();
+    }
+
+    ConnectionInfo info() {
+        return connection.info();
+    }
+
+    void sendInit() {
+        writer.sendInit(protocol.serializerNames());
+    }
+
+    /**
+     * Handles the peer's INIT frame.
+     *
+     * @param serializers the peer's serializer names, separated by spaces
+     */
+    void onInit(String serializers) {
+        Set<String> peerSerializers = Set.of(serializers.split(" "));
+        Format common = protocol.commonFormat(peerSerializers);
+        if (common == null) {
+            LOG.error(
+                    "No common serializer with node {}, which supports only {};"
+                            + " routing to that node is disabled",
+                    peerNode.node(),
+                    serializers);
+            return;
+        }
+        writer.setPeerSerializers(peerSerializers, common);
+        peerNode.onChannelReady(this);
+        if (index == 0) {
+            antiEntropy.start();
+        }
+    }
+
+    /** Returns a weakly consistent iterator over the local realms. */
+    Iterator<Realm> realms() {
+        return protocol.realms();
+    }
+
+    /** Sends a topic's retained events, which the peer may have missed before it connected. */
+    void sendRetained(Realm realm, Uri topic) {
+        realm.broker()
+                .retained(topic, loopState.loop().nanoTime())
+                .forEach(event -> writer.send(realm.uri(), 0, event));
+    }
+
+    /** Sends a caller's session details to the peer, once per session. */
+    void announceCaller(Realm realm, RouterSession caller) {
+        if (announcedCallers.get(caller.id()) != null) {
+            return;
+        }
+        Runnable closeListener =
+                () -> loopState.loop().execute(() -> onCallerClosed(realm, caller));
+        announcedCallers.put(caller.id(), new AnnouncedCaller(caller, closeListener));
+        writer.send(
+                realm.uri(),
+                caller.id(),
+                new Message.Welcome(caller.id(), RemoteCallerSession.callerDetails(caller)));
+        caller.loopState().loop().execute(() -> caller.addCloseListener(closeListener));
+    }
+
+    private void onCallerClosed(Realm realm, RouterSession caller) {
+        announcedCallers.remove(caller.id());
+        writer.send(realm.uri(), caller.id(), new Message.Goodbye(Dict.EMPTY, WampError.NORMAL));
+    }
+
+    @Override
+    public void receive(byte[] data, int offset, int length) {
+        if (peerNode.isClosed()) {
+            return;
+        }
+        try {
+            reader.read(data, offset, length);
+        } catch (RuntimeException e) {
+            failed(e);
+        }
+    }
+
+    /** Sends a query to the peer on behalf of a session. */
+    void query(
+            Realm realm, long session, Message.Call request, Consumer<@Nullable Message> callback) {
+        if (peerNode.isClosed()) {
+            callback.accept(null);
+        } else {
+            pendingRequests.send(realm, session, request, callback);
+        }
+    }
+
+    /** Closes the channel after an unexpected error, which forces a reconnect and resync. */
+    void failed(RuntimeException e) {
+        counters().internalErrors.increment();
+        LOG.error("Routing channel to node {} failed; closing it", peerNode.node(), e);
+        connection.close(CloseReason.INTERNAL_ERROR);
+    }
+
+    void closeSlowConsumer() {
+        LOG.warn(
+                "Node {} is not reading fast enough ({} bytes pending); closing the"
+                        + " routing channel",
+                peerNode.node(),
+                connection.pendingBytes());
+        connection.close(CloseReason.TOO_SLOW);
+    }
+
+    /** Closes this channel because another channel to the same peer was lost. Thread-safe. */
+    void close() {
+        loopState.loop().execute(() -> connection.close(CloseReason.GOING_AWAY));
+    }
+
+    @Override
+    public void onProtocolViolation(String description) {
+        connection.close(CloseReason.PROTOCOL_VIOLATION);
+    }
+
+    @Override
+    public void drained() {
+        flow.drained();
+    }
+
+    @Override
+    public void shutDown(Uri reason) {
+        connection.close(CloseReason.GOING_AWAY);
+    }
+
+    @Override
+    public void closed() {
+        antiEntropy.stop();
+        peerNode.close();
+        reader.close();
+        announcedCallers.drain(
+                announced ->
+                        announced
+                                .caller
+                                .loopState()
+                                .loop()
+                                .execute(
+                                        () ->
+                                                announced.caller.removeCloseListener(
+                                                        announced.closeListener)));
+        flow.close();
+        pendingRequests.close();
+        protocol.onChannelClosed(peerNode, loopState.loop());
+    }
+}

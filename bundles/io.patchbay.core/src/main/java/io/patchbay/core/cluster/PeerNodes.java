@@ -1,0 +1,110 @@
+package io.patchbay.core.cluster;
+
+import io.patchbay.api.cluster.Node;
+import io.patchbay.core.realm.Realm;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** The connected peer nodes. Fans out local route changes to all of them. Thread-safe. */
+public final class PeerNodes {
+    private final Collection<Realm> realms;
+    private volatile RouteAdvertiser[] advertisers = {};
+    private final List<PeerNode> peers = new ArrayList<>();
+    private volatile String localNodeName = "";
+
+    /**
+     * @param realms a live view of the local realms
+     */
+    public PeerNodes(Collection<Realm> realms) {
+        this.realms = realms;
+    }
+
+    public String localNodeName() {
+        return localNodeName;
+    }
+
+    public void setLocalNodeName(String name) {
+        localNodeName = name;
+    }
+
+    /** Adds a peer and starts sending it a snapshot of every realm. */
+    synchronized void add(PeerNode peer, RouteAdvertiser advertiser) {
+        peers.add(peer);
+        advertisers = Arrays.copyOf(advertisers, peers.size());
+        advertisers[peers.size() - 1] = advertiser;
+        realms.forEach(advertiser::scheduleSnapshot);
+        advertiser.start();
+    }
+
+    /** Returns whether the node's routes have been fully received. */
+    synchronized boolean isSynced(Node node) {
+        return IntStream.range(0, peers.size())
+                .anyMatch(i -> peers.get(i).node().equals(node) && advertisers[i].isSynced());
+    }
+
+    /** Notifies the realms that the peer can now be queried. */
+    void onPeerReachable(PeerNode peer) {
+        realms.forEach(realm -> realm.meta().testaments().onNodeReachable(peer.node()));
+    }
+
+    void remove(PeerNode peer) {
+        drop(peer);
+        realms.forEach(realm -> realm.meta().testaments().onNodeLost(peer.node()));
+    }
+
+    /** Returns the connected node with the given name, or {@code null}. */
+    public synchronized @Nullable Node node(String name) {
+        return peers.stream()
+                .map(PeerNode::node)
+                .filter(node -> node.name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private synchronized void drop(PeerNode peer) {
+        int index = peers.indexOf(peer);
+        if (index >= 0) {
+            peers.remove(index);
+            var remaining = new ArrayList<>(Arrays.asList(advertisers));
+            remaining.remove(index);
+            advertisers = remaining.toArray(RouteAdvertiser[]::new);
+        }
+    }
+
+    /**
+     * Updates the realm's digest and advertises a changed route. Requires the registry entry lock.
+     *
+     * @param delta the change in the route's local count
+     */
+    public void onRouteChanged(Realm realm, RouteEntry.Source entry, int delta) {
+        RouteDigest digest = realm.routeDigest();
+        synchronized (digest) {
+            digest.add(entry.localRoute(), delta);
+            for (RouteAdvertiser advertiser : advertisers) {
+                advertiser.add(realm, entry);
+            }
+        }
+    }
+
+    /** Requests the routes of a newly opened realm from all peers. */
+    public void onRealmOpened(Realm realm) {
+        for (RouteAdvertiser advertiser : advertisers) {
+            advertiser.requestSync(realm);
+        }
+    }
+
+    public synchronized void onRealmClosed(Realm realm) {
+        peers.forEach(peer -> peer.removeRealm(realm));
+    }
+
+    /** Returns the views of the realm on all connected peers. */
+    public synchronized RemoteRealm[] remoteRealms(Realm realm) {
+        return peers.stream().map(peer -> peer.remoteRealm(realm)).toArray(RemoteRealm[]::new);
+    }
+}

@@ -1,0 +1,145 @@
+package io.patchbay.core.cluster;
+
+import io.patchbay.api.realm.Feature;
+import io.patchbay.api.session.Identity;
+import io.patchbay.core.broker.EncodedEvent;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.Features;
+import io.patchbay.core.session.FlowControlled;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionOutput;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Ids;
+import io.patchbay.wamp.Message.Call;
+import io.patchbay.wamp.Message.Cancel;
+import io.patchbay.wamp.Message.Publish;
+import io.patchbay.wamp.Message.ToClient;
+import io.patchbay.wamp.Uri;
+
+/**
+ * A proxy session that forwards a realm's calls and events to a peer node over one channel.
+ * Confined to the channel's event loop unless noted otherwise.
+ */
+public final class PeerProxySession implements SessionOutput {
+    private static final Identity IDENTITY =
+            new Identity("node", Identity.TRUSTED, "cluster", "cluster", Dict.EMPTY);
+
+    /** The features assumed for remote callees. The peer checks those of the actual callee. */
+    private static final Features FEATURES =
+            Features.NONE
+                    .with(Feature.PAYLOAD_PASSTHRU_MODE)
+                    .with(
+                            ClientRole.CALLEE,
+                            Feature.CALL_CANCELING,
+                            Feature.CALL_TIMEOUT,
+                            Feature.PROGRESSIVE_CALL_RESULTS,
+                            Feature.PROGRESSIVE_CALL_INVOCATIONS);
+
+    private final PeerChannel channel;
+    private final Realm realm;
+    private final RouterSession session;
+
+    PeerProxySession(PeerChannel channel, Realm realm) {
+        this.channel = channel;
+        this.realm = realm;
+        this.session =
+                new RouterSession(
+                        Ids.random(),
+                        realm,
+                        IDENTITY,
+                        channel.info(),
+                        FEATURES,
+                        Dict.EMPTY,
+                        channel.context(),
+                        channel.loopState(),
+                        this);
+    }
+
+    /** Thread-safe. */
+    public RouterSession session() {
+        return session;
+    }
+
+    /**
+     * Forwards a call, or a further chunk of a progressive call.
+     *
+     * @return {@code false} if the message exceeds the channel's size limit
+     */
+    public boolean send(RouterSession caller, Call call) {
+        channel.announceCaller(realm, caller);
+        boolean sent = channel.writer().send(realm.uri(), caller.id(), call);
+        session.queued(call.payload());
+        return sent;
+    }
+
+    /** Forwards the cancellation of a call. */
+    public void cancel(RouterSession caller, long request, Dict options) {
+        channel.writer().send(realm.uri(), caller.id(), new Cancel(request, options));
+    }
+
+    /** Forwards an event, or drops it if the channel is overloaded or the event is too large. */
+    void publish(RouterSession publisher, Publish event) {
+        if (session.isOverloaded(publisher, event.payload())
+                || !channel.writer().send(realm.uri(), publisher.id(), event)) {
+            channel.counters().nodeEventsDropped.increment();
+        } else {
+            session.queued(event.payload());
+        }
+    }
+
+    /**
+     * Ignores the message. The proxy never subscribes, registers or calls, so it expects no
+     * responses.
+     */
+    @Override
+    public boolean send(ToClient message) {
+        return true;
+    }
+
+    @Override
+    public boolean send(EncodedEvent event) {
+        return true;
+    }
+
+    @Override
+    public long pendingBytes() {
+        return channel.flow().pendingBytes(session);
+    }
+
+    @Override
+    public long writtenBytes() {
+        return channel.flow().writtenBytes();
+    }
+
+    /** Stops reading from the peer while this node cannot keep up. */
+    @Override
+    public void pause() {
+        channel.flow().setReading(false);
+    }
+
+    @Override
+    public void resume() {
+        channel.flow().setReading(true);
+    }
+
+    /**
+     * Returns the back-pressure handle for progressive results sent to a local caller. Thread-safe.
+     */
+    public FlowControlled resultFlowControl(RouterSession caller) {
+        return new RemoteFlowControl(channel, realm, caller.id());
+    }
+
+    @Override
+    public void shutDown(Uri reason, Dict details) {}
+
+    @Override
+    public void failed(RuntimeException e) {
+        channel.failed(e);
+    }
+
+    @Override
+    public void closeSlowConsumer() {
+        channel.closeSlowConsumer();
+    }
+}

@@ -1,0 +1,197 @@
+package io.patchbay.core.cluster;
+
+import io.patchbay.api.realm.Feature;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.core.broker.EncodedEvent;
+import io.patchbay.core.meta.SessionDetails;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.Features;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionOutput;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Message.ToClient;
+import io.patchbay.wamp.Message.Yield;
+import io.patchbay.wamp.Uri;
+
+import java.net.SocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+
+/**
+ * A proxy session for a caller on another node. Responses are sent to the realm's {@link
+ * PeerProxySession} on that node. Confined to the channel's event loop.
+ */
+final class RemoteCallerSession implements SessionOutput {
+    /** Inter-node detail that indicates whether the caller supports payload passthru mode. */
+    private static final String PASSTHRU = "payload_passthru_mode";
+
+    private static final Features FEATURES =
+            Features.NONE.with(
+                    ClientRole.CALLER,
+                    Feature.PROGRESSIVE_CALL_RESULTS,
+                    Feature.PROGRESSIVE_CALL_INVOCATIONS);
+
+    private final PeerChannel channel;
+    private final Realm realm;
+    private final long id;
+    private final RouterSession session;
+    private int pauseCount;
+
+    /**
+     * @param details the result of {@link #callerDetails} on the caller's node
+     */
+    RemoteCallerSession(PeerChannel channel, Realm realm, long id, Dict details) {
+        this.channel = channel;
+        this.realm = realm;
+        this.id = id;
+        var attributes = new LinkedHashMap<>(details.asMap());
+        attributes.keySet().removeAll(SessionDetails.RESERVED_KEYS);
+        attributes.remove(PASSTHRU);
+        this.session =
+                new RouterSession(
+                        id,
+                        realm,
+                        identity(details),
+                        connection(details.dict("transport")),
+                        features(details),
+                        Dict.of(attributes),
+                        channel.context(),
+                        channel.loopState(),
+                        this);
+    }
+
+    /** Returns the details that a peer needs to create a proxy session for the caller. */
+    static Dict callerDetails(RouterSession caller) {
+        return Dict.of(SessionDetails.of(caller))
+                .with(PASSTHRU, caller.supports(ClientRole.CALLER, Feature.PAYLOAD_PASSTHRU_MODE));
+    }
+
+    /**
+     * Returns the features assumed for the caller. Its own node has already performed most feature
+     * checks.
+     */
+    private static Features features(Dict details) {
+        return details.bool(PASSTHRU, false)
+                ? FEATURES.with(ClientRole.CALLER, Feature.PAYLOAD_PASSTHRU_MODE)
+                : FEATURES;
+    }
+
+    private static Identity identity(Dict details) {
+        return new Identity(
+                details.string("authid", ""),
+                details.string("authrole", ""),
+                details.string("authmethod", ""),
+                details.string("authprovider", ""),
+                Dict.EMPTY);
+    }
+
+    RouterSession session() {
+        return session;
+    }
+
+    private static ConnectionInfo connection(Dict transport) {
+        return new ConnectionInfo(
+                transport.string("type", ""),
+                transport.string("listener", ""),
+                new RemoteClientAddress(transport.string("peername", "")),
+                transport.bool("secure", false),
+                List.of());
+    }
+
+    /** A client address as reported by the client's node. */
+    private static final class RemoteClientAddress extends SocketAddress {
+        private static final long serialVersionUID = 1;
+
+        private final String name;
+
+        RemoteClientAddress(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    @Override
+    public boolean isRemote() {
+        return true;
+    }
+
+    @Override
+    public boolean send(ToClient message) {
+        return switch (message) {
+            case Message.Result m -> respond(new Yield(m.request(), m.details(), m.payload()));
+            case Message.Error m ->
+                    respond(
+                            new Message.Error(
+                                    Message.INVOCATION,
+                                    m.request(),
+                                    m.details(),
+                                    m.error(),
+                                    m.payload()));
+            case Message.Invocation m -> respond(m); // returns an undeliverable call
+            default -> true;
+        };
+    }
+
+    private boolean respond(Message response) {
+        return channel.writer().send(realm.uri(), id, response);
+    }
+
+    @Override
+    public boolean send(EncodedEvent event) {
+        return true;
+    }
+
+    /** Applies or releases back-pressure from the remote caller. Pauses are reference-counted. */
+    void setPaused(boolean paused) {
+        pauseCount += paused ? 1 : -1;
+        if (pauseCount == 0) {
+            session.drained();
+        }
+    }
+
+    @Override
+    public long pendingBytes() {
+        long pending = channel.flow().pendingBytes(session);
+        return pauseCount > 0 ? Math.max(pending, session.limits().throttleBytes() + 1) : pending;
+    }
+
+    @Override
+    public long writtenBytes() {
+        return channel.flow().writtenBytes();
+    }
+
+    @Override
+    public boolean isThrottledRemotely() {
+        return pauseCount > 0;
+    }
+
+    @Override
+    public void pause() {
+        channel.writer().sendControl(FrameType.PAUSE, realm, id);
+    }
+
+    @Override
+    public void resume() {
+        channel.writer().sendControl(FrameType.RESUME, realm, id);
+    }
+
+    @Override
+    public void shutDown(Uri reason, Dict details) {}
+
+    @Override
+    public void failed(RuntimeException e) {
+        channel.failed(e);
+    }
+
+    @Override
+    public void closeSlowConsumer() {
+        channel.closeSlowConsumer();
+    }
+}

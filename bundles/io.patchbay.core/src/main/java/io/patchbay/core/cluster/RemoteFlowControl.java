@@ -1,0 +1,30 @@
+package io.patchbay.core.cluster;
+
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.session.FlowControlled;
+import io.patchbay.core.session.LoopState;
+
+/**
+ * A back-pressure handle for a sender on another node: either a remote publisher, or the remote
+ * callees responding to a local caller.
+ *
+ * @param session the session ID of the remote publisher or the local caller
+ */
+record RemoteFlowControl(PeerChannel channel, Realm realm, long session) implements FlowControlled {
+    @Override
+    public LoopState loopState() {
+        return channel.loopState();
+    }
+
+    @Override
+    public void pause() {
+        loopState()
+                .loop()
+                .execute(() -> channel.writer().sendControl(FrameType.PAUSE, realm, session));
+    }
+
+    @Override
+    public void resume() {
+        channel.writer().sendControl(FrameType.RESUME, realm, session);
+    }
+}

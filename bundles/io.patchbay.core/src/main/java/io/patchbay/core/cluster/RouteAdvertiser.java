@@ -1,0 +1,215 @@
+package io.patchbay.core.cluster;
+
+import io.patchbay.core.realm.Realm;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Advertises local routes to one peer: first a snapshot, then incremental updates. Each update
+ * carries the entry's state at send time, so rapid changes are coalesced.
+ */
+final class RouteAdvertiser {
+    /** The number of entries processed per event-loop iteration. */
+    private static final int BATCH_SIZE = 500;
+
+    private final PeerChannel channel;
+    private final Set<Change> changes = new LinkedHashSet<>();
+
+    /** The number of registry snapshots being sent. Confined to the event loop. */
+    private int activeSnapshots;
+
+    private final AtomicLong syncRequestsSent = new AtomicLong();
+
+    private volatile long syncRequestsCompleted = -1;
+
+    /** Confined to the event loop. */
+    private long syncRequestsReceived;
+
+    private boolean started;
+
+    private record Change(Realm realm, RouteEntry.Source entry) {}
+
+    RouteAdvertiser(PeerChannel channel) {
+        this.channel = channel;
+    }
+
+    /**
+     * Queues a route update. Thread-safe, but must be called in the order of each entry's changes.
+     */
+    void add(Realm realm, RouteEntry.Source entry) {
+        boolean isFirst;
+        synchronized (changes) {
+            isFirst = changes.isEmpty();
+            changes.add(new Change(realm, entry));
+        }
+        if (isFirst) {
+            channel.loopState().loop().execute(() -> channel.flow().whenDrained(this::sendChanges));
+        }
+    }
+
+    private void sendChanges() {
+        List<Change> batch = pollBatch();
+        var routes = new ArrayList<RouteEntry>();
+        for (int i = 0; i < batch.size(); i++) {
+            Change change = batch.get(i);
+            routes.add(change.entry.localRoute());
+            if (i + 1 == batch.size() || batch.get(i + 1).realm != change.realm) {
+                channel.writer().sendRouteState(change.realm, routes);
+                routes.clear();
+            }
+        }
+        synchronized (changes) {
+            if (changes.isEmpty()) {
+                return;
+            }
+        }
+        channel.flow().whenDrained(() -> channel.loopState().loop().execute(this::sendChanges));
+    }
+
+    private List<Change> pollBatch() {
+        synchronized (changes) {
+            List<Change> batch = changes.stream().limit(BATCH_SIZE).toList();
+            batch.forEach(changes::remove);
+            return batch;
+        }
+    }
+
+    /** Sends all local routes and retained events of a realm, in batches. Thread-safe. */
+    void scheduleSnapshot(Realm realm) {
+        channel.loopState().loop().execute(() -> sendSnapshot(realm));
+    }
+
+    private void sendSnapshot(Realm realm) {
+        activeSnapshots += 2;
+        sendEntries(realm, realm.dealer().registry().from(1));
+        sendEntries(realm, realm.broker().registry().from(1));
+        sendRetained(realm, realm.broker().retainedTopics());
+    }
+
+    private void sendEntries(Realm realm, Iterator<? extends RouteEntry.Source> entries) {
+        channel.loopState()
+                .incrementalTasks()
+                .add(
+                        () -> {
+                            sendBatch(realm, entries);
+                            if (entries.hasNext()) {
+                                channel.flow().whenDrained(() -> sendEntries(realm, entries));
+                            } else {
+                                activeSnapshots--;
+                                sendSyncCompleteIfDone();
+                            }
+                            return false;
+                        });
+    }
+
+    /** Signals that all initial snapshots have been scheduled. Thread-safe. */
+    void start() {
+        channel.loopState()
+                .loop()
+                .execute(
+                        () -> {
+                            started = true;
+                            sendSyncCompleteIfDone();
+                        });
+    }
+
+    private void sendSyncCompleteIfDone() {
+        if (started && activeSnapshots == 0) {
+            channel.writer().sendSyncComplete(syncRequestsReceived);
+        }
+    }
+
+    /**
+     * Handles SYNC_REQUEST. The realm is {@code null} if it does not exist locally. Runs on the
+     * event loop.
+     */
+    void onSyncRequest(@Nullable Realm realm) {
+        syncRequestsReceived++;
+        if (realm != null) {
+            sendSnapshot(realm);
+        } else {
+            sendSyncCompleteIfDone();
+        }
+    }
+
+    /**
+     * Records that the peer has sent its initial snapshot and served the given number of sync
+     * requests.
+     */
+    void onSyncComplete(long completedRequests) {
+        syncRequestsCompleted = completedRequests;
+    }
+
+    /**
+     * Returns whether the peer's initial snapshot and all requested snapshots have arrived.
+     * Thread-safe.
+     */
+    boolean isSynced() {
+        return syncRequestsCompleted == syncRequestsSent.get();
+    }
+
+    private void sendBatch(Realm realm, Iterator<? extends RouteEntry.Source> entries) {
+        var routes = new ArrayList<RouteEntry>();
+        for (int i = 0; i < BATCH_SIZE && entries.hasNext(); i++) {
+            RouteEntry.Source entry = entries.next();
+            if (entry.hasLocalSessions()) {
+                RouteEntry route = entry.localRoute();
+                if (route.count() > 0) {
+                    routes.add(route);
+                }
+            }
+        }
+        if (!routes.isEmpty()) {
+            channel.writer().sendRouteState(realm, routes);
+        }
+    }
+
+    private void sendRetained(Realm realm, Iterator<Uri> topics) {
+        channel.loopState()
+                .incrementalTasks()
+                .add(
+                        () -> {
+                            for (int i = 0; i < BATCH_SIZE && topics.hasNext(); i++) {
+                                if (channel.flow().isCongested()) {
+                                    break;
+                                }
+                                channel.sendRetained(realm, topics.next());
+                            }
+                            if (topics.hasNext()) {
+                                channel.flow().whenDrained(() -> sendRetained(realm, topics));
+                            }
+                            return false;
+                        });
+    }
+
+    /**
+     * Returns the realm's local route digest, or {@code null} while snapshots or updates are
+     * pending. Runs on the event loop.
+     */
+    RouteDigest.@Nullable Snapshot advertisedDigest(Realm realm) {
+        // Prevents a concurrent route change from updating the digest and the queue.
+        synchronized (realm.routeDigest()) {
+            synchronized (changes) {
+                return activeSnapshots == 0 && changes.isEmpty()
+                        ? realm.routeDigest().snapshot()
+                        : null;
+            }
+        }
+    }
+
+    /** Requests a snapshot of the peer's routes in a realm. Thread-safe. */
+    void requestSync(Realm realm) {
+        syncRequestsSent.incrementAndGet();
+        channel.loopState()
+                .loop()
+                .execute(() -> channel.writer().sendControl(FrameType.SYNC_REQUEST, realm, 0));
+    }
+}

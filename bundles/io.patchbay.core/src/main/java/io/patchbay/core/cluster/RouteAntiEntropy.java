@@ -1,0 +1,130 @@
+package io.patchbay.core.cluster;
+
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.registry.Registry;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Anti-entropy for routing tables. Peers periodically exchange a route digest per realm. On a
+ * persistent mismatch, a node requests a full snapshot and verification of every route it holds for
+ * the peer. Confined to the control channel's event loop.
+ */
+final class RouteAntiEntropy {
+    private static final Duration PERIOD = Duration.ofSeconds(30);
+
+    /** Any remaining realms are compared in later rounds. */
+    private static final int REALMS_PER_ROUND = 100;
+
+    /** The number of entries processed per event-loop iteration. */
+    private static final int BATCH_SIZE = 500;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RouteAntiEntropy.class);
+
+    private final PeerChannel channel;
+    private Iterator<Realm> realms = Collections.emptyIterator();
+    private EventLoopExecutor.@Nullable Timer timer;
+
+    RouteAntiEntropy(PeerChannel channel) {
+        this.channel = channel;
+    }
+
+    void start() {
+        timer = channel.loopState().loop().schedule(this::sendDigests, PERIOD);
+    }
+
+    void stop() {
+        if (timer != null) {
+            timer.cancel();
+        }
+    }
+
+    private void sendDigests() {
+        if (!realms.hasNext()) {
+            realms = channel.realms();
+        }
+        for (int i = 0; i < REALMS_PER_ROUND && realms.hasNext(); i++) {
+            Realm realm = realms.next();
+            RouteDigest.Snapshot digest = channel.advertiser().advertisedDigest(realm);
+            if (digest != null) {
+                channel.writer().sendRouteState(realm, digest);
+            }
+        }
+        start();
+    }
+
+    /** Compares the peer's digest with the local view and starts a repair if needed. */
+    void check(RemoteRealm remoteRealm, RouteDigest.Snapshot digest) {
+        if (remoteRealm.needsResync(digest)) {
+            channel.counters().routeResyncs.increment();
+            LOG.warn(
+                    "Routing table digest mismatch with node {} in realm {};"
+                            + " requesting a full resync",
+                    remoteRealm.node(),
+                    remoteRealm.realm().uri());
+            Realm realm = remoteRealm.realm();
+            channel.advertiser().requestSync(realm);
+            requestVerification(remoteRealm, realm.dealer().registry().from(1));
+            requestVerification(remoteRealm, realm.broker().registry().from(1));
+        }
+    }
+
+    /** Asks the peer to verify the routes recorded for it, which may be stale. */
+    private void requestVerification(
+            RemoteRealm remoteRealm, Iterator<? extends RouteEntry.Source> entries) {
+        channel.loopState()
+                .incrementalTasks()
+                .add(
+                        () -> {
+                            channel.writer()
+                                    .sendRouteState(
+                                            FrameType.VERIFY_ROUTES,
+                                            remoteRealm.realm(),
+                                            nextBatch(remoteRealm, entries));
+                            if (entries.hasNext()) {
+                                channel.flow()
+                                        .whenDrained(
+                                                () -> requestVerification(remoteRealm, entries));
+                            }
+                            return false;
+                        });
+    }
+
+    private static List<RouteEntry> nextBatch(
+            RemoteRealm remoteRealm, Iterator<? extends RouteEntry.Source> entries) {
+        var batch = new ArrayList<RouteEntry>();
+        for (int i = 0; i < BATCH_SIZE && entries.hasNext(); i++) {
+            RouteEntry.Source entry = entries.next();
+            if (entry.hasRouteTo(remoteRealm)) {
+                batch.add(entry.localRoute());
+            }
+        }
+        return batch;
+    }
+
+    /** Returns the current local state of a route that the peer asked to verify. */
+    static RouteEntry actualRoute(Realm realm, RouteEntry route) {
+        RouteEntry.@Nullable Source entry =
+                route.isRegistration()
+                        ? findUnderLock(realm.dealer().registry(), route)
+                        : findUnderLock(realm.broker().registry(), route);
+        return entry == null ? route.withdrawn() : entry.localRoute();
+    }
+
+    /**
+     * Looks up an entry under its lock, because an entry still being created may already have been
+     * advertised.
+     */
+    private static <E> @Nullable E findUnderLock(Registry<E> registry, RouteEntry route) {
+        return registry.compute(route.match(), route.uri(), (entry, ids) -> entry);
+    }
+}

@@ -1,0 +1,143 @@
+package io.patchbay.core.cluster;
+
+import io.patchbay.api.cluster.ClusterProtocol;
+import io.patchbay.api.cluster.Node;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.Realms;
+import io.patchbay.core.session.Limits;
+import io.patchbay.core.session.LoopState;
+import io.patchbay.core.session.SessionContext;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.codec.Format;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The entry point of the inter-node routing protocol, which routes a realm's calls and events
+ * across the cluster. Thread-safe.
+ */
+public final class RoutingProtocol implements ClusterProtocol {
+    /** One control channel, plus data channels for calls and events. */
+    private static final int CHANNELS = 3;
+
+    private final Host host;
+    private final SessionContext context;
+    private final Realms realms;
+    private final Map<Node, PeerNode> peers = new HashMap<>();
+
+    /** The router services that the protocol depends on. Thread-safe. */
+    public interface Host extends SessionContext {
+        /** Returns the limits of proxy sessions for other nodes. */
+        Limits channelLimits();
+
+        Collection<? extends Format> serializers();
+
+        /** Returns the serializer with the given name, or {@code null}. */
+        @Nullable Format serializer(String name);
+
+        /** Acquires a reference to the event loop's shared state. */
+        LoopState acquireLoop(EventLoopExecutor loop);
+
+        /**
+         * Releases a reference to the event loop's shared state. Must be called on that event loop.
+         */
+        void releaseLoop(EventLoopExecutor loop);
+    }
+
+    public RoutingProtocol(Host host, Realms realms) {
+        this.host = host;
+        this.context = new ChannelContext(host);
+        this.realms = realms;
+    }
+
+    @Override
+    public String name() {
+        return "routes";
+    }
+
+    @Override
+    public int channels() {
+        return CHANNELS;
+    }
+
+    @Override
+    public ConnectionHandler open(Connection connection, Node node, int index) {
+        LoopState loopState = host.acquireLoop(connection.loop());
+        PeerChannel channel = add(connection, node, index, loopState);
+        channel.sendInit();
+        return channel;
+    }
+
+    /**
+     * Adds a channel to its peer. A duplicate index means that the peer has reconnected, so its old
+     * channels are closed.
+     */
+    private synchronized PeerChannel add(
+            Connection connection, Node node, int index, LoopState loopState) {
+        PeerNode existing = peers.get(node);
+        if (existing != null) {
+            var channel = new PeerChannel(this, existing, index, connection, loopState);
+            if (existing.add(channel)) {
+                return channel;
+            }
+            existing.close();
+        }
+        var peer = new PeerNode(realms.peerNodes(), node, CHANNELS);
+        peers.put(node, peer);
+        var channel = new PeerChannel(this, peer, index, connection, loopState);
+        peer.add(channel);
+        return channel;
+    }
+
+    void onChannelClosed(PeerNode peer, EventLoopExecutor loop) {
+        synchronized (this) {
+            peers.remove(peer.node(), peer);
+        }
+        host.releaseLoop(loop);
+    }
+
+    Host host() {
+        return host;
+    }
+
+    /** Returns the context of proxy sessions for other nodes. */
+    SessionContext context() {
+        return context;
+    }
+
+    Iterator<Realm> realms() {
+        return realms.all().iterator();
+    }
+
+    /** Returns the realm with the given URI, or {@code null}. */
+    @Nullable Realm realm(Uri name) {
+        return realms.find(name).orElse(null);
+    }
+
+    /** Returns the local serializer names, separated by spaces. */
+    String serializerNames() {
+        return host.serializers().stream().map(Format::name).collect(Collectors.joining(" "));
+    }
+
+    /**
+     * Returns a local serializer with one of the names, preferring any other to JSON, or {@code
+     * null} if there is none.
+     */
+    @Nullable Format commonFormat(Set<String> names) {
+        return host.serializers().stream()
+                .filter(format -> names.contains(format.name()))
+                .max(Comparator.comparing(format -> !format.name().equals("json")))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,100 @@
+package io.patchbay.core.dealer;
+
+import io.patchbay.core.cluster.PeerProxySession;
+import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.cluster.RouteEntry;
+import io.patchbay.core.session.RouterSession;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+
+/**
+ * The callees of one registration on one peer node. The peer selects the actual callee for each
+ * forwarded call. Replaced under the registry entry lock; reads are thread-safe.
+ */
+final class RemoteCalleeGroup implements CallTarget {
+    private static final Callee[] NONE = new Callee[0];
+
+    private final Registration registration;
+    private final RemoteRealm remoteRealm;
+    private final InvocationPolicy policy;
+    private final int count;
+    private final long registeredMicros;
+    private volatile Callee[] callees = NONE;
+
+    RemoteCalleeGroup(Registration registration, RemoteRealm remoteRealm, RouteEntry route) {
+        this.registration = registration;
+        this.remoteRealm = remoteRealm;
+        this.policy = route.policy();
+        this.count = route.count();
+        this.registeredMicros = route.registeredMicros();
+    }
+
+    RemoteRealm remoteRealm() {
+        return remoteRealm;
+    }
+
+    InvocationPolicy policy() {
+        return policy;
+    }
+
+    int count() {
+        return count;
+    }
+
+    long registeredMicros() {
+        return registeredMicros;
+    }
+
+    /** Compares by registration time, then by node name. */
+    static int compareAge(RemoteCalleeGroup first, RemoteCalleeGroup second) {
+        int order = Long.compare(first.registeredMicros, second.registeredMicros);
+        return order == 0 ? first.remoteRealm.node().compareTo(second.remoteRealm.node()) : order;
+    }
+
+    /**
+     * Returns whether this group takes precedence over a local callee registered at the given time.
+     */
+    boolean isBefore(long localRegisteredMicros) {
+        return registeredMicros < localRegisteredMicros
+                || (registeredMicros == localRegisteredMicros
+                        && remoteRealm.node().compareTo(remoteRealm.localNodeName()) < 0);
+    }
+
+    @Override
+    public int load() {
+        int load = 0;
+        for (Callee callee : callees) {
+            load += callee.load();
+        }
+        return load / count;
+    }
+
+    @Override
+    public @Nullable Callee calleeFor(RouterSession caller) {
+        PeerProxySession proxy = remoteRealm.proxyFor(caller);
+        if (proxy == null) {
+            return null;
+        }
+        for (Callee callee : callees) {
+            if (callee.session() == proxy.session()) {
+                return callee;
+            }
+        }
+        return getOrCreateCallee(proxy);
+    }
+
+    private synchronized Callee getOrCreateCallee(PeerProxySession proxy) {
+        for (Callee callee : callees) {
+            if (callee.session() == proxy.session()) {
+                return callee;
+            }
+        }
+        Callee[] grown = Arrays.copyOf(callees, callees.length + 1);
+        Callee created = new RemoteCallee(registration, proxy);
+        grown[callees.length] = created;
+        callees = grown;
+        return created;
+    }
+}

@@ -1,0 +1,151 @@
+package io.patchbay.core.local;
+
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.WampException;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.cluster.RoutingProtocol;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.session.Features;
+import io.patchbay.core.session.Handshake;
+import io.patchbay.core.session.HandshakeClient;
+import io.patchbay.core.session.HandshakeService;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The handshake callbacks of an in-process client, which is authenticated like a network client.
+ * Confined to its session's event loop.
+ */
+final class LocalHandshakeClient implements HandshakeClient {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalHandshakeClient.class);
+
+    private final RoutingProtocol.Host host;
+    private final EventLoopExecutor loop;
+    private final ConnectionInfo connection;
+    private final String signature;
+    private final CompletableFuture<LocalSession> joined = new CompletableFuture<>();
+    private @Nullable Handshake handshake;
+    private @Nullable LocalClient client;
+    private boolean signatureSent;
+
+    /**
+     * @param signature the response to a CHALLENGE
+     */
+    LocalHandshakeClient(
+            RoutingProtocol.Host host,
+            EventLoopExecutor loop,
+            ConnectionInfo connection,
+            String signature) {
+        this.host = host;
+        this.loop = loop;
+        this.connection = connection;
+        this.signature = signature;
+    }
+
+    /** Starts the handshake. Thread-safe. */
+    CompletionStage<LocalSession> join(HandshakeService handshakeService, Message.Hello hello) {
+        loop.execute(() -> start(handshakeService, hello));
+        return joined;
+    }
+
+    private void start(HandshakeService handshakeService, Message.Hello hello) {
+        if (host.isDraining()) {
+            abort(WampError.SYSTEM_SHUTDOWN, "the router is shutting down");
+            return;
+        }
+        EventLoopExecutor.Timer deadline =
+                loop.schedule(this::onTimeout, host.limits().helloTimeout());
+        handshake = handshakeService.newHandshake(this, hello);
+        joined.whenComplete((session, failure) -> loop.execute(() -> cleanUp(deadline)));
+        try {
+            handshake.start();
+        } catch (RuntimeException e) {
+            onInternalError(e);
+        }
+    }
+
+    private void cleanUp(EventLoopExecutor.Timer deadline) {
+        deadline.cancel();
+        if (handshake != null) {
+            handshake.cancel();
+        }
+        if (client != null && joined.isCompletedExceptionally()) {
+            client.close();
+        }
+    }
+
+    private void onTimeout() {
+        abort(WampError.TIMEOUT, "the handshake timed out");
+    }
+
+    @Override
+    public EventLoopExecutor loop() {
+        return loop;
+    }
+
+    @Override
+    public ConnectionInfo info() {
+        return connection;
+    }
+
+    @Override
+    public boolean isEstablishing(Handshake candidate) {
+        return handshake == candidate && !joined.isDone();
+    }
+
+    /**
+     * Responds to the first CHALLENGE. A second one fails authentication, because there is only one
+     * signature.
+     */
+    @Override
+    public void challenge(Message.Challenge challenge) {
+        if (signatureSent || handshake == null) {
+            abort(WampError.AUTHENTICATION_FAILED, "authentication failed");
+        } else {
+            signatureSent = true;
+            handshake.authenticate(new Message.Authenticate(signature, Dict.EMPTY));
+        }
+    }
+
+    @Override
+    public void admit(Realm realm, long id, Identity identity, Features features, Dict attributes) {
+        client = LocalClient.open(host, loop, realm, id, identity, connection, attributes);
+        client.join();
+    }
+
+    @Override
+    public void welcome() {
+        joined.complete(Objects.requireNonNull(client));
+    }
+
+    @Override
+    public void abort(Uri reason, String text) {
+        if (joined.completeExceptionally(new WampException(reason, Payload.of(text)))) {
+            host.counters().aborted(reason);
+        }
+    }
+
+    @Override
+    public void onInternalError(RuntimeException cause) {
+        host.counters().internalErrors.increment();
+        LOG.error(
+                "Internal error during the in-process handshake for client {};"
+                        + " rejecting the session",
+                connection.remote(),
+                cause);
+        joined.completeExceptionally(cause);
+    }
+}

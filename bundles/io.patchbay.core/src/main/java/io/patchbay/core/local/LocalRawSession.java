@@ -1,0 +1,183 @@
+package io.patchbay.core.local;
+
+import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.RawSession;
+import io.patchbay.api.session.RawSessionHandler;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.broker.EncodedEvent;
+import io.patchbay.core.cluster.RoutingProtocol;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.session.Features;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionOutput;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Ids;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Message.ToClient;
+import io.patchbay.wamp.Uri;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An in-process session with a message-level API. Confined to the session's event loop. */
+final class LocalRawSession implements RawSession, SessionOutput {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalRawSession.class);
+
+    private final RoutingProtocol.Host host;
+    private final RawSessionHandler client;
+    private final RouterSession session;
+    private int pauseCount;
+    private boolean isClosed;
+
+    private LocalRawSession(
+            RoutingProtocol.Host host,
+            Realm realm,
+            Identity identity,
+            ConnectionInfo connection,
+            Dict roles,
+            EventLoopExecutor loop,
+            RawSessionHandler client) {
+        this.host = host;
+        this.client = client;
+        this.session =
+                new RouterSession(
+                        Ids.random(),
+                        realm,
+                        identity,
+                        connection,
+                        Features.of(roles),
+                        Dict.EMPTY,
+                        host,
+                        host.acquireLoop(loop),
+                        this);
+    }
+
+    static RawSession open(
+            RoutingProtocol.Host host,
+            Realm realm,
+            Identity identity,
+            ConnectionInfo connection,
+            Dict roles,
+            EventLoopExecutor loop,
+            RawSessionHandler client) {
+        var rawSession =
+                new LocalRawSession(host, realm, identity, connection, roles, loop, client);
+        rawSession.session.join();
+        return rawSession;
+    }
+
+    @Override
+    public void send(Message.ToRouter message) {
+        if (!isClosed) {
+            session.handle(message);
+            session.pauseIfCongested();
+        }
+    }
+
+    /**
+     * Passes a message to the handler. An exception closes this session instead of propagating to
+     * the sender.
+     */
+    @Override
+    public boolean send(ToClient message) {
+        try {
+            client.receive(message);
+        } catch (RuntimeException e) {
+            session.loopState().loop().execute(() -> failed(e));
+        }
+        return true;
+    }
+
+    @Override
+    public boolean send(EncodedEvent event) {
+        return send(event.event());
+    }
+
+    @Override
+    public void drained() {
+        session.drained();
+    }
+
+    @Override
+    public long pendingBytes() {
+        return client.pendingBytes();
+    }
+
+    @Override
+    public long writtenBytes() {
+        return client.writtenBytes();
+    }
+
+    @Override
+    public void pause() {
+        if (pauseCount++ == 0) {
+            client.setReading(false);
+        }
+    }
+
+    @Override
+    public void resume() {
+        if (--pauseCount == 0) {
+            client.setReading(true);
+        }
+    }
+
+    @Override
+    public void shutDown(Uri reason, Dict details) {
+        end(reason.toString());
+    }
+
+    @Override
+    public void failed(RuntimeException e) {
+        LOG.error("Closing in-process session {} after an internal error", id(), e);
+        end("internal router error");
+    }
+
+    @Override
+    public void closeSlowConsumer() {
+        end("the session was closed as a slow consumer");
+    }
+
+    private void end(String reason) {
+        if (!isClosed) {
+            close();
+            client.ended(reason);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (!isClosed) {
+            isClosed = true;
+            session.end();
+            host.releaseLoop(session.loopState().loop());
+        }
+    }
+
+    @Override
+    public long id() {
+        return session.id();
+    }
+
+    @Override
+    public Uri realm() {
+        return session.realm();
+    }
+
+    @Override
+    public Identity identity() {
+        return session.identity();
+    }
+
+    @Override
+    public ConnectionInfo connection() {
+        return session.connection();
+    }
+
+    @Override
+    public SessionPermissions permissions() {
+        return session.permissions();
+    }
+}

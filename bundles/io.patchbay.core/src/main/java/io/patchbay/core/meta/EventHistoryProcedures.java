@@ -1,0 +1,206 @@
+package io.patchbay.core.meta;
+
+import io.patchbay.api.access.Action;
+import io.patchbay.core.broker.EventPosition;
+import io.patchbay.core.broker.History;
+import io.patchbay.core.broker.HistoryEvent;
+import io.patchbay.core.broker.HistoryQuery;
+import io.patchbay.core.broker.Subscription;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.session.IdentityCodec;
+import io.patchbay.core.session.RequestValidator;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.DecodeBudget;
+import io.patchbay.wamp.codec.DecodeLimitException;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Implements {@code wamp.subscription.get_events}. Each node records only its own publications, so
+ * all nodes are queried.
+ *
+ * <p>Specification: Advanced Profile, "Event History".
+ */
+final class EventHistoryProcedures {
+    private static final Uri EVENTS = Uri.of("wamp.subscription.events");
+    private static final Uri POSITIONS = Uri.of("wamp.subscription.places");
+
+    private final Realm realm;
+    private final RegistryQueries<Subscription> queries;
+
+    EventHistoryProcedures(Realm realm, RegistryQueries<Subscription> queries) {
+        this.realm = realm;
+        this.queries = queries;
+    }
+
+    /** Returns the inter-node query handlers. */
+    Map<Uri, MetaProcedure> nodeQueries() {
+        return Map.of(
+                EVENTS,
+                this::queryLocal,
+                POSITIONS,
+                call -> call.respondWith(timestamps(call.list(0, ""))));
+    }
+
+    void getEvents(MetaCall call) {
+        EventFilter filter = EventFilter.of(call);
+        Subscription subscription = queries.find(call);
+        if (subscription == null) {
+            return;
+        }
+        call.caller()
+                .whenAuthorizationReady(
+                        Action.SUBSCRIBE,
+                        subscription.topic(),
+                        subscription.match(),
+                        () -> getEvents(call, subscription, filter));
+    }
+
+    /** Runs the query if the caller is authorized to subscribe to the topic. */
+    private void getEvents(MetaCall call, Subscription subscription, EventFilter filter) {
+        if (call.validator()
+                .isAllowed(Action.SUBSCRIBE, subscription.topic(), subscription.match())) {
+            resolveBounds(call, filter, resolved -> gather(call, subscription, resolved));
+        }
+    }
+
+    /** Resolves the filter's publication IDs to positions by querying all nodes. */
+    private void resolveBounds(MetaCall call, EventFilter filter, Consumer<EventFilter> callback) {
+        if (filter.bounds().isEmpty()) {
+            callback.accept(filter);
+            return;
+        }
+        List<Object> ids = new ArrayList<>();
+        filter.bounds().forEach(bound -> ids.add(bound.publication()));
+        List<Long> localTimestamps = timestamps(ids);
+        RouterSession caller = call.caller();
+        Runnable resume = caller.suspend();
+        ClusterQuery.send(caller, realm, POSITIONS, Payload.of((Object) ids))
+                .thenAccept(
+                        query -> {
+                            resume.run();
+                            var positions = new HashMap<Long, EventPosition>();
+                            add(positions, ids, localTimestamps);
+                            query.numericResults().forEach(result -> add(positions, ids, result));
+                            try {
+                                callback.accept(filter.resolveBounds(positions));
+                            } catch (InvalidArgumentException e) {
+                                call.reject(e.error(), String.valueOf(e.getMessage()));
+                            }
+                        });
+    }
+
+    private static void add(
+            Map<Long, EventPosition> positions, List<Object> ids, List<Long> timestamps) {
+        for (int i = 0; i < timestamps.size(); i++) {
+            long publication = (Long) ids.get(i);
+            if (timestamps.get(i) != 0) {
+                positions.put(publication, new EventPosition(timestamps.get(i), publication));
+            }
+        }
+    }
+
+    /**
+     * Returns each publication's time in epoch microseconds, or 0 if it is not in this node's
+     * history.
+     */
+    private List<Long> timestamps(List<Object> publications) {
+        History history = realm.broker().history();
+        return publications.stream()
+                .map(id -> history.position((Long) id))
+                .map(position -> position == null ? 0L : position.timestampMicros())
+                .toList();
+    }
+
+    private void gather(MetaCall call, Subscription subscription, EventFilter filter) {
+        RouterSession caller = call.caller();
+        Uri topic = filter.topic();
+        Message.Call query =
+                call.toNodeQuery(
+                        EVENTS,
+                        Payload.of(
+                                subscription.id(),
+                                subscription.match().wireName(),
+                                subscription.topic().toString(),
+                                topic == null ? "" : topic.toString(),
+                                IdentityCodec.encode(caller.identity()),
+                                filter.from().timestampMicros(),
+                                filter.from().publication(),
+                                filter.to().timestampMicros(),
+                                filter.to().publication(),
+                                filter.isReverse(),
+                                (long) filter.limit()));
+        ScatterGatherCall.start(
+                caller,
+                query,
+                filter.isReverse() ? MergeStrategy.LATEST : MergeStrategy.EARLIEST,
+                new Page(filter.limit(), 0),
+                realm.peerNodes().remoteRealms(realm),
+                callback -> {
+                    RouterSession surrogate = SurrogateSession.open(caller, callback);
+                    queryLocal(
+                            new MetaCall(surrogate, RequestValidator.of(surrogate, query), query));
+                });
+    }
+
+    /** Responds with the matching events in this node's history. */
+    private void queryLocal(MetaCall call) {
+        long subscription = call.id(0, "subscription");
+        MatchPolicy match = MatchPolicy.of(Dict.of("match", call.string(1, "match")));
+        String topic = call.string(3, "topic");
+        var query =
+                new HistoryQuery(
+                        match,
+                        Uri.of(call.string(2, "uri")),
+                        topic.isEmpty() ? null : Uri.of(topic),
+                        IdentityCodec.decode(MetaCall.dict("identity", call.get(4))),
+                        new EventPosition(
+                                (Long) call.required(5, "from"), (Long) call.required(6, "from")),
+                        new EventPosition(
+                                (Long) call.required(7, "to"), (Long) call.required(8, "to")),
+                        (Boolean) call.required(9, "reverse"),
+                        ((Number) call.required(10, "limit")).intValue());
+        realm.broker()
+                .history()
+                .find(
+                        call.caller(),
+                        query,
+                        events ->
+                                answer(
+                                        call,
+                                        events.stream().limit(query.limit()).toList(),
+                                        subscription,
+                                        match));
+    }
+
+    /** Decodes all events of the result within one budget. */
+    private static void answer(
+            MetaCall call, List<HistoryEvent> events, long subscription, MatchPolicy match) {
+        var budget = new DecodeBudget();
+        var page = new ArrayList<Object>();
+        try {
+            for (HistoryEvent event : events) {
+                Object decoded = EventPage.toNodeResult(event, subscription, match);
+                budget.charge(DecodeBudget.sizeOf(decoded));
+                page.add(decoded);
+            }
+        } catch (DecodeLimitException e) {
+            call.validator()
+                    .reject(
+                            WampError.PAYLOAD_SIZE_EXCEEDED,
+                            "the decoded events are too large; use a lower limit");
+            return;
+        }
+        call.respond(page.toArray());
+    }
+}

@@ -1,0 +1,127 @@
+package io.patchbay.core.meta;
+
+import io.patchbay.core.broker.Subscription;
+import io.patchbay.core.dealer.Registration;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.wamp.Uri;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Queries for a realm's callees and subscribers on this node. Management procedures merge the
+ * results of all nodes. Thread-safe, but scans can be slow and must not run on an event loop.
+ */
+record LocalRegistryQueries(Realm realm) {
+    static final Uri CALLEES = Uri.of("bondy.registration.callee.list");
+    static final Uri REGISTRATIONS = Uri.of("bondy.registration.callee.get");
+    static final Uri SUBSCRIBERS = Uri.of("bondy.subscription.get");
+    static final Uri ALL_SUBSCRIBERS = Uri.of("bondy.subscription.summary");
+
+    static final Long ANY = 0L;
+
+    /** Returns the inter-node query handlers, each of which responds with a list of numbers. */
+    Map<Uri, MetaProcedure> nodeQueries() {
+        return Map.of(
+                CALLEES,
+                call ->
+                        respondAsync(
+                                call,
+                                () -> callees(call.required(0, "procedure"), call.id(1, "limit"))),
+                REGISTRATIONS,
+                call ->
+                        respondAsync(
+                                call,
+                                () -> registrations(call.id(0, "session"), call.id(1, "limit"))),
+                SUBSCRIBERS,
+                call ->
+                        respondAsync(
+                                call,
+                                () -> subscribers((List<?>) call.required(0, "subscriptions"))),
+                ALL_SUBSCRIBERS,
+                call -> respondAsync(call, () -> List.of(subscribers())));
+    }
+
+    /**
+     * Runs a query off the event loop. If it fails, no response is sent and the requesting node
+     * times out.
+     */
+    private static void respondAsync(MetaCall call, Supplier<List<Long>> query) {
+        CompletableFuture.supplyAsync(query)
+                .thenAcceptAsync(call::respondWith, call.caller().loopState().loop());
+    }
+
+    /**
+     * Returns the session IDs of local callees, excluding trusted sessions.
+     *
+     * @param procedure a procedure URI, a registration ID or {@link #ANY}
+     */
+    List<Long> callees(Object procedure, long limit) {
+        var registry = realm.dealer().registry();
+        var sessions = new LinkedHashSet<Long>();
+        if (procedure.equals(ANY)) {
+            Iterator<Registration> entries = registry.from(1);
+            while (sessions.size() < limit && entries.hasNext()) {
+                sessions.addAll(sessions(entries.next()));
+            }
+        } else if (procedure instanceof Long id) {
+            Registration registration = registry.get(id);
+            if (registration != null) {
+                sessions.addAll(sessions(registration));
+            }
+        } else {
+            registry.forEachMatch(
+                    Uri.of(procedure.toString()),
+                    registration -> sessions.addAll(sessions(registration)));
+        }
+        return List.copyOf(sessions);
+    }
+
+    /** Returns the session IDs of a registration's local callees, excluding trusted sessions. */
+    static Set<Long> sessions(Registration registration) {
+        var sessions = new LinkedHashSet<Long>();
+        registration.callees().stream()
+                .filter(callee -> !callee.session().isTrusted())
+                .forEach(callee -> sessions.add(callee.session().id()));
+        return sessions;
+    }
+
+    /** Returns the IDs of a session's registrations. */
+    List<Long> registrations(long session, long limit) {
+        var registrations = new ArrayList<Long>();
+        Iterator<Registration> all = realm.dealer().registry().from(1);
+        while (registrations.size() < limit && all.hasNext()) {
+            Registration registration = all.next();
+            if (sessions(registration).contains(session)) {
+                registrations.add(registration.id());
+            }
+        }
+        return registrations;
+    }
+
+    /** Returns the local subscriber count of each subscription. */
+    List<Long> subscribers(List<?> subscriptions) {
+        var counts = new ArrayList<Long>();
+        for (Object id : subscriptions) {
+            Subscription found = realm.broker().registry().get((Long) id);
+            counts.add(found == null ? 0L : found.subscriberCount());
+        }
+        return counts;
+    }
+
+    /** Returns the total number of local subscribers. */
+    long subscribers() {
+        long subscribers = 0;
+        Iterator<Subscription> all = realm.broker().registry().from(1);
+        while (all.hasNext()) {
+            subscribers += all.next().subscriberCount();
+        }
+        return subscribers;
+    }
+}

@@ -1,0 +1,48 @@
+package io.patchbay.core.meta;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+
+/**
+ * Collects one page from unordered IDs, using a bounded max-heap if the page has a limit. Not
+ * thread-safe.
+ */
+final class PageCollector {
+    private final Page page;
+    private final boolean isLimited;
+    private final Collection<Long> collected;
+
+    PageCollector(Page page) {
+        this.page = page;
+        this.isLimited = page.limit() < Page.ALL.limit();
+        this.collected =
+                isLimited ? new PriorityQueue<>(Comparator.reverseOrder()) : new ArrayList<>();
+    }
+
+    void offer(long id) {
+        if (id <= page.after()) {
+            return;
+        }
+        if (isLimited && collected.size() == page.limit()) {
+            replaceLargest(id);
+        } else {
+            collected.add(id);
+        }
+    }
+
+    private void replaceLargest(long id) {
+        var heap = (PriorityQueue<Long>) collected;
+        if (id < heap.element()) {
+            heap.remove();
+            heap.add(id);
+        }
+    }
+
+    /** Returns the IDs, in ascending order if the page has a limit. */
+    List<Long> ids() {
+        return isLimited ? collected.stream().sorted().toList() : List.copyOf(collected);
+    }
+}

@@ -1,0 +1,157 @@
+package io.patchbay.core.meta;
+
+import io.patchbay.api.access.Action;
+import io.patchbay.api.realm.Feature;
+import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.Passthru;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SizeEstimator;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Message.Publish;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** All testaments of one session. Confined to the session's event loop. */
+final class SessionTestaments {
+    private static final int MAX_TOTAL_BYTES = 64 << 10;
+
+    /**
+     * The testament scope. Session resumption is not supported, so both scopes are published when
+     * the session ends, in declaration order.
+     */
+    enum Scope {
+        DETACHED,
+        DESTROYED;
+
+        static Scope of(MetaCall call) {
+            Object scope = call.get("scope");
+            if (scope == null || scope.equals("destroyed")) {
+                return DESTROYED;
+            }
+            if (scope.equals("detached")) {
+                return DETACHED;
+            }
+            throw new InvalidArgumentException("scope", scope, "\"detached\" or \"destroyed\"");
+        }
+    }
+
+    private record Testament(Publish message, long bytes) {}
+
+    private final RouterSession session;
+    private final Map<Scope, List<Testament>> testaments = new EnumMap<>(Scope.class);
+
+    /** The peer that publishes the testaments if this node fails, or {@code null}. */
+    @Nullable RemoteRealm backup;
+
+    SessionTestaments(RouterSession session) {
+        this.session = session;
+    }
+
+    RouterSession session() {
+        return session;
+    }
+
+    /** Adds a testament, or returns {@code false} if it would exceed the size limit. */
+    boolean add(Scope scope, Publish message) {
+        long bytes =
+                SizeEstimator.of(message.topic().toString())
+                        + SizeEstimator.of(message.options().asMap())
+                        + SizeEstimator.of(message.payload().args())
+                        + SizeEstimator.of(message.payload().kwargs());
+        boolean fits = bytes + all().mapToLong(Testament::bytes).sum() <= MAX_TOTAL_BYTES;
+        if (fits) {
+            testaments
+                    .computeIfAbsent(scope, key -> new ArrayList<>())
+                    .add(new Testament(message, bytes));
+        }
+        return fits;
+    }
+
+    void flush(Scope scope) {
+        testaments.remove(scope);
+    }
+
+    boolean isEmpty() {
+        return testaments.isEmpty();
+    }
+
+    private Stream<Testament> all() {
+        return testaments.values().stream().flatMap(List::stream);
+    }
+
+    /** Publishes the testaments in order, subject to current permissions and realm features. */
+    void publishAll() {
+        if (session.joinedRealm().isEnabled(Feature.TESTAMENT_META_API)) {
+            publish(all().map(Testament::message).filter(this::isSupported).toList().iterator());
+        }
+    }
+
+    private boolean isSupported(Publish message) {
+        boolean isSupported =
+                Passthru.isAllowed(session, ClientRole.PUBLISHER, message.options().custom());
+        if (!isSupported) {
+            session.counters().publishesRejected.increment();
+        }
+        return isSupported;
+    }
+
+    private void publish(Iterator<Publish> messages) {
+        if (messages.hasNext()) {
+            Publish message = messages.next();
+            session.whenAuthorizationReady(
+                    Action.PUBLISH,
+                    message.topic(),
+                    MatchPolicy.EXACT,
+                    () -> {
+                        session.joinedRealm().broker().publish(session, message);
+                        publish(messages);
+                    });
+        }
+    }
+
+    /** Encodes the testaments for replication. */
+    List<Object> encode() {
+        return all().map(Testament::message).map(SessionTestaments::encode).toList();
+    }
+
+    private static Object encode(Publish message) {
+        return List.of(
+                message.topic().toString(),
+                message.options().asMap(),
+                message.payload().args(),
+                message.payload().kwargs());
+    }
+
+    /** Adds the testaments produced by {@link #encode} on another node, preserving their order. */
+    void decode(List<?> encoded) {
+        for (Object item : encoded) {
+            List<?> fields = (List<?>) item;
+            add(
+                    Scope.DESTROYED,
+                    message(
+                            Uri.of((String) fields.get(0)),
+                            Dict.copyOf((Map<?, ?>) fields.get(1)),
+                            new ArrayList<>((List<?>) fields.get(2)),
+                            Dict.copyOf((Map<?, ?>) fields.get(3))));
+        }
+    }
+
+    /**
+     * Builds the PUBLISH message without {@code acknowledge}, because the session will have ended.
+     */
+    static Publish message(Uri topic, Dict options, List<Object> args, Dict kwargs) {
+        Payload payload = Payload.of(args, kwargs.asMap());
+        return new Publish(1, options.without("acknowledge"), topic, payload);
+    }
+}

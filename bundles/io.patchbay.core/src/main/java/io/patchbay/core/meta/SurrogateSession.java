@@ -1,0 +1,123 @@
+package io.patchbay.core.meta;
+
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.core.broker.EncodedEvent;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.session.Features;
+import io.patchbay.core.session.LoopState;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionContext;
+import io.patchbay.core.session.SessionOutput;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message.ToClient;
+import io.patchbay.wamp.Uri;
+
+import java.util.function.Consumer;
+
+/**
+ * A connectionless session that acts for a local or remote session, mainly in meta queries.
+ * Confined to the event loop it is created for.
+ */
+public final class SurrogateSession implements SessionOutput {
+    private static final Identity IDENTITY =
+            new Identity("node", Identity.TRUSTED, "cluster", "cluster", Dict.EMPTY);
+
+    private final Consumer<ToClient> responseHandler;
+
+    private SurrogateSession(Consumer<ToClient> responseHandler) {
+        this.responseHandler = responseHandler;
+    }
+
+    /** Creates a surrogate that queries this node for a local session. */
+    static RouterSession open(RouterSession session, Consumer<ToClient> responseHandler) {
+        return open(
+                session.context(),
+                session.loopState(),
+                session.joinedRealm(),
+                session.connection(),
+                session.id(),
+                responseHandler);
+    }
+
+    /**
+     * @param session the ID of the session to act for
+     * @param responseHandler receives the single response
+     */
+    public static RouterSession open(
+            SessionContext context,
+            LoopState loopState,
+            Realm realm,
+            ConnectionInfo connection,
+            long session,
+            Consumer<ToClient> responseHandler) {
+        return open(context, loopState, realm, connection, session, IDENTITY, responseHandler);
+    }
+
+    /**
+     * Creates a surrogate that can act for a remote session after its node has failed. Responses
+     * are discarded.
+     */
+    static RouterSession open(RouterSession session, Identity identity) {
+        return open(
+                session.context(),
+                session.loopState(),
+                session.joinedRealm(),
+                session.connection(),
+                session.id(),
+                identity,
+                responseHandler -> {});
+    }
+
+    private static RouterSession open(
+            SessionContext context,
+            LoopState loopState,
+            Realm realm,
+            ConnectionInfo connection,
+            long session,
+            Identity identity,
+            Consumer<ToClient> responseHandler) {
+        return new RouterSession(
+                session,
+                realm,
+                identity,
+                connection,
+                Features.LOCAL,
+                Dict.EMPTY,
+                context,
+                loopState,
+                new SurrogateSession(responseHandler));
+    }
+
+    @Override
+    public boolean send(ToClient message) {
+        responseHandler.accept(message);
+        return true;
+    }
+
+    @Override
+    public boolean send(EncodedEvent event) {
+        return true;
+    }
+
+    @Override
+    public long pendingBytes() {
+        return 0;
+    }
+
+    /** Does nothing, because there is no input stream to pause. */
+    @Override
+    public void pause() {}
+
+    @Override
+    public void resume() {}
+
+    @Override
+    public void shutDown(Uri reason, Dict details) {}
+
+    @Override
+    public void failed(RuntimeException e) {}
+
+    @Override
+    public void closeSlowConsumer() {}
+}

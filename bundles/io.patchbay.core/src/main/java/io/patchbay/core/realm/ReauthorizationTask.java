@@ -1,0 +1,83 @@
+package io.patchbay.core.realm;
+
+import io.patchbay.api.access.Action;
+import io.patchbay.api.realm.Feature;
+import io.patchbay.core.broker.Subscriber;
+import io.patchbay.core.broker.Subscription;
+import io.patchbay.core.dealer.Callee;
+import io.patchbay.core.dealer.Registration;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.WampError;
+
+import java.util.Iterator;
+
+/**
+ * Incrementally revokes the subscriptions and registrations that a session's grants or realm no
+ * longer allow. Sessions with a dynamic authorizer are skipped, because it is consulted only for
+ * new requests. Confined to the session's event loop.
+ */
+final class ReauthorizationTask {
+    private static final int BATCH_SIZE = 500;
+    private static final String REASON = WampError.NOT_AUTHORIZED.toString();
+
+    private final RouterSession session;
+    private final Iterator<Subscriber> subscriptions;
+    private final Iterator<Callee> registrations;
+
+    private ReauthorizationTask(RouterSession session) {
+        this.session = session;
+        this.subscriptions = session.subscriptions().values().iterator();
+        this.registrations = session.registrations().values().iterator();
+    }
+
+    /** Schedules reauthorization of the session. Thread-safe. */
+    static void start(RouterSession session) {
+        if (!session.isTrusted() && !session.permissions().requiresAsyncCheck()) {
+            session.loopState()
+                    .loop()
+                    .execute(
+                            () -> {
+                                var task = new ReauthorizationTask(session);
+                                if (task.hasMore()) {
+                                    session.loopState().incrementalTasks().add(task::step);
+                                }
+                            });
+        }
+    }
+
+    private boolean hasMore() {
+        return session.isOpen() && (subscriptions.hasNext() || registrations.hasNext());
+    }
+
+    private boolean step() {
+        for (int i = 0; i < BATCH_SIZE && hasMore(); i++) {
+            if (subscriptions.hasNext()) {
+                check(subscriptions.next().subscription());
+            } else {
+                check(registrations.next().registration());
+            }
+        }
+        return hasMore();
+    }
+
+    private void check(Subscription entry) {
+        if (!isMatchPolicyEnabled(entry.match(), Feature.PATTERN_BASED_SUBSCRIPTION)
+                || !session.permissions()
+                        .isAllowed(Action.SUBSCRIBE, entry.topic(), entry.match())) {
+            session.joinedRealm().broker().revoke(session, entry.id(), REASON);
+        }
+    }
+
+    private void check(Registration entry) {
+        if (!isMatchPolicyEnabled(entry.match(), Feature.PATTERN_BASED_REGISTRATION)
+                || !session.permissions()
+                        .isAllowed(Action.REGISTER, entry.procedure(), entry.match())) {
+            session.joinedRealm().dealer().revoke(session, entry.id(), REASON);
+        }
+    }
+
+    private boolean isMatchPolicyEnabled(MatchPolicy match, Feature patternFeature) {
+        return match == MatchPolicy.EXACT || session.joinedRealm().isEnabled(patternFeature);
+    }
+}

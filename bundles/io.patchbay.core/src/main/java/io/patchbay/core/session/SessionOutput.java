@@ -1,0 +1,73 @@
+package io.patchbay.core.session;
+
+import io.patchbay.core.broker.EncodedEvent;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message.ToClient;
+import io.patchbay.wamp.Uri;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The outbound side of a session: a connection or an in-process client. Confined to the session's
+ * event loop.
+ */
+public interface SessionOutput {
+    /**
+     * Sends a message.
+     *
+     * @return {@code false} if the message exceeds the peer's size limit
+     */
+    boolean send(ToClient message);
+
+    /** Sends an event using the encoding shared by all its subscribers. */
+    boolean send(EncodedEvent event);
+
+    /** Returns the number of bytes queued for the peer. */
+    long pendingBytes();
+
+    /** Returns a counter of the bytes written to the peer, to measure its progress. */
+    default long writtenBytes() {
+        return 0;
+    }
+
+    /** Returns whether the client's own node has requested back-pressure on its senders. */
+    default boolean isThrottledRemotely() {
+        return false;
+    }
+
+    /** Returns a stage until which the callee of a call with progressive results is paused. */
+    default Optional<CompletionStage<?>> backPressure(long request) {
+        return Optional.empty();
+    }
+
+    /**
+     * Pauses reading until a matching {@link #resume}. Pauses are reference-counted and carry over
+     * to later sessions on the same connection.
+     */
+    void pause();
+
+    void resume();
+
+    /** Closes the session with GOODBYE. */
+    void shutDown(Uri reason, Dict details);
+
+    /** Closes the session immediately because handling a queued message threw an exception. */
+    void failed(RuntimeException e);
+
+    /** Closes the session immediately because the client is not reading fast enough. */
+    void closeSlowConsumer();
+
+    /**
+     * Returns whether the transport preserves the order of the client's messages. The result never
+     * changes.
+     */
+    default boolean isOrdered() {
+        return true;
+    }
+
+    /** Returns whether the client is connected to another node. The result never changes. */
+    default boolean isRemote() {
+        return false;
+    }
+}

@@ -1,0 +1,132 @@
+package io.patchbay.core;
+
+import io.patchbay.api.access.Action;
+import io.patchbay.api.auth.CredentialType;
+import io.patchbay.api.auth.Principal;
+import io.patchbay.api.realm.Disclosure;
+import io.patchbay.api.realm.JoinDecision;
+import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.realm.RealmRules;
+import io.patchbay.api.realm.RealmSecurity;
+import io.patchbay.api.realm.Retention;
+import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A realm security policy with one user, whose decisions the test controls. */
+public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt {
+    private final Principal principal;
+    private final Set<String> methods;
+    private final List<@Nullable String> authids = new ArrayList<>();
+    private JoinDecision.@Nullable Rejected rejection;
+    private JoinDecision.@Nullable Rejected joinRejection;
+    private int failures;
+
+    public ScriptedRealmSecurity(Principal principal, String... methods) {
+        this.principal = principal;
+        this.methods = Set.of(methods);
+    }
+
+    /** Rejects all clients before authentication. */
+    public void reject(JoinDecision.Rejected reason) {
+        rejection = reason;
+    }
+
+    public void rejectAfterAuthentication(JoinDecision.Rejected reason) {
+        joinRejection = reason;
+    }
+
+    /** Returns the authids of all login attempts. */
+    public List<@Nullable String> authids() {
+        return authids;
+    }
+
+    public int failures() {
+        return failures;
+    }
+
+    @Override
+    public Uri uri() {
+        return Uri.of(RouterKit.REALM);
+    }
+
+    @Override
+    public RealmRules rules() {
+        return new RealmRules(
+                UriRule.LOOSE,
+                Set.of(),
+                Disclosure.ON_REQUEST,
+                Disclosure.ON_REQUEST,
+                Retention.DEFAULT,
+                List.of());
+    }
+
+    @Override
+    public LoginAttempt login(@Nullable String authid, ConnectionInfo connection) {
+        authids.add(authid);
+        return this;
+    }
+
+    @Override
+    public SessionPermissions permissions(Identity identity) {
+        return new SessionPermissions() {
+            @Override
+            public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
+                return true;
+            }
+
+            @Override
+            public boolean isCurrent() {
+                return true;
+            }
+        };
+    }
+
+    @Override
+    public Optional<JoinDecision.Rejected> rejection() {
+        return Optional.ofNullable(rejection);
+    }
+
+    @Override
+    public boolean allowsMethod(String method) {
+        return methods.contains(method);
+    }
+
+    @Override
+    public boolean hasCredentials(String method, Set<CredentialType> required) {
+        return required.stream().allMatch(principal::has);
+    }
+
+    @Override
+    public CompletionStage<Principal> principal(String method, long session, Dict details) {
+        return CompletableFuture.completedStage(principal);
+    }
+
+    @Override
+    public JoinDecision authorizeJoin(Identity authenticated, Dict details) {
+        return joinRejection == null ? new JoinDecision.Admitted(authenticated) : joinRejection;
+    }
+
+    @Override
+    public boolean confirmJoin(Identity admitted) {
+        return true;
+    }
+
+    @Override
+    public void failed() {
+        failures++;
+    }
+}

@@ -1,7 +1,0 @@
-package io.patchbay.core.broker;
-
-import io.patchbay.core.AcrossNodes;
-
-/** Publishers and subscribers are on different nodes. */
-@AcrossNodes
-class AudienceAcrossNodesTest extends AudienceTest {}

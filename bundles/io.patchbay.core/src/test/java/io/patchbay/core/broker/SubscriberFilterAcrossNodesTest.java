@@ -1,0 +1,7 @@
+package io.patchbay.core.broker;
+
+import io.patchbay.core.AcrossNodes;
+
+/** Publishers and subscribers are on different nodes. */
+@AcrossNodes
+class SubscriberFilterAcrossNodesTest extends SubscriberFilterTest {}

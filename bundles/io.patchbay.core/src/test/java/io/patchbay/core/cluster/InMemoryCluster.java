@@ -1,0 +1,68 @@
+package io.patchbay.core.cluster;
+
+import io.patchbay.core.RouterKit;
+import io.patchbay.testkit.ManualLoop;
+import io.patchbay.testkit.MemoryChannel;
+import io.patchbay.testkit.TestClient;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** A fully meshed in-process cluster. */
+final class InMemoryCluster implements AutoCloseable {
+    private final List<RouterKit> kits = new ArrayList<>();
+
+    InMemoryCluster(int count) {
+        List<ManualLoop> loops = ManualLoop.group(count * 3);
+        for (int i = 0; i < count; i++) {
+            kits.add(new RouterKit(loops.subList(3 * i, 3 * i + 3), "n" + (i + 1)));
+        }
+        connectAll();
+    }
+
+    /** Opens channels between all pairs of nodes. */
+    void connectAll() {
+        for (int i = 0; i < kits.size(); i++) {
+            for (int j = i + 1; j < kits.size(); j++) {
+                kits.get(i).link(kits.get(j));
+            }
+        }
+    }
+
+    void disconnectAll() {
+        kits.forEach(RouterKit::unlink);
+    }
+
+    /** Disconnects all channels to and from a node. */
+    void isolate(int index) {
+        int channelsPerPeer = kits.getFirst().channels().size() / (kits.size() - 1);
+        for (int i = 0; i < index; i++) {
+            int first = (index - i - 1) * channelsPerPeer;
+            kits.get(i)
+                    .channels()
+                    .subList(first, first + channelsPerPeer)
+                    .forEach(MemoryChannel::disconnect);
+        }
+        kits.get(index).channels().forEach(MemoryChannel::disconnect);
+        settle();
+    }
+
+    RouterKit get(int index) {
+        return kits.get(index);
+    }
+
+    /** Joins a client on the given node. */
+    TestClient client(int index) {
+        return kits.get(index).join();
+    }
+
+    void settle() {
+        kits.get(0).settle();
+    }
+
+    @Override
+    public void close() {
+        disconnectAll();
+        kits.forEach(RouterKit::close);
+    }
+}

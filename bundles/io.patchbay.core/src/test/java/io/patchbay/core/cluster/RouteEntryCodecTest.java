@@ -1,0 +1,54 @@
+package io.patchbay.core.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.core.dealer.InvocationPolicy;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.codec.ByteSink;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+
+class RouteEntryCodecTest {
+    private static final List<RouteEntry> ROUTES =
+            List.of(
+                    new RouteEntry(
+                            true,
+                            MatchPolicy.WILDCARD,
+                            Uri.of("com..add"),
+                            InvocationPolicy.ROUNDROBIN,
+                            3,
+                            1L << 50),
+                    new RouteEntry(
+                            false,
+                            MatchPolicy.EXACT,
+                            Uri.of("com.x"),
+                            InvocationPolicy.SINGLE,
+                            1,
+                            7,
+                            List.of("a", "bc")));
+
+    /** This encoding must stay stable to support rolling upgrades. */
+    private static final byte[] BYTES =
+            HexFormat.of()
+                    .parseHex(
+                            "120400000003000400000000000000000008636f6d2e2e616464"
+                                    + "200000000001000000000000000700000005636f6d2e78"
+                                    + "000000020000000161000000026263");
+
+    @Test
+    void encodesAndDecodesStableWireFormat() {
+        var sink = new ByteSink();
+        ROUTES.forEach(route -> RouteEntryCodec.write(route, sink));
+        var decoded = new ArrayList<RouteEntry>();
+        RouteEntryCodec.read(BYTES, 0, BYTES.length, decoded::add);
+
+        assertThat(sink.array()).startsWith(BYTES);
+        assertThat(sink.length()).isEqualTo(BYTES.length);
+        assertThat(decoded).isEqualTo(ROUTES);
+    }
+}

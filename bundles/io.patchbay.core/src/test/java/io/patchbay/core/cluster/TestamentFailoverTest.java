@@ -1,0 +1,87 @@
+package io.patchbay.core.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.testkit.TestClient;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Tests the testaments of sessions whose node fails. */
+class TestamentFailoverTest {
+    private static final String TOPIC = "com.example.last.words";
+    private static final Duration PAST_GRACE_PERIOD = Duration.ofSeconds(11);
+
+    private final InMemoryCluster nodes = new InMemoryCluster(3);
+    private final List<TestClient> subscribers = List.of(nodes.client(1), nodes.client(2));
+
+    @AfterEach
+    void closeAndCheckForLeaks() {
+        nodes.close();
+    }
+
+    private TestClient joinWithTestaments() {
+        subscribers.forEach(subscriber -> subscriber.subscribe(TOPIC));
+        TestClient client = nodes.client(0);
+        for (String scope : List.of("destroyed", "detached")) {
+            client.call(
+                    "wamp.session.add_testament",
+                    Payload.of(List.of(TOPIC, List.of(scope)), Map.of("scope", scope)));
+            client.next(Message.Result.class);
+        }
+        return client;
+    }
+
+    private void assertAllReceived(Object... expected) {
+        assertThat(subscribers)
+                .allSatisfy(
+                        subscriber ->
+                                assertThat(subscriber.received(Message.Event.class))
+                                        .extracting(event -> event.payload().args().getFirst())
+                                        .containsExactly(expected));
+    }
+
+    @Test
+    void backupPublishesOnceAfterNodeFailure() {
+        joinWithTestaments();
+
+        nodes.isolate(0);
+        assertAllReceived();
+        nodes.get(1).advance(PAST_GRACE_PERIOD);
+
+        assertAllReceived("detached", "destroyed");
+    }
+
+    @Test
+    void publishesOnceAfterTemporaryPartition() {
+        TestClient client = joinWithTestaments();
+
+        nodes.disconnectAll();
+        nodes.connectAll();
+        nodes.get(1).advance(PAST_GRACE_PERIOD);
+        assertAllReceived();
+        client.disconnect();
+        nodes.isolate(0);
+        nodes.get(1).advance(PAST_GRACE_PERIOD);
+
+        assertAllReceived("detached", "destroyed");
+    }
+
+    @Test
+    void replicatesToNewBackupWhenBackupFails() {
+        joinWithTestaments();
+
+        nodes.isolate(1);
+        nodes.get(2).advance(PAST_GRACE_PERIOD);
+        nodes.isolate(0);
+        nodes.get(2).advance(PAST_GRACE_PERIOD);
+
+        assertThat(subscribers.get(1).received(Message.Event.class)).hasSize(2);
+    }
+}

@@ -1,0 +1,7 @@
+package io.patchbay.core.dealer;
+
+import io.patchbay.core.AcrossNodes;
+
+/** Callers and callees are on different nodes. */
+@AcrossNodes
+class CallOrderingAcrossNodesTest extends CallOrderingTest {}

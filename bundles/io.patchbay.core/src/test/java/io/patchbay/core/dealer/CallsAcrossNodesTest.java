@@ -1,7 +1,0 @@
-package io.patchbay.core.dealer;
-
-import io.patchbay.core.AcrossNodes;
-
-/** Callers and callees are on different nodes. */
-@AcrossNodes
-class CallsAcrossNodesTest extends CallsTest {}

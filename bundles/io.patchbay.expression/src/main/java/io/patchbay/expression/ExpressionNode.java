@@ -1,0 +1,197 @@
+package io.patchbay.expression;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** A node in the syntax tree of a compiled document. Immutable. */
+sealed interface ExpressionNode {
+    /**
+     * Evaluates this node.
+     *
+     * @throws EvaluationException if evaluation fails in the given context
+     */
+    @Nullable Object evaluate(Evaluation evaluation);
+
+    /** Returns the path of this node's input for error messages, or an empty string. */
+    default String path() {
+        return "";
+    }
+
+    /** Adds all context paths that this node references to the set. */
+    default void collectPaths(Set<String> paths) {}
+
+    /** A compile-time constant and the cost of computing it. */
+    record Constant(@Nullable Object value, int cost) implements ExpressionNode {
+        @Override
+        public @Nullable Object evaluate(Evaluation evaluation) {
+            evaluation.charge(cost);
+            return value;
+        }
+    }
+
+    /** Looks up a path in the evaluation context. */
+    record ContextLookup(String path, String root, List<String> keys) implements ExpressionNode {
+        @Override
+        public @Nullable Object evaluate(Evaluation evaluation) {
+            evaluation.charge(1);
+            return walk(field(evaluation.context(), root, root), keys, path);
+        }
+
+        @Override
+        public void collectPaths(Set<String> paths) {
+            paths.add(path);
+        }
+    }
+
+    /** Looks up a path in the result of another node. */
+    record FieldAccess(ExpressionNode source, List<String> keys, String path)
+            implements ExpressionNode {
+        @Override
+        public @Nullable Object evaluate(Evaluation evaluation) {
+            return walk(source.evaluate(evaluation), keys, path);
+        }
+
+        @Override
+        public void collectPaths(Set<String> paths) {
+            source.collectPaths(paths);
+        }
+    }
+
+    private static @Nullable Object walk(@Nullable Object from, List<String> keys, String path) {
+        Object value = from;
+        for (String key : keys) {
+            value = field(value, key, path);
+        }
+        return value;
+    }
+
+    private static @Nullable Object field(@Nullable Object container, String key, String path) {
+        if (container instanceof Map<?, ?> map) {
+            Object value = map.get(key);
+            if (value != null || map.containsKey(key)) {
+                return value;
+            }
+        }
+        throw new EvaluationException(path, path + " is missing");
+    }
+
+    /**
+     * Applies an operator to a piped value. An empty string passes through every operator
+     * unchanged.
+     */
+    record OperatorCall(ExpressionNode source, Operator operator, List<ExpressionNode> arguments)
+            implements ExpressionNode {
+        @Override
+        public @Nullable Object evaluate(Evaluation evaluation) {
+            Object input = source.evaluate(evaluation);
+            if ("".equals(input)) {
+                return input;
+            }
+            var values = new ArrayList<@Nullable Object>(arguments.size());
+            for (ExpressionNode argument : arguments) {
+                values.add(argument.evaluate(evaluation));
+            }
+            try {
+                Object result = operator.function().apply(input, values);
+                evaluation.chargeFor(result);
+                return result;
+            } catch (Operator.InvalidOperandException e) {
+                String subject = path().isEmpty() ? "the value" : path();
+                throw new EvaluationException(
+                        path(), subject + " |> " + operator.name() + ": " + e.getMessage());
+            }
+        }
+
+        @Override
+        public String path() {
+            return source.path();
+        }
+
+        @Override
+        public void collectPaths(Set<String> paths) {
+            source.collectPaths(paths);
+            arguments.forEach(argument -> argument.collectPaths(paths));
+        }
+    }
+
+    /** A string with interpolated values. */
+    record Interpolation(List<ExpressionNode> parts) implements ExpressionNode {
+        @Override
+        public Object evaluate(Evaluation evaluation) {
+            var text = new StringBuilder();
+            for (ExpressionNode part : parts) {
+                String next = ValueConversions.asString(part.evaluate(evaluation));
+                evaluation.chargeFor(next);
+                text.append(next);
+            }
+            return text.toString();
+        }
+
+        @Override
+        public void collectPaths(Set<String> paths) {
+            parts.forEach(part -> part.collectPaths(paths));
+        }
+    }
+
+    /** An object that contains expressions. */
+    record MapLiteral(Map<String, ExpressionNode> nodes) implements ExpressionNode {
+        @Override
+        @SuppressWarnings("NullAway") // JSON values may be null.
+        public Object evaluate(Evaluation evaluation) {
+            evaluation.charge(1);
+            var map = LinkedHashMap.<String, Object>newLinkedHashMap(nodes.size());
+            nodes.forEach((name, node) -> map.put(name, node.evaluate(evaluation)));
+            return map;
+        }
+
+        @Override
+        public void collectPaths(Set<String> paths) {
+            nodes.values().forEach(node -> node.collectPaths(paths));
+        }
+    }
+
+    /** A list that contains expressions. */
+    record ListLiteral(List<ExpressionNode> nodes) implements ExpressionNode {
+        @Override
+        public Object evaluate(Evaluation evaluation) {
+            evaluation.charge(1);
+            var list = new ArrayList<@Nullable Object>(nodes.size());
+            for (ExpressionNode node : nodes) {
+                list.add(node.evaluate(evaluation));
+            }
+            return list;
+        }
+
+        @Override
+        public void collectPaths(Set<String> paths) {
+            nodes.forEach(node -> node.collectPaths(paths));
+        }
+    }
+
+    /** Adds the JSON Pointer of an expression to its evaluation errors. */
+    record Located(String pointer, ExpressionNode node) implements ExpressionNode {
+        @Override
+        public @Nullable Object evaluate(Evaluation evaluation) {
+            try {
+                return node.evaluate(evaluation);
+            } catch (EvaluationException e) {
+                throw e.withPointer(pointer);
+            }
+        }
+
+        @Override
+        public String path() {
+            return node.path();
+        }
+
+        @Override
+        public void collectPaths(Set<String> paths) {
+            node.collectPaths(paths);
+        }
+    }
+}

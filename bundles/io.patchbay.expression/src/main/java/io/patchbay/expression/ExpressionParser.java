@@ -1,0 +1,225 @@
+package io.patchbay.expression;
+
+import io.patchbay.expression.ExpressionNode.Constant;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A recursive-descent parser for one string that contains expression tags. */
+final class ExpressionParser {
+    /** The maximum nesting depth of tags in operator arguments. */
+    private static final int MAX_DEPTH = 16;
+
+    private static final String OPEN = "{{";
+    private static final String CLOSE = "}}";
+    private static final String PIPE = "|>";
+    private static final String DELIMITERS = " \t\r\n|(){}[],'\"";
+
+    private final String text;
+    private final PathResolver resolver;
+    private int position;
+    private int depth;
+
+    /** Resolves a dotted path to a node. */
+    @FunctionalInterface
+    interface PathResolver {
+        ExpressionNode resolve(String path) throws CompileException;
+    }
+
+    /** Thrown when a string is not a valid expression. */
+    static final class CompileException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        CompileException(String message) {
+            super(message, null, false, false);
+        }
+    }
+
+    ExpressionParser(String text, PathResolver resolver) {
+        this.text = text;
+        this.resolver = resolver;
+    }
+
+    static boolean hasTags(String text) {
+        return text.contains(OPEN);
+    }
+
+    /**
+     * Parses the string. A single tag evaluates to its value with its type preserved. Tags with
+     * surrounding text, optionally in double quotes, evaluate to a string.
+     */
+    ExpressionNode parse() throws CompileException {
+        String stripped = text.strip();
+        if (stripped.startsWith(OPEN)) {
+            position = text.indexOf(OPEN);
+            ExpressionNode tag = tag();
+            if (text.substring(position).isBlank()) {
+                return tag;
+            }
+        }
+        boolean quoted = stripped.startsWith("\"") && stripped.endsWith("\"");
+        return quoted
+                ? interpolation(text.indexOf('"') + 1, text.lastIndexOf('"'))
+                : interpolation(0, text.length());
+    }
+
+    private ExpressionNode interpolation(int start, int end) throws CompileException {
+        var parts = new ArrayList<ExpressionNode>();
+        position = start;
+        for (int next = text.indexOf(OPEN, position);
+                next >= 0;
+                next = text.indexOf(OPEN, position)) {
+            parts.add(new Constant(text.substring(position, next), 1));
+            position = next;
+            parts.add(tag());
+        }
+        parts.add(new Constant(text.substring(position, end), 1));
+        return foldConstants(new ExpressionNode.Interpolation(parts), parts);
+    }
+
+    private ExpressionNode tag() throws CompileException {
+        if (++depth > MAX_DEPTH) {
+            throw syntaxError("tags are nested more than " + MAX_DEPTH + " levels deep");
+        }
+        expect(OPEN);
+        ExpressionNode value = source();
+        while (accept(PIPE)) {
+            value = operatorCall(value);
+        }
+        expect(CLOSE);
+        depth--;
+        return value;
+    }
+
+    private ExpressionNode source() throws CompileException {
+        if (accept("'")) {
+            return quoted();
+        }
+        int start = position;
+        String path = word("a path such as request.body");
+        try {
+            return resolver.resolve(path);
+        } catch (CompileException e) {
+            position = start;
+            throw syntaxError(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private ExpressionNode operatorCall(ExpressionNode source) throws CompileException {
+        skipSpace();
+        int start = position;
+        String name = word("an operator");
+        Optional<Operator> found = Operators.named(name);
+        List<ExpressionNode> arguments = accept("(") ? list(")") : List.of();
+        if (found.isEmpty()) {
+            position = start;
+            throw syntaxError(
+                    "unknown operator '" + name + "', expected one of " + Operators.names());
+        }
+        Operator operator = found.get();
+        if (arguments.size() < operator.minArgs() || arguments.size() > operator.maxArgs()) {
+            position = start;
+            throw syntaxError(
+                    "%s takes %s arguments, got %d"
+                            .formatted(name, operator.arity(), arguments.size()));
+        }
+        var parts = new ArrayList<>(arguments);
+        parts.add(source);
+        ExpressionNode call = new ExpressionNode.OperatorCall(source, operator, arguments);
+        return operator.pure() ? foldConstants(call, parts) : call;
+    }
+
+    private List<ExpressionNode> list(String close) throws CompileException {
+        var items = new ArrayList<ExpressionNode>();
+        if (accept(close)) {
+            return items;
+        }
+        do {
+            items.add(argument());
+        } while (accept(","));
+        expect(close);
+        return items;
+    }
+
+    /**
+     * Parses an operator argument. All literals are strings; operators convert them to numbers as
+     * needed.
+     */
+    private ExpressionNode argument() throws CompileException {
+        skipSpace();
+        if (text.startsWith(OPEN, position)) {
+            return tag();
+        }
+        if (accept("'")) {
+            return quoted();
+        }
+        if (accept("[")) {
+            List<ExpressionNode> items = list("]");
+            return foldConstants(new ExpressionNode.ListLiteral(items), items);
+        }
+        return new Constant(word("an argument"), 1);
+    }
+
+    private ExpressionNode quoted() throws CompileException {
+        int end = text.indexOf('\'', position);
+        if (end < 0) {
+            throw syntaxError("unterminated string literal");
+        }
+        String literal = text.substring(position, end);
+        position = end + 1;
+        return new Constant(literal, 1);
+    }
+
+    private String word(String expected) throws CompileException {
+        skipSpace();
+        int start = position;
+        while (position < text.length() && DELIMITERS.indexOf(text.charAt(position)) < 0) {
+            position++;
+        }
+        if (position == start) {
+            throw syntaxError("expected " + expected);
+        }
+        return text.substring(start, position);
+    }
+
+    private boolean accept(String token) {
+        skipSpace();
+        boolean matches = text.startsWith(token, position);
+        position += matches ? token.length() : 0;
+        return matches;
+    }
+
+    private void expect(String token) throws CompileException {
+        if (!accept(token)) {
+            throw syntaxError("expected " + token);
+        }
+    }
+
+    private void skipSpace() {
+        while (position < text.length() && Character.isWhitespace(text.charAt(position))) {
+            position++;
+        }
+    }
+
+    private CompileException syntaxError(String message) {
+        return new CompileException("at character " + (position + 1) + ": " + message);
+    }
+
+    /** Evaluates a node at compile time if all its operands are constants. */
+    static ExpressionNode foldConstants(ExpressionNode node, Iterable<ExpressionNode> parts)
+            throws CompileException {
+        for (ExpressionNode part : parts) {
+            if (!(part instanceof Constant)) {
+                return node;
+            }
+        }
+        try {
+            var evaluation = new Evaluation(Map.of());
+            return new Constant(node.evaluate(evaluation), evaluation.totalCost());
+        } catch (EvaluationException e) {
+            throw new CompileException(String.valueOf(e.getMessage()));
+        }
+    }
+}

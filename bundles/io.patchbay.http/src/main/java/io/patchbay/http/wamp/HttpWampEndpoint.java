@@ -1,0 +1,370 @@
+package io.patchbay.http.wamp;
+
+import io.netty.channel.EventLoop;
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.http.RequestHandling;
+import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.api.serializer.Subprotocol;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionAcceptor;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.transport.netty.TransportCounters;
+
+import org.jspecify.annotations.Nullable;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * The HTTP route that opens logical WAMP connections and dispatches later requests to them.
+ * Thread-safe.
+ */
+final class HttpWampEndpoint implements HttpRoute {
+    private static final int OPEN_BYTES_MAX = 8 * 1024;
+    private static final int ID_BYTES = 16;
+
+    /** Added to the delivery mode's idle timeout to obtain the HTTP response timeout. */
+    private static final Duration RESPONSE_TIMEOUT_MARGIN = Duration.ofSeconds(10);
+
+    /** The time allowed for sessions to end when the endpoint closes. */
+    private static final Duration SHUTDOWN_GRACE_PERIOD = Duration.ofSeconds(2);
+
+    private final EventLoops loops;
+    private final ConnectionAcceptor acceptor;
+    private final String path;
+    private final TransportCounters counters;
+    private final SecureRandom random = new SecureRandom();
+    private final Map<String, HttpWampConnection> connections = new ConcurrentHashMap<>();
+    private final CompletableFuture<Boolean> allClosed = new CompletableFuture<>();
+    private volatile EndpointSettings settings;
+    private volatile DeliveryMode deliveryMode;
+    private volatile boolean closing;
+
+    HttpWampEndpoint(
+            EventLoops loops,
+            ConnectionAcceptor acceptor,
+            EndpointSettings settings,
+            DeliveryMode deliveryMode) {
+        this.loops = loops;
+        this.acceptor = acceptor;
+        this.path = settings.path();
+        this.counters = new TransportCounters(loops, deliveryMode.name());
+        this.settings = settings;
+        this.deliveryMode = deliveryMode;
+    }
+
+    /** Sets the configuration for new connections. */
+    void configure(EndpointSettings next, DeliveryMode nextDeliveryMode) {
+        settings = next;
+        deliveryMode = nextDeliveryMode;
+    }
+
+    @Override
+    public String path() {
+        return path + "/*";
+    }
+
+    /** The connection ID and action parsed from a request path. */
+    private record Operation(String id, String action) {
+        static Operation of(String path) {
+            int slash = path.indexOf('/');
+            return slash < 0
+                    ? new Operation("", path)
+                    : new Operation(path.substring(0, slash), path.substring(slash + 1));
+        }
+
+        boolean is(String name) {
+            return action.equals(name) && id.isEmpty() == name.equals("open");
+        }
+    }
+
+    private Operation parseOperation(HttpRequest request) {
+        return Operation.of(request.path().substring(path.length() + 1));
+    }
+
+    @Override
+    public RequestHandling handling(HttpRequest head) {
+        Operation operation = parseOperation(head);
+        HttpWampConnection connection = connections.get(operation.id());
+        int limit = settings.messageLimitBytes();
+        if (connection != null && connection.isTrusted()) {
+            head.exchange().trust();
+        } else if (connection != null) {
+            limit = Math.min(limit, Connection.MAX_PRE_AUTH_MESSAGE_BYTES);
+        }
+        if (operation.is("send")) {
+            // A request for an unknown connection is rejected without reading its body.
+            return (connection == null
+                            ? RequestHandling.streamed(this)
+                            : RequestHandling.aggregated(this))
+                    .withBodyLimit(limit);
+        }
+        return RequestHandling.aggregated(this)
+                .withBodyLimit(OPEN_BYTES_MAX)
+                .withResponseTimeout(deliveryMode.idleTimeout().plus(RESPONSE_TIMEOUT_MARGIN));
+    }
+
+    @Override
+    public CompletionStage<HttpResponse> handle(HttpRequest request) {
+        List<String> origins = request.header("origin");
+        if (!origins.stream().allMatch(settings.origins()::allows)) {
+            return reject("forbidden_origin", TransportResponses.error(403, "forbidden_origin"));
+        }
+        CompletionStage<HttpResponse> responseFuture = dispatch(request, parseOperation(request));
+        return responseFuture.thenApply(response -> withHeaders(response, origins));
+    }
+
+    private static HttpResponse withHeaders(HttpResponse response, List<String> origins) {
+        HttpResponse withCacheControl =
+                response.headers().containsKey("cache-control")
+                        ? response
+                        : response.withHeader("cache-control", "no-store");
+        return origins.isEmpty()
+                ? withCacheControl
+                : withCacheControl
+                        .withHeader("access-control-allow-origin", origins.getFirst())
+                        .withHeader("access-control-allow-credentials", "true")
+                        .withHeader("access-control-expose-headers", "last-event-id")
+                        .withHeader("vary", "origin");
+    }
+
+    private CompletionStage<HttpResponse> dispatch(HttpRequest request, Operation operation) {
+        boolean isReceive = operation.is("receive");
+        String method = isReceive ? deliveryMode.receiveMethod() : "POST";
+        if (!isReceive
+                && !operation.is("open")
+                && !operation.is("send")
+                && !operation.is("close")) {
+            return completed(TransportResponses.notFound());
+        }
+        if (request.method().equals("OPTIONS")) {
+            return completed(TransportResponses.preflight(method));
+        }
+        if (!request.method().equals(method)) {
+            return completed(TransportResponses.methodNotAllowed(method));
+        }
+        return operation.is("open") ? open(request) : dispatchToConnection(request, operation);
+    }
+
+    private CompletionStage<HttpResponse> dispatchToConnection(
+            HttpRequest request, Operation operation) {
+        HttpWampConnection connection = connections.get(operation.id());
+        if (connection == null) {
+            boolean isClose = operation.is("close");
+            return completed(
+                    isClose
+                            ? HttpResponse.of(deliveryMode.successStatus())
+                            : TransportResponses.notFound());
+        }
+        Map<String, String> cookies = connection.info().cookies();
+        if (!cookies.isEmpty()) {
+            var tickets = TicketCookies.of(request);
+            if (!tickets.containsAll(cookies)) {
+                return completed(TransportResponses.error(401, "unauthorized"));
+            }
+            if (!operation.is("receive") && tickets.failsCsrfCheck()) {
+                return rejectCsrf();
+            }
+        }
+        var responseFuture = new CompletableFuture<HttpResponse>();
+        connection
+                .loop()
+                .execute(
+                        () -> {
+                            switch (operation.action()) {
+                                case "receive" -> connection.handleReceive(request, responseFuture);
+                                case "send" ->
+                                        connection.handleSend(request.body(), responseFuture);
+                                default -> {
+                                    connection.closeNow();
+                                    responseFuture.complete(
+                                            HttpResponse.of(deliveryMode.successStatus()));
+                                }
+                            }
+                        });
+        return responseFuture;
+    }
+
+    private CompletionStage<HttpResponse> rejectCsrf() {
+        return reject("forged", TransportResponses.error(403, "csrf_validation_failed"));
+    }
+
+    private CompletionStage<HttpResponse> open(HttpRequest request) {
+        DeliveryMode mode = deliveryMode;
+        var tickets = TicketCookies.of(request);
+        if (tickets.failsCsrfCheck()) {
+            return rejectCsrf();
+        }
+        List<String> names;
+        try {
+            names = protocols(Json.readUntrusted(request.body()));
+        } catch (InvalidJsonException | IllegalArgumentException e) {
+            return reject("invalid_json", TransportResponses.error(400, "invalid_json"));
+        }
+        String suffix = mode.subprotocolSuffix();
+        Function<String, String> stripSuffix =
+                name ->
+                        name.endsWith(suffix)
+                                ? name.substring(0, name.length() - suffix.length())
+                                : name;
+        for (String name : names) {
+            Optional<Subprotocol> subprotocol =
+                    Subprotocol.choose(List.of(stripSuffix.apply(name)), acceptor.serializers())
+                            .filter(mode::supports);
+            if (subprotocol.isPresent()) {
+                return open(
+                        name,
+                        subprotocol.get(),
+                        connectionInfo(request.connection(), tickets.csrfVerified()));
+            }
+        }
+        List<String> supported =
+                acceptor.serializers().stream()
+                        .map(serializer -> new Subprotocol(serializer, false))
+                        .filter(mode::supports)
+                        .map(subprotocol -> subprotocol.name() + suffix)
+                        .sorted()
+                        .toList();
+        return reject("unsupported_subprotocol", TransportResponses.noSupportedProtocol(supported));
+    }
+
+    /**
+     * Extracts the subprotocols offered in an open request.
+     *
+     * @throws IllegalArgumentException if the document has no valid {@code protocols} field
+     */
+    private static List<String> protocols(@Nullable Object document) {
+        if (document instanceof Map<?, ?> fields
+                && fields.get("protocols") instanceof List<?> names
+                && names.stream().allMatch(String.class::isInstance)) {
+            return names.stream().map(String.class::cast).toList();
+        }
+        throw new IllegalArgumentException("'protocols' must be an array of strings");
+    }
+
+    private CompletionStage<HttpResponse> open(
+            String name, Subprotocol subprotocol, ConnectionInfo info) {
+        String id = newId();
+        EventLoop eventLoop = loops.workers().next();
+        var connection =
+                new HttpWampConnection(
+                        eventLoop,
+                        loops.loop(eventLoop),
+                        info,
+                        subprotocol,
+                        deliveryMode,
+                        settings,
+                        counters.traffic(),
+                        loops.unauthenticatedBudget(),
+                        () -> onConnectionClosed(id));
+        var responseFuture = new CompletableFuture<HttpResponse>();
+        connection
+                .loop()
+                .execute(
+                        () -> {
+                            boolean isOpen = !closing && register(id, connection, subprotocol);
+                            responseFuture.complete(
+                                    isOpen
+                                            ? TransportResponses.json(
+                                                    200, Map.of("protocol", name, "transport", id))
+                                            : countRejection(
+                                                    "router_full",
+                                                    TransportResponses.error(
+                                                            503, "too_many_connections")));
+                        });
+        return responseFuture;
+    }
+
+    private boolean register(String id, HttpWampConnection connection, Subprotocol subprotocol) {
+        Optional<ConnectionHandler> peer =
+                settings.isFull(connections.size())
+                        ? Optional.empty()
+                        : acceptor.open(connection, subprotocol.serializer());
+        if (peer.isEmpty()) {
+            return false;
+        }
+        counters.accepted();
+        connections.put(id, connection);
+        connection.attach(peer.get());
+        if (closing) {
+            connection.shutDown();
+        }
+        return true;
+    }
+
+    private void onConnectionClosed(String id) {
+        connections.remove(id);
+        if (closing && connections.isEmpty()) {
+            allClosed.complete(true);
+        }
+    }
+
+    private String newId() {
+        byte[] id = new byte[ID_BYTES];
+        random.nextBytes(id);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(id);
+    }
+
+    /**
+     * Builds connection info without channel bindings, because requests may use different TLS
+     * connections.
+     */
+    private ConnectionInfo connectionInfo(ConnectionInfo http, Map<String, String> cookies) {
+        return new ConnectionInfo(
+                deliveryMode.name(),
+                http.listener(),
+                http.remote(),
+                http.secure(),
+                http.peerCertificates(),
+                Map.of(),
+                cookies);
+    }
+
+    private CompletionStage<HttpResponse> reject(String reason, HttpResponse response) {
+        return completed(countRejection(reason, response));
+    }
+
+    private HttpResponse countRejection(String reason, HttpResponse response) {
+        counters.rejected(reason);
+        return response;
+    }
+
+    private static CompletionStage<HttpResponse> completed(HttpResponse response) {
+        return CompletableFuture.completedStage(response);
+    }
+
+    void collect(Sink sink) {
+        counters.collect(sink, "http-" + settings.listener(), connections.size(), 0);
+    }
+
+    /**
+     * Shuts down all sessions and waits for them, serving requests in the meantime. Must not be
+     * called on an event loop.
+     */
+    void close() {
+        closing = true;
+        connections.values().forEach(connection -> connection.loop().execute(connection::shutDown));
+        if (!connections.isEmpty()) {
+            allClosed
+                    .completeOnTimeout(
+                            false, SHUTDOWN_GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        connections.values().forEach(connection -> connection.loop().execute(connection::closeNow));
+    }
+}

@@ -1,0 +1,94 @@
+package io.patchbay.launcher;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Manages the lifecycle of the router process, from locking the data directory to releasing it. */
+final class Launcher {
+    private static final Logger LOG = LoggerFactory.getLogger(Launcher.class);
+
+    private final DataDirectoryLock dataLock;
+    private final Kernel kernel;
+    private final Duration drainTimeout;
+    private volatile boolean stopping;
+    private volatile int exitCode;
+
+    private Launcher(DataDirectoryLock dataLock, Kernel kernel, Duration drainTimeout) {
+        this.dataLock = dataLock;
+        this.kernel = kernel;
+        this.drainTimeout = drainTimeout;
+    }
+
+    /**
+     * Runs the router until the process exits: with code 0 after a requested stop, or nonzero after
+     * a failure.
+     */
+    static void run(DirectoryLayout layout) throws InterruptedException {
+        layout.createDirectories();
+        var settings = LauncherSettings.read(layout.settings(), System::getenv);
+        // Read by ListenerSettings in the bundles.
+        System.setProperty("patchbay.port.offset", Integer.toString(settings.portOffset()));
+        var dataLock = DataDirectoryLock.acquire(layout.data());
+        var kernel = Kernel.install(layout, settings);
+        new Launcher(dataLock, kernel, settings.drainTimeout()).serve();
+    }
+
+    private void serve() throws InterruptedException {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::shutdown, "patchbay-shutdown"));
+        try {
+            kernel.start();
+            if (kernel.awaitReady()) {
+                dataLock.markReady();
+                logReady();
+            } else if (!stopping) {
+                throw new StartupException(
+                        "a component stopped the framework during startup; see the log");
+            }
+        } catch (StartupException e) {
+            exitCode = 1;
+            throw e;
+        }
+        kernel.awaitStop();
+        System.exit(0);
+    }
+
+    private void logReady() {
+        LOG.info(
+                "Patchbay {} ready in {} ms (Java {}, {} bundles)",
+                Launcher.class.getPackage().getImplementationVersion(),
+                sinceProcessStart().toMillis(),
+                Runtime.version(),
+                kernel.bundleCount());
+    }
+
+    private static Duration sinceProcessStart() {
+        Instant now = Instant.now();
+        return Duration.between(ProcessHandle.current().info().startInstant().orElse(now), now);
+    }
+
+    /**
+     * Stops the router and halts the JVM, so that a graceful shutdown exits with 0 instead of the
+     * signal's code.
+     */
+    private void shutdown() {
+        stopping = true;
+        try {
+            LOG.info("stopping");
+            kernel.drain(drainTimeout);
+            kernel.stop();
+            dataLock.close();
+            LOG.info("stopped");
+        } catch (IOException | RuntimeException e) {
+            LOG.error("Graceful shutdown failed", e);
+            exitCode = 1;
+        } catch (InterruptedException e) {
+            exitCode = 1;
+        } finally {
+            Runtime.getRuntime().halt(exitCode);
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.patchbay.relay;
+
+import io.patchbay.api.cluster.Cluster;
+import io.patchbay.relay.link.RealmLink;
+import io.patchbay.relay.spec.RelaySpec;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** The relays running on this node. In a cluster, each relay runs on one node. Thread-safe. */
+final class RelayRegistry {
+    private static final int STOP_TIMEOUT_S = 3;
+
+    private final RealmLink.Context context;
+    private final Map<String, RunningRelay> running = new TreeMap<>();
+    private @Nullable Cluster cluster;
+
+    private record RunningRelay(RelaySpec spec, List<RealmLink> links) {}
+
+    RelayRegistry(RealmLink.Context context) {
+        this.context = context;
+    }
+
+    /**
+     * Sets the cluster.
+     *
+     * @param newCluster the cluster, or {@code null} if this router is not in one
+     */
+    synchronized void setCluster(@Nullable Cluster newCluster) {
+        cluster = newCluster;
+    }
+
+    private boolean isLocalOwner(String name) {
+        return cluster == null || cluster.isLocalOwner("relay " + name);
+    }
+
+    /**
+     * Starts the enabled relays that this node owns and stops all others. Unchanged relays keep
+     * running.
+     */
+    synchronized void apply(Map<String, RelaySpec> specs) {
+        for (RunningRelay relay : List.copyOf(running.values())) {
+            RelaySpec desired = specs.get(relay.spec.name());
+            if (desired == null
+                    || !desired.json().equals(relay.spec.json())
+                    || !desired.isEnabled()
+                    || !isLocalOwner(desired.name())) {
+                running.remove(relay.spec.name());
+                stop(relay.links);
+            }
+        }
+        for (RelaySpec spec : specs.values()) {
+            if (spec.isEnabled()
+                    && isLocalOwner(spec.name())
+                    && !running.containsKey(spec.name())) {
+                List<RealmLink> links =
+                        spec.realms().stream()
+                                .map(realm -> new RealmLink(spec, realm, context))
+                                .toList();
+                running.put(spec.name(), new RunningRelay(spec, links));
+                links.forEach(RealmLink::start);
+            }
+        }
+    }
+
+    /** Stops the links and waits up to three seconds for them to leave their realms. */
+    private static void stop(List<RealmLink> links) {
+        var stopped = new CountDownLatch(links.size());
+        links.forEach(link -> link.stop(stopped::countDown));
+        try {
+            stopped.await(STOP_TIMEOUT_S, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    synchronized void close() {
+        running.values().forEach(relay -> stop(relay.links));
+        running.clear();
+    }
+
+    /** Returns the links of the local relays by relay name. */
+    synchronized Map<String, List<RealmLink>> links() {
+        var links = new TreeMap<String, List<RealmLink>>();
+        running.forEach((name, relay) -> links.put(name, relay.links));
+        return links;
+    }
+
+    /** Returns the status of a relay as seen by this node. */
+    synchronized Map<String, Object> status(RelaySpec spec) {
+        var status = new LinkedHashMap<String, Object>();
+        RunningRelay relay = running.get(spec.name());
+        status.put("name", spec.name());
+        status.put("endpoint", spec.connectOptions().toString());
+        if (relay != null) {
+            status.put("status", "running");
+            status.put("realms", relay.links.stream().map(RealmLink::status).toList());
+        } else {
+            status.put("status", spec.isEnabled() ? "elsewhere" : "stopped");
+        }
+        if (cluster != null && spec.isEnabled()) {
+            status.put("node", cluster.owner("relay " + spec.name()).name());
+        }
+        return status;
+    }
+}

@@ -1,0 +1,84 @@
+package io.patchbay.relay.link;
+
+import io.patchbay.relay.spec.KeySpec;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.InvalidOptionException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.HexFormat;
+
+/**
+ * Signs authentication challenges with the relay's Ed25519 key. Specification: Advanced Profile,
+ * "Cryptosign-based Authentication".
+ */
+final class CryptosignSigner {
+    /** The PKCS#8 encoding that precedes the 32-byte private key (RFC 8410). */
+    private static final byte[] PKCS8_PREFIX =
+            HexFormat.of().parseHex("302e020100300506032b657004220420");
+
+    private static final HexFormat HEX = HexFormat.of();
+
+    private final PrivateKey key;
+
+    private CryptosignSigner(PrivateKey key) {
+        this.key = key;
+    }
+
+    /**
+     * Loads the private key from its configured source.
+     *
+     * @throws IOException if the key is missing or invalid
+     */
+    static CryptosignSigner of(KeySpec spec) throws IOException {
+        String hexKey =
+                switch (spec.source()) {
+                    case PRIVKEY -> spec.value();
+                    case PRIVKEY_ENV_VAR -> String.valueOf(System.getenv(spec.value())).strip();
+                    case PRIVKEY_FILE -> Files.readString(Path.of(spec.value())).strip();
+                };
+        if (!KeySpec.isKey(hexKey)) {
+            throw new IOException(
+                    "the private key in "
+                            + spec.value()
+                            + " is missing or is not 32 bytes in hexadecimal");
+        }
+        byte[] encoded = new byte[PKCS8_PREFIX.length + 32];
+        System.arraycopy(PKCS8_PREFIX, 0, encoded, 0, PKCS8_PREFIX.length);
+        System.arraycopy(HEX.parseHex(hexKey), 0, encoded, PKCS8_PREFIX.length, 32);
+        try {
+            return new CryptosignSigner(
+                    KeyFactory.getInstance("Ed25519")
+                            .generatePrivate(new PKCS8EncodedKeySpec(encoded)));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("failed to load the Ed25519 private key", e);
+        }
+    }
+
+    /**
+     * Returns the hex-encoded signature of {@code CHALLENGE.extra.challenge}, followed by the
+     * challenge.
+     *
+     * @throws InvalidOptionException if the challenge is missing or malformed
+     */
+    String signChallenge(Dict extra) {
+        String challenge = extra.string("challenge", "");
+        if (!KeySpec.isKey(challenge)) {
+            throw new InvalidOptionException("challenge", challenge, "32 bytes in hexadecimal");
+        }
+        try {
+            Signature signature = Signature.getInstance("Ed25519");
+            signature.initSign(key);
+            signature.update(HEX.parseHex(challenge));
+            return HEX.formatHex(signature.sign()) + challenge;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("failed to sign the cryptosign challenge", e);
+        }
+    }
+}

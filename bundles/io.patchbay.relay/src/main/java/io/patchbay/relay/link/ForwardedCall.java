@@ -1,0 +1,128 @@
+package io.patchbay.relay.link;
+
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+
+import java.util.concurrent.Executor;
+
+/**
+ * An invocation received from one router and forwarded as a call to the other. Confined to the
+ * link's event loop.
+ */
+final class ForwardedCall {
+    private static final String KILL = "kill";
+
+    private final RelayClient source;
+    private final long invocationId;
+    private final RelayClient target;
+    private final Executor loop;
+    private long callId;
+    private boolean isDone;
+
+    /**
+     * Creates a forwarded call.
+     *
+     * @param invocationId the INVOCATION.Request ID on the source router
+     */
+    ForwardedCall(RelayClient source, long invocationId, RelayClient target, Executor loop) {
+        this.source = source;
+        this.invocationId = invocationId;
+        this.target = target;
+        this.loop = loop;
+    }
+
+    /** Sets the CALL.Request ID used on the target router. */
+    void setCallId(long id) {
+        callId = id;
+    }
+
+    long callId() {
+        return callId;
+    }
+
+    /** Returns whether the call has completed or was canceled. */
+    boolean isDone() {
+        return isDone;
+    }
+
+    void forwardResult(Message.Result result, boolean isProgress) {
+        if (!isProgress) {
+            complete();
+        }
+        Dict options = ForwardingOptions.forResponse(result.details());
+        if (!source.send(new Message.Yield(invocationId, options, result.payload()))) {
+            complete();
+            sendError(
+                    WampError.PAYLOAD_SIZE_EXCEEDED,
+                    "the result exceeds the maximum message size of the caller's router");
+        }
+    }
+
+    void forwardError(Message.Error error) {
+        complete();
+        Dict details = ForwardingOptions.forResponse(error.details());
+        if (!source.send(
+                new Message.Error(
+                        Message.INVOCATION,
+                        invocationId,
+                        details,
+                        error.error(),
+                        error.payload()))) {
+            sendError(
+                    error.error(),
+                    "the error payload exceeds the maximum message size of the caller's router");
+        }
+    }
+
+    private void complete() {
+        isDone = true;
+        source.removeInvocation(invocationId);
+    }
+
+    /**
+     * Forwards an INTERRUPT as CANCEL. Fails the call locally if it is still buffered or the target
+     * does not support canceling.
+     */
+    void interrupt(Dict options) {
+        if (callId != 0 && target.supportsCancel()) {
+            String mode = options.string("mode", "killnowait");
+            target.send(
+                    new Message.Cancel(
+                            callId, Dict.of("mode", mode.equals(KILL) ? KILL : "killnowait")));
+        } else {
+            target.removeCall(callId);
+            reject(WampError.CANCELED, "the call was canceled");
+        }
+    }
+
+    /** Fails the call because the target router has disconnected. */
+    void failOnDisconnect() {
+        complete();
+        sendError(WampError.UNAVAILABLE, "the connection to the remote router was lost");
+    }
+
+    /** Cancels the call because the source router has disconnected. */
+    void cancel() {
+        isDone = true;
+        target.removeCall(callId);
+        target.send(new Message.Cancel(callId, Dict.of("mode", "killnowait")));
+    }
+
+    /**
+     * Fails the call in a later task, because the source router may not have recorded the
+     * invocation yet.
+     */
+    void reject(Uri error, String message) {
+        complete();
+        loop.execute(() -> sendError(error, message));
+    }
+
+    private void sendError(Uri error, String message) {
+        source.send(
+                new Message.Error(
+                        Message.INVOCATION, invocationId, Dict.EMPTY, error, Payload.of(message)));
+    }
+}

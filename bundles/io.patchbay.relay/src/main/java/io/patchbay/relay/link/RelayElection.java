@@ -1,0 +1,273 @@
+package io.patchbay.relay.link;
+
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Elects one active relay among those that link the same two realms, in either direction. Two
+ * active relays would duplicate messages.
+ *
+ * <p>Each relay publishes heartbeats with its ID in both realms. A relay whose heartbeats arrive in
+ * both is a competing candidate. An active relay keeps its role; otherwise the lowest ID wins. A
+ * relay that is not authorized to use the topic assumes that it is the only one. Confined to the
+ * link's event loop.
+ */
+final class RelayElection {
+    /** The heartbeat topic, which is never forwarded. */
+    static final Uri TOPIC = Uri.of("patchbay.relay.hello");
+
+    private static final Duration ELECTION_DELAY = Duration.ofMillis(500);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(16);
+
+    private final long id;
+    private final RelayClient localClient;
+    private final RelayClient remoteClient;
+    private final EventLoopExecutor loop;
+    private final Listener listener;
+    private final Map<Long, Candidate> candidates = new HashMap<>();
+    private State state = State.READY;
+    private boolean isTopicUnavailable;
+    private EventLoopExecutor.@Nullable Timer timer;
+
+    /**
+     * The state of a relay. The constant names are sent in heartbeats; {@code CARRYING} means
+     * active.
+     */
+    private enum State {
+        /** Not forwarding, but available for election. */
+        READY,
+        CARRYING,
+        LEAVING
+    }
+
+    /** Receives the election result. */
+    interface Listener {
+        /** Signals that this relay should forward messages. */
+        void onElected();
+
+        /**
+         * Signals that this relay must not forward messages.
+         *
+         * @param reason a human-readable reason
+         */
+        void onStandby(String reason);
+    }
+
+    /** Another relay from which a heartbeat was received. */
+    private static final class Candidate {
+        private long lastLocalHeartbeat;
+        private long lastRemoteHeartbeat;
+        private State state = State.READY;
+
+        boolean isAliveInBothRealms(long now) {
+            return lastLocalHeartbeat != 0
+                    && lastRemoteHeartbeat != 0
+                    && now - Math.min(lastLocalHeartbeat, lastRemoteHeartbeat)
+                            < HEARTBEAT_TIMEOUT.toNanos();
+        }
+
+        boolean isExpired(long now) {
+            return now - Math.max(lastLocalHeartbeat, lastRemoteHeartbeat)
+                    > HEARTBEAT_TIMEOUT.toNanos();
+        }
+    }
+
+    RelayElection(
+            long id,
+            RelayClient localClient,
+            RelayClient remoteClient,
+            EventLoopExecutor loop,
+            Listener listener) {
+        this.id = id;
+        this.localClient = localClient;
+        this.remoteClient = remoteClient;
+        this.loop = loop;
+        this.listener = listener;
+    }
+
+    /** Starts the election once both sessions are established. */
+    void start(boolean isNewLocalSession) {
+        isTopicUnavailable = false;
+        if (isNewLocalSession) {
+            subscribe(localClient, () -> {});
+        }
+        subscribe(remoteClient, this::announce);
+    }
+
+    /** Suspends heartbeats while the remote session is down. */
+    void pause() {
+        cancelTimer();
+    }
+
+    /** Gives up the active role after the link has left the local realm. */
+    void reset() {
+        state = State.READY;
+    }
+
+    /**
+     * Announces that this relay is stopping, so that another can take over without waiting for a
+     * timeout.
+     */
+    void leave() {
+        cancelTimer();
+        state = State.LEAVING;
+        publishState();
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+    }
+
+    private void schedule(Duration delay, Runnable task) {
+        cancelTimer();
+        timer = loop.schedule(task, delay);
+    }
+
+    private void subscribe(RelayClient client, Runnable onSubscribed) {
+        client.request(
+                request -> new Message.Subscribe(request, Dict.EMPTY, TOPIC),
+                response -> {
+                    if (response instanceof Message.Subscribed subscribed) {
+                        client.addSubscription(
+                                subscribed.subscription(), new HeartbeatHandler(client));
+                        onSubscribed.run();
+                    } else {
+                        isTopicUnavailable = true;
+                        becomeActive();
+                    }
+                });
+    }
+
+    private void announce() {
+        if (state == State.CARRYING && candidates.isEmpty()) {
+            becomeActive(); // resume after an outage
+        } else {
+            state = State.READY;
+            schedule(ELECTION_DELAY, this::elect);
+        }
+        publishState();
+    }
+
+    private void publishState() {
+        Payload payload = Payload.of(id, state.name());
+        for (RelayClient client : List.of(localClient, remoteClient)) {
+            if (client.isOpen() && !isTopicUnavailable) {
+                client.publish(Dict.EMPTY, TOPIC, payload, error -> isTopicUnavailable = true);
+            }
+        }
+    }
+
+    private final class HeartbeatHandler implements RelayClient.EntryHandler {
+        private final RelayClient client;
+
+        HeartbeatHandler(RelayClient client) {
+            this.client = client;
+        }
+
+        @Override
+        public void onEvent(Message.Event event) {
+            List<Object> args = event.payload().args();
+            if (args.size() == 2 && args.get(0) instanceof Long relayId) {
+                onHeartbeat(client, relayId, String.valueOf(args.get(1)));
+            }
+        }
+
+        @Override
+        public void onInvocation(Message.Invocation invocation) {}
+
+        @Override
+        public void onRevoked() {
+            isTopicUnavailable = true;
+        }
+    }
+
+    private void onHeartbeat(RelayClient client, long relayId, String stateName) {
+        long now = loop.nanoTime() | 1;
+        if (relayId == id) {
+            cancelTimer();
+            listener.onStandby("the relay connects the realm to itself");
+            return;
+        }
+        boolean isNew = !candidates.containsKey(relayId);
+        Candidate candidate = candidates.computeIfAbsent(relayId, key -> new Candidate());
+        if (client == localClient) {
+            candidate.lastLocalHeartbeat = now;
+        } else {
+            candidate.lastRemoteHeartbeat = now;
+        }
+        candidate.state =
+                switch (stateName) {
+                    case "CARRYING" -> State.CARRYING;
+                    case "LEAVING" -> State.LEAVING;
+                    default -> State.READY;
+                };
+        if (candidate.state == State.LEAVING) {
+            candidates.remove(relayId);
+            if (state == State.READY && timer != null) {
+                schedule(ELECTION_DELAY, this::elect);
+            }
+        } else if (isNew || (state == State.CARRYING && candidate.state == State.READY)) {
+            loop.execute(this::publishState); // announce this relay to the candidate
+        } else if (state == State.CARRYING
+                && candidate.state == State.CARRYING
+                && candidate.isAliveInBothRealms(now)
+                && relayId < id) {
+            state = State.READY;
+            elect();
+        }
+    }
+
+    /** Activates this relay unless another candidate is active or has a lower ID. */
+    private void elect() {
+        long now = loop.nanoTime() | 1;
+        candidates.values().removeIf(candidate -> candidate.isExpired(now));
+        boolean mustStandBy =
+                candidates.entrySet().stream()
+                        .filter(entry -> entry.getValue().isAliveInBothRealms(now))
+                        .anyMatch(
+                                entry ->
+                                        entry.getValue().state == State.CARRYING
+                                                || entry.getKey() < id);
+        if (mustStandBy) {
+            schedule(HEARTBEAT_INTERVAL, this::heartbeat);
+            listener.onStandby("another relay is active between the same realms");
+        } else {
+            becomeActive();
+        }
+    }
+
+    private void heartbeat() {
+        publishState();
+        if (state == State.CARRYING) {
+            schedule(HEARTBEAT_INTERVAL, this::heartbeat);
+        } else {
+            elect();
+        }
+    }
+
+    private void becomeActive() {
+        boolean isNew = state != State.CARRYING;
+        state = State.CARRYING;
+        if (isNew) {
+            publishState();
+        }
+        listener.onElected();
+        if (!isTopicUnavailable) {
+            schedule(HEARTBEAT_INTERVAL, this::heartbeat);
+        }
+    }
+}

@@ -1,0 +1,229 @@
+package io.patchbay.relay.link;
+
+import io.patchbay.api.serializer.Serializer;
+import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.relay.spec.RealmSpec;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.MessageCodec;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A WAMP client session on the remote router. Confined to the link's event loop. */
+final class RemoteSession implements ConnectionHandler, RelayClient.MessageSender {
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteSession.class);
+
+    /** The roles and features that a relay announces in both realms. */
+    static final Map<String, Object> ROLES =
+            Map.of(
+                    "publisher",
+                            features(
+                                    "publisher_identification",
+                                    "publisher_exclusion",
+                                    "payload_passthru_mode"),
+                    "subscriber",
+                            features(
+                                    "publisher_identification",
+                                    "pattern_based_subscription",
+                                    "subscription_revocation",
+                                    "payload_passthru_mode"),
+                    "caller",
+                            features(
+                                    "progressive_call_results",
+                                    "progressive_call_invocations",
+                                    "call_canceling",
+                                    "caller_identification",
+                                    "payload_passthru_mode"),
+                    "callee",
+                            features(
+                                    "progressive_call_results",
+                                    "progressive_call_invocations",
+                                    "call_canceling",
+                                    "caller_identification",
+                                    "pattern_based_registration",
+                                    "shared_registration",
+                                    "registration_revocation",
+                                    "payload_passthru_mode"));
+
+    private final Connection connection;
+    private final MessageCodec codec;
+    private final RealmSpec realm;
+    private final @Nullable CryptosignSigner signer;
+    private final Listener listener;
+    private boolean isEstablished;
+    private String closeReason = "the connection was lost";
+
+    /** Receives the session's messages and lifecycle events. */
+    interface Listener {
+        /**
+         * Signals that the session is established.
+         *
+         * @param welcome {@code WELCOME.Details}
+         */
+        void onJoined(RemoteSession remote, long session, Dict welcome);
+
+        void onMessage(Message message);
+
+        void onDrained();
+
+        /** Signals that the session and its connection are closed. */
+        void onClosed(RemoteSession remote, String reason);
+    }
+
+    /**
+     * Creates a session on an open connection.
+     *
+     * @param signer the cryptosign signer, or {@code null} for anonymous authentication
+     */
+    RemoteSession(
+            Connection connection,
+            Serializer serializer,
+            RealmSpec realm,
+            @Nullable CryptosignSigner signer,
+            Listener listener) {
+        this.connection = connection;
+        this.codec = serializer.codec(new Codecs());
+        this.realm = realm;
+        this.signer = signer;
+        this.listener = listener;
+    }
+
+    private static Map<String, Object> features(String... names) {
+        var features = new LinkedHashMap<String, Object>();
+        for (String name : names) {
+            features.put(name, true);
+        }
+        return Map.of("features", features);
+    }
+
+    void sendHello(String agent) {
+        var details = new LinkedHashMap<String, Object>();
+        details.put("roles", ROLES);
+        details.put("agent", agent);
+        realm.authid().ifPresent(authid -> details.put("authid", authid));
+        realm.key()
+                .ifPresent(
+                        key -> {
+                            details.put("authmethods", List.of("cryptosign"));
+                            details.put("authextra", Map.of("pubkey", key.publicKey()));
+                        });
+        send(new Message.Hello(realm.uri(), Dict.of(details)));
+    }
+
+    @Override
+    public boolean send(Message.ToRouter message) {
+        codec.encode(message);
+        Payload tail = codec.tail();
+        if (codec.headLength() + tail.length() > connection.maxMessageBytes()) {
+            return false;
+        }
+        connection.send(
+                codec.head(), codec.headLength(), tail.bytes(), tail.offset(), tail.length());
+        return true;
+    }
+
+    long pendingBytes() {
+        return connection.pendingBytes();
+    }
+
+    long writtenBytes() {
+        return connection.writtenBytes();
+    }
+
+    void setReading(boolean enabled) {
+        connection.setReading(enabled);
+    }
+
+    @Override
+    public void receive(byte[] data, int offset, int length) {
+        try {
+            Message message = codec.decode(data, offset, length);
+            if (message instanceof Message.Goodbye goodbye) {
+                closeReason = "the remote router sent GOODBYE: " + goodbye.reason();
+                send(new Message.Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
+                connection.close(CloseReason.NORMAL);
+            } else if (isEstablished) {
+                listener.onMessage(message);
+            } else {
+                handleHandshake(message);
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("Failed to process a message from the remote router", e);
+            abort("failed to process a message from the remote router: " + e.getMessage());
+        }
+    }
+
+    private void handleHandshake(Message message) {
+        switch (message) {
+            case Message.Challenge m when signer != null && m.method().equals("cryptosign") ->
+                    send(new Message.Authenticate(signer.signChallenge(m.extra()), Dict.EMPTY));
+            case Message.Welcome m -> {
+                isEstablished = true;
+                listener.onJoined(this, m.session(), m.details());
+            }
+            case Message.Abort m -> {
+                closeReason =
+                        "the remote router rejected the session: "
+                                + m.reason()
+                                + " "
+                                + m.details().string("message", "");
+                connection.close(CloseReason.NORMAL);
+            }
+            default ->
+                    abort(
+                            "the remote router sent unexpected message type "
+                                    + message.type()
+                                    + " before WELCOME");
+        }
+    }
+
+    private void abort(String reason) {
+        closeReason = reason;
+        send(
+                new Message.Abort(
+                        Dict.of("message", "the relay received an invalid message"),
+                        WampError.PROTOCOL_VIOLATION,
+                        Payload.EMPTY));
+        connection.close(CloseReason.PROTOCOL_VIOLATION);
+    }
+
+    /** Sends GOODBYE if the session is established and closes the connection. */
+    void close() {
+        if (isEstablished) {
+            send(new Message.Goodbye(Dict.EMPTY, WampError.CLOSE_REALM));
+        }
+        connection.close(CloseReason.NORMAL);
+    }
+
+    @Override
+    public void onProtocolViolation(String reason) {
+        abort(reason);
+    }
+
+    @Override
+    public void drained() {
+        listener.onDrained();
+    }
+
+    @Override
+    public void shutDown(Uri reason) {
+        close();
+    }
+
+    @Override
+    public void closed() {
+        listener.onClosed(this, closeReason);
+    }
+}

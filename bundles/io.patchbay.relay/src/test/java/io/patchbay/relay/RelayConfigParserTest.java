@@ -1,0 +1,59 @@
+package io.patchbay.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.relay.spec.KeySpec;
+import io.patchbay.relay.spec.RelayRoute;
+import io.patchbay.relay.spec.RelaySpec;
+import io.patchbay.relay.spec.RelaySpecReader;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Tests parsing of the {@code bondy.conf} relay keys. */
+class RelayConfigParserTest {
+    private static final String KEY = "ab".repeat(32);
+
+    @Test
+    void parsesBondyKeys() {
+        Map<String, Object> properties =
+                Map.of(
+                        "service.pid", "io.patchbay.relay",
+                        "bridge.core", "on",
+                        "bridge.core.endpoint", "core.example.com:18092",
+                        "bridge.core.reconnect.backoff.min", "2s",
+                        "bridge.core.ping", "off",
+                        "bridge.core.realm.shop.uri", "com.example.shop",
+                        "bridge.core.realm.shop.authid", "edge",
+                        "bridge.core.realm.shop.cryptosign.pubkey", KEY,
+                        "bridge.core.realm.shop.cryptosign.privkey_env_var", "EDGE_KEY",
+                        "bridge.core.realm.shop.procedure.p1", "com.example. prefix both");
+
+        List<Map<String, Object>> relays = RelayConfigParser.parse(properties);
+
+        assertThat(relays).hasSize(1);
+        RelaySpec spec = new RelaySpecReader(Path.of("")).read(relays.getFirst());
+        assertThat(spec.name()).isEqualTo("core");
+        assertThat(spec.isEnabled()).isTrue();
+        assertThat(spec.connectOptions()).hasToString("core.example.com:18092");
+        assertThat(spec.connectOptions().pingInterval()).isZero();
+        assertThat(spec.backoffMin()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(spec.realms().getFirst().key())
+                .contains(new KeySpec(KEY, KeySpec.Source.PRIVKEY_ENV_VAR, "EDGE_KEY"));
+        assertThat(spec.realms().getFirst().procedures())
+                .containsExactly(
+                        new RelayRoute(
+                                Uri.of("com.example."),
+                                MatchPolicy.PREFIX,
+                                true,
+                                true,
+                                false,
+                                false));
+    }
+}

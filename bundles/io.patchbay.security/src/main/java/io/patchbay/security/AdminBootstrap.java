@@ -1,0 +1,161 @@
+package io.patchbay.security;
+
+import io.patchbay.api.store.StoreException;
+import io.patchbay.security.login.RealmPasswordHasher;
+import io.patchbay.security.operation.MasterRealm;
+import io.patchbay.security.password.Kdf;
+import io.patchbay.security.password.PasswordHashExecutor;
+import io.patchbay.security.password.PasswordOptions;
+import io.patchbay.security.password.PasswordRecord;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/**
+ * Creates the master realm and its administrator on the router's first start. The password comes
+ * from the environment or a file; otherwise one is generated and logged once. Not thread-safe;
+ * blocks on the store.
+ */
+final class AdminBootstrap {
+    /** The environment variable for the password of the administrator. */
+    static final String PASSWORD_ENV_VAR = "PATCHBAY_ADMIN_PASSWORD";
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdminBootstrap.class);
+    private static final int RANDOM_BYTES = 18;
+
+    /** A cheap hash suffices for a password of 144 random bits. The first login rehashes it. */
+    private static final PasswordOptions GENERATED_PASSWORD_OPTIONS =
+            new PasswordOptions(
+                    Kdf.PBKDF2, Kdf.PBKDF2.minIterations(), 0, PasswordOptions.MIN_CRA_ITERATIONS);
+
+    private final MasterRealm master;
+    private final UnaryOperator<@Nullable String> environment;
+    private volatile Optional<String> notReadyReason;
+
+    /**
+     * @param environment returns the value of an environment variable, or {@code null} if it is
+     *     unset
+     */
+    AdminBootstrap(MasterRealm master, UnaryOperator<@Nullable String> environment) {
+        this.master = master;
+        this.environment = environment;
+        this.notReadyReason =
+                master.isCreated()
+                        ? Optional.empty()
+                        : Optional.of("the initial administrator has not been created yet");
+    }
+
+    /** A condition that prevents bootstrapping. The message never contains the password. */
+    private static final class BootstrapException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        BootstrapException(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * Creates the administrator unless that is done already. A failure is logged once and retried
+     * on the next call.
+     */
+    void runIfNeeded(Optional<Path> file, PasswordHashExecutor hashExecutor) {
+        if (notReadyReason.isEmpty()) {
+            return;
+        }
+        try {
+            createAdmin(configuredPassword(file), hashExecutor);
+            notReadyReason = Optional.empty();
+        } catch (BootstrapException e) {
+            Optional<String> reason = Optional.of(String.valueOf(e.getMessage()));
+            if (!notReadyReason.equals(reason)) {
+                LOG.warn("Cannot create the initial administrator: {}; will retry", reason.get());
+                notReadyReason = reason;
+            }
+        }
+    }
+
+    private void createAdmin(Optional<String> configured, PasswordHashExecutor hashExecutor)
+            throws BootstrapException {
+        String password = configured.orElseGet(AdminBootstrap::generatePassword);
+        CompletionStage<Map<String, Object>> passwordHash =
+                configured.isPresent()
+                        ? new RealmPasswordHasher(hashExecutor).hash(password, master.realm())
+                        : hashExecutor
+                                .hash(password, GENERATED_PASSWORD_OPTIONS)
+                                .thenApply(PasswordRecord::toMap);
+        boolean isNew = awaitCommit(passwordHash.thenCompose(master::create));
+        if (isNew && configured.isEmpty()) {
+            LOG.warn(
+                    "Created administrator '{}' in realm {} with the password {} which"
+                            + " is shown only now; see docs/realms.md to change it",
+                    MasterRealm.ADMINISTRATOR,
+                    master.realm().uri(),
+                    password);
+        }
+    }
+
+    private static boolean awaitCommit(CompletionStage<Boolean> creation)
+            throws BootstrapException {
+        try {
+            return creation.toCompletableFuture().join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof StoreException failure) {
+                throw new BootstrapException(String.valueOf(failure.getMessage()));
+            }
+            throw e;
+        }
+    }
+
+    private Optional<String> configuredPassword(Optional<Path> file) throws BootstrapException {
+        String variable = environment.apply(PASSWORD_ENV_VAR);
+        if (variable != null && !variable.isEmpty()) {
+            return Optional.of(validate(variable, "the environment variable " + PASSWORD_ENV_VAR));
+        }
+        return file.isEmpty() ? Optional.empty() : Optional.of(readPassword(file.get()));
+    }
+
+    private static String readPassword(Path file) throws BootstrapException {
+        try {
+            return validate(Files.readString(file).strip(), file.toString());
+        } catch (IOException e) {
+            throw new BootstrapException(
+                    file + " cannot be read (" + e.getClass().getSimpleName() + ")");
+        }
+    }
+
+    private static String validate(String password, String source) throws BootstrapException {
+        if (password.length() < PasswordHashExecutor.MIN_PASSWORD_LENGTH
+                || password.length() > PasswordHashExecutor.MAX_PASSWORD_LENGTH) {
+            throw new BootstrapException(
+                    "%s is invalid, expected a password of %d to %d characters"
+                            .formatted(
+                                    source,
+                                    PasswordHashExecutor.MIN_PASSWORD_LENGTH,
+                                    PasswordHashExecutor.MAX_PASSWORD_LENGTH));
+        }
+        return password;
+    }
+
+    private static String generatePassword() {
+        byte[] bytes = new byte[RANDOM_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return Base64.getUrlEncoder().encodeToString(bytes);
+    }
+
+    /** Returns why bootstrapping is incomplete, or empty once it is complete. Thread-safe. */
+    Optional<String> waitingFor() {
+        return notReadyReason;
+    }
+}

@@ -1,0 +1,82 @@
+package io.patchbay.security;
+
+import io.patchbay.api.auth.FederatedLogins;
+import io.patchbay.security.operation.OperationRejectedException;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordView;
+import io.patchbay.security.ticket.TicketIssuer;
+import io.patchbay.security.ticket.TicketScope;
+import io.patchbay.wamp.Uri;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The OSGi service that issues tickets to users authenticated by external identity providers.
+ * Thread-safe.
+ */
+@Component
+public final class FederatedLoginService implements FederatedLogins {
+    private final SecurityComponent security;
+
+    @Activate
+    public FederatedLoginService(@Reference SecurityComponent security) {
+        this.security = security;
+    }
+
+    @Override
+    public Map<String, Object> providers(Uri realm, String field) {
+        RecordId id = RecordId.realm(realm);
+        Object said =
+                security.repository()
+                        .bytes(id)
+                        .flatMap(value -> RecordView.read(id, value, RealmRecord::read))
+                        .map(realmRecord -> realmRecord.info().get(field))
+                        .orElse(null);
+        var providers = new LinkedHashMap<String, Object>();
+        if (said instanceof Map<?, ?> map) {
+            map.forEach((name, provider) -> providers.put(String.valueOf(name), provider));
+        }
+        return providers;
+    }
+
+    @Override
+    public CompletionStage<Optional<String>> issueTicket(
+            Uri realm, String authid, List<String> roles, long lifetimeS) {
+        return issue(realm, authid, roles, lifetimeS)
+                .thenApply(issued -> issued.map(TicketIssuer.IssuedTicket::token));
+    }
+
+    private CompletionStage<Optional<TicketIssuer.IssuedTicket>> issue(
+            Uri realm, String authid, List<String> roles, long lifetimeS) {
+        TicketIssuer tickets = security.tickets();
+        if (!roles.isEmpty()) {
+            return tickets.issueFederated(realm, authid, roles, lifetimeS).thenApply(Optional::of);
+        }
+        var scope = new TicketScope(realm, null, UUID.randomUUID().toString());
+        try {
+            return tickets.issueToFederatedUser(realm, authid, scope, lifetimeS)
+                    .thenApply(Optional::of);
+        } catch (OperationRejectedException noSuchUser) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> revoke(Uri realm, String ticket) {
+        TicketIssuer tickets = security.tickets();
+        return tickets.verify(realm, ticket)
+                .map(tickets::revoke)
+                .orElseGet(() -> CompletableFuture.completedStage(null));
+    }
+}

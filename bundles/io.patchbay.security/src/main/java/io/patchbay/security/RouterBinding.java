@@ -1,0 +1,58 @@
+package io.patchbay.security;
+
+import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.api.realm.RealmSecurity;
+import io.patchbay.api.session.LocalSessions;
+import io.patchbay.api.session.SessionTerminator;
+import io.patchbay.security.dynamic.AuthProcedureClient;
+import io.patchbay.security.operation.SessionCloser;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+import java.util.Collection;
+
+/**
+ * Binds the router services that the security component needs to call procedures and kill sessions.
+ * This is a separate component to avoid a reference cycle with the router.
+ */
+@Component(
+        immediate = true,
+        service = {})
+public final class RouterBinding implements RealmDirectory.Listener {
+    private final AuthProcedureClient procedureClient;
+    private final SessionCloser closer;
+    private final RealmDirectory.ListenerRegistration registration;
+
+    @Activate
+    public RouterBinding(
+            @Reference SecurityComponent security,
+            @Reference LocalSessions localSessions,
+            @Reference SessionTerminator terminator) {
+        this.procedureClient = security.procedureClient();
+        this.closer = security.sessionCloser();
+        this.registration = security.watch(this);
+        procedureClient.connect(localSessions);
+        closer.setTerminator(terminator);
+    }
+
+    @Override
+    public void onSnapshot(Collection<RealmSecurity> realms) {}
+
+    @Override
+    public void changed(RealmSecurity realm) {}
+
+    @Override
+    public void removed(RealmSecurity realm) {
+        procedureClient.closeSession(realm.uri());
+    }
+
+    @Deactivate
+    void deactivate() {
+        registration.close();
+        procedureClient.disconnect();
+        closer.setTerminator(null);
+    }
+}

@@ -1,0 +1,493 @@
+package io.patchbay.security;
+
+import io.patchbay.api.auth.TokenKind;
+import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.management.ManagementEvents;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.api.store.Change;
+import io.patchbay.api.store.Store;
+import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.security.dynamic.AuthProcedureClient;
+import io.patchbay.security.dynamic.DynamicAuthenticator;
+import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.file.RealmFileWatcher;
+import io.patchbay.security.login.LoginService;
+import io.patchbay.security.login.PasswordRehasher;
+import io.patchbay.security.login.RealmAutoCreateLimiter;
+import io.patchbay.security.login.RealmPasswordHasher;
+import io.patchbay.security.login.TokenSubject;
+import io.patchbay.security.oauth.OAuthTokenIssuer;
+import io.patchbay.security.operation.AsyncPasswordHasher;
+import io.patchbay.security.operation.MasterRealm;
+import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.operation.RealmAutoCreator;
+import io.patchbay.security.operation.SecurityEvent;
+import io.patchbay.security.operation.SessionCloser;
+import io.patchbay.security.operation.SigningKeys;
+import io.patchbay.security.operation.UserOperations;
+import io.patchbay.security.password.DummyPasswordRecords;
+import io.patchbay.security.password.PasswordHashExecutor;
+import io.patchbay.security.password.VerifiedPasswordCache;
+import io.patchbay.security.procedure.SecurityProcedures;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.ticket.TicketIssuer;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The Declarative Services component that provides the realms defined in the store and the static
+ * realm file.
+ */
+@Component(
+        name = SecurityComponent.PID,
+        immediate = true,
+        service = {
+            RealmDirectory.class,
+            ManagementProcedures.class,
+            MetricSource.class,
+            ReadyCheck.class,
+            SecurityComponent.class
+        })
+@Designate(ocd = SecurityComponent.Config.class)
+public final class SecurityComponent
+        implements RealmDirectory, ManagementProcedures, MetricSource, ReadyCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(SecurityComponent.class);
+    static final String PID = "io.patchbay.security";
+    private static final int POLL_INTERVAL_S = 1;
+
+    /**
+     * Delays key generation until after startup, as most realms never use a key. Keys needed
+     * earlier are generated on demand.
+     */
+    private static final int KEY_GENERATION_INTERVAL_S = 10;
+
+    private static final RecordId DUMMY_KEY_ID = RecordId.internal("decoys");
+    private static final int DUMMY_KEY_BYTES = 32;
+
+    /** {@code etc/io.patchbay.security.cfg}. */
+    @ObjectClassDefinition(name = "Patchbay security")
+    @interface Config {
+        @AttributeDefinition(description = "The static realm file, relative to the base directory")
+        String realms_file() default "etc/realms.json";
+
+        @AttributeDefinition(
+                description = "Whether unknown realms are created when a client tries to join them")
+        boolean realms_auto_create() default false;
+
+        @AttributeDefinition(description = "Prototype of auto-created realms; empty for none")
+        String realms_auto_prototype() default "";
+
+        @AttributeDefinition(description = "Maximum number of auto-created realms")
+        int realms_auto_max() default 100;
+
+        @AttributeDefinition(
+                description = "Realm auto-creation requests per address before throttling")
+        int realms_auto_address_max() default 10;
+
+        @AttributeDefinition(
+                description = "File that contains only the initial administrator's password")
+        String admin_password_file() default "";
+
+        @AttributeDefinition(
+                description = "Number of password hashing threads; 0 for half of the processors")
+        int passwords_threads() default 0;
+
+        @AttributeDefinition(description = "Capacity of the password hashing queue")
+        int passwords_waiting() default 64;
+
+        @AttributeDefinition(
+                description =
+                        "Maximum number of cached password verifications; 0 disables the cache")
+        int passwords_recent_max() default 1000;
+
+        @AttributeDefinition(
+                description = "Time to live of cached password verifications, in seconds")
+        int passwords_recent_s() default 30;
+
+        @AttributeDefinition(
+                description = "Failed logins per address before throttling; 0 disables the limit")
+        int failures_address() default 20;
+
+        @AttributeDefinition(
+                description = "Failed logins per authid before throttling; 0 disables the limit")
+        int failures_authid() default 5;
+
+        @AttributeDefinition(description = "Maximum login throttling delay, in seconds")
+        int failures_wait_s() default 60;
+
+        @AttributeDefinition(
+                description = "Maximum number of addresses, and of authids, tracked for throttling")
+        int failures_remembered() default 100_000;
+
+        @AttributeDefinition(
+                description = "Maximum in-flight calls to dynamic authenticators and authorizers")
+        int dynamic_calls_max() default 1000;
+
+        @AttributeDefinition(
+                description = "Timeout for dynamic authenticators and authorizers, in milliseconds")
+        int dynamic_timeout_ms() default 5000;
+
+        @AttributeDefinition(
+                description = "Maximum number of cached dynamic authorization decisions")
+        int dynamic_answers_max() default 100_000;
+
+        @AttributeDefinition(
+                description = "Time to live of cached dynamic authorization decisions, in seconds")
+        int dynamic_answers_s() default 60;
+
+        @AttributeDefinition(
+                description = "Authentication methods whose sessions may request tickets")
+        String ticket_authmethods() default "password,wampcra,wamp-scram,cryptosign,tls,trust,jwt";
+
+        @AttributeDefinition(description = "Maximum ticket lifetime, in seconds")
+        int ticket_lifetime_s() default 2_592_000;
+
+        @AttributeDefinition(description = "Maximum number of tickets per user")
+        int ticket_user_max() default 100;
+
+        @AttributeDefinition(description = "Access token lifetime, in seconds")
+        int oauth2_access_lifetime_s() default 900;
+
+        @AttributeDefinition(description = "Refresh token lifetime, in seconds")
+        int oauth2_refresh_lifetime_s() default 2_592_000;
+
+        @AttributeDefinition(
+                description = "Maximum number of OAuth 2 grants (client and device pairs) per user")
+        int oauth2_user_max() default 25;
+    }
+
+    private final Store store;
+    private final SecurityRepository repository;
+    private final Path baseDir;
+    private final DummyPasswordRecords dummyRecords;
+    private final AuthProcedureClient procedureClient;
+    private final DynamicAuthenticator authenticator;
+    private final DynamicAuthorizer authorizer;
+    private final ScheduledExecutorService worker =
+            Executors.newSingleThreadScheduledExecutor(
+                    task -> Thread.ofPlatform().name("patchbay-security").daemon().unstarted(task));
+    private volatile SecuritySettings settings;
+    private volatile LoginService loginService;
+    private final StoredRealmDirectory directory;
+    private final OperationExecutor executor;
+    private final SigningKeys signingKeys;
+    private final RealmAutoCreateLimiter autoCreateLimiter;
+    private final List<ManagementProcedure> procedures;
+    private final SessionCloser sessionCloser;
+    private final Store.ListenerRegistration storeRegistration;
+    private final AdminBootstrap adminBootstrap;
+    private final TicketIssuer tickets;
+    private final OAuthTokenIssuer tokens;
+    private volatile RealmFileWatcher watcher;
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    private volatile @Nullable ManagementEvents events;
+
+    /** Activates the component, using the defaults if the configuration is invalid. */
+    @Activate
+    public SecurityComponent(
+            BundleContext bundle, Map<String, Object> properties, @Reference Store store) {
+        this.store = store;
+        this.repository = new SecurityRepository(store);
+        this.baseDir =
+                Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
+        this.dummyRecords = new DummyPasswordRecords(loadOrCreateDummyKey());
+        this.executor = new OperationExecutor(repository);
+        this.settings =
+                readSettings(properties, "using the default configuration")
+                        .orElseGet(() -> SecuritySettings.of(Map.of()));
+        this.procedureClient = new AuthProcedureClient(settings.dynamicAuth());
+        this.authenticator = new DynamicAuthenticator(procedureClient);
+        this.authorizer =
+                new DynamicAuthorizer(
+                        procedureClient, settings.authorizerCache(), System::nanoTime);
+        this.loginService = createLoginService(settings);
+        this.watcher = createWatcher(settings);
+        watcher.reloadIfChanged();
+        this.directory = new StoredRealmDirectory(repository, this::beginLogin, authorizer);
+        this.signingKeys = new SigningKeys(directory, executor);
+        this.autoCreateLimiter =
+                new RealmAutoCreateLimiter(new RealmAutoCreator(executor), System::nanoTime);
+        autoCreateLimiter.setLimits(settings.realmAutoCreate());
+        InstantSource clock = InstantSource.system();
+        this.tickets =
+                new TicketIssuer(
+                        directory, executor, repository, signingKeys, settings.tickets(), clock);
+        this.tokens =
+                new OAuthTokenIssuer(
+                        directory, executor, repository, signingKeys, settings.tokens(), clock);
+        this.procedures =
+                SecurityProcedures.all(executor, passwordHasher(), directory, tickets, tokens);
+        executor.addListener(this::publish);
+        this.sessionCloser = new SessionCloser(directory, repository);
+        executor.addListener(sessionCloser);
+        watcher.setCredentialsListener(sessionCloser::credentialsChanged);
+        this.storeRegistration = repository.listen(this::onCommit);
+        this.adminBootstrap = new AdminBootstrap(new MasterRealm(executor), System::getenv);
+        worker.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL_S, TimeUnit.SECONDS);
+        worker.scheduleWithFixedDelay(
+                signingKeys::generateMissing,
+                KEY_GENERATION_INTERVAL_S,
+                KEY_GENERATION_INTERVAL_S,
+                TimeUnit.SECONDS);
+    }
+
+    /**
+     * Applies a configuration change without closing sessions. An invalid configuration is ignored.
+     */
+    @Modified
+    void modified(Map<String, Object> properties) {
+        SecuritySettings previous = settings;
+        SecuritySettings newSettings =
+                readSettings(properties, "keeping the previous configuration").orElse(previous);
+        if (newSettings.equals(previous)) {
+            return;
+        }
+        settings = newSettings;
+        autoCreateLimiter.setLimits(newSettings.realmAutoCreate());
+        procedureClient.setLimits(newSettings.dynamicAuth());
+        authorizer.setCacheSettings(newSettings.authorizerCache());
+        tickets.setSettings(newSettings.tickets());
+        tokens.setSettings(newSettings.tokens());
+        LoginService previousService = loginService;
+        loginService = createLoginService(newSettings);
+        previousService.hashExecutor().close();
+        if (!newSettings.realmsFile().equals(previous.realmsFile())) {
+            RealmFileWatcher next = createWatcher(newSettings);
+            next.setCredentialsListener(sessionCloser::credentialsChanged);
+            watcher = next;
+        }
+    }
+
+    private void onCommit(List<Change> changes) {
+        executor.remoteCredentialChanges(changes)
+                .forEach(user -> sessionCloser.credentialsChanged(user.realm(), user.name()));
+    }
+
+    private static Optional<SecuritySettings> readSettings(
+            Map<String, Object> properties, String fallbackMessage) {
+        try {
+            return Optional.of(SecuritySettings.of(properties));
+        } catch (InvalidSettingException e) {
+            LOG.error("{}; {}", e.getMessage(), fallbackMessage);
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns the key for dummy password records. It is persisted because salts that changed on
+     * restart would reveal which users do not exist.
+     */
+    private byte[] loadOrCreateDummyKey() {
+        Optional<byte[]> storedKey =
+                repository.bytes(DUMMY_KEY_ID).filter(key -> key.length == DUMMY_KEY_BYTES);
+        if (storedKey.isPresent()) {
+            return storedKey.get();
+        }
+        byte[] key = new byte[DUMMY_KEY_BYTES];
+        new SecureRandom().nextBytes(key);
+        repository
+                .commit(List.of(DUMMY_KEY_ID.put(key)), WriteOrigin.GENERATED)
+                .whenComplete(
+                        (done, failure) -> {
+                            if (failure != null) {
+                                LOG.error(
+                                        "Failed to store the key for dummy password"
+                                                + " records; it will change on restart",
+                                        failure);
+                            }
+                        });
+        return key;
+    }
+
+    private LoginService createLoginService(SecuritySettings newSettings) {
+        var cache = new VerifiedPasswordCache(newSettings.passwordCache(), System::nanoTime);
+        var hashExecutor = new PasswordHashExecutor(newSettings.passwordHashing(), cache);
+        var hasher = new RealmPasswordHasher(hashExecutor);
+        return new LoginService(
+                hashExecutor,
+                authenticator,
+                this::resolveToken,
+                dummyRecords,
+                new PasswordRehasher(repository, hasher, new UserOperations(executor, hasher)),
+                (realm, username) -> publish(UserOperations.loggedInEvent(realm, username)),
+                newSettings.loginThrottle(),
+                System::nanoTime);
+    }
+
+    private Optional<TokenSubject> resolveToken(Uri realm, TokenKind kind, String token) {
+        return switch (kind) {
+            case TICKET -> tickets.holder(realm, token);
+            case ACCESS_TOKEN -> tokens.verifyAccessToken(realm, token);
+        };
+    }
+
+    private LoginAttempt beginLogin(
+            StoredRealmSecurity security, @Nullable String authid, ConnectionInfo connection) {
+        return loginService.begin(security, authid, connection);
+    }
+
+    /**
+     * Returns a hasher that uses the current hash executor, which is replaced on reconfiguration.
+     */
+    private AsyncPasswordHasher passwordHasher() {
+        return new AsyncPasswordHasher() {
+            @Override
+            public CompletionStage<Map<String, Object>> hash(String password, RealmRecord realm) {
+                return new RealmPasswordHasher(loginService.hashExecutor()).hash(password, realm);
+            }
+
+            @Override
+            public CompletionStage<Boolean> verify(
+                    Map<String, Object> passwordHash, String password) {
+                return new RealmPasswordHasher(loginService.hashExecutor())
+                        .verify(passwordHash, password);
+            }
+        };
+    }
+
+    private void publish(SecurityEvent event) {
+        ManagementEvents publisher = events;
+        if (publisher != null) {
+            publisher.publish(
+                    event.realm(),
+                    Uri.of(event.topic()),
+                    Payload.of(List.<Object>copyOf(event.arguments()), Map.of()));
+        }
+    }
+
+    private Map<String, Object> hashBlocking(
+            String username, String password, RealmRecord realm, Map<String, Object> previous) {
+        return new RealmPasswordHasher(loginService.hashExecutor())
+                .hashBlocking(username, password, realm, previous);
+    }
+
+    /**
+     * Polls the realm file and the administrator bootstrap. Catches exceptions, which would
+     * otherwise silently cancel the periodic task.
+     */
+    private void poll() {
+        try {
+            watcher.reloadIfChanged();
+        } catch (RuntimeException e) {
+            LOG.error("Failed to apply the realm file; realms are unchanged", e);
+        }
+        try {
+            adminBootstrap.runIfNeeded(
+                    settings.adminPasswordFile().map(baseDir::resolve),
+                    loginService.hashExecutor());
+            if (adminBootstrap.waitingFor().isEmpty()) {
+                store.completeBootstrap(); // a failure is retried by the next check
+            }
+        } catch (RuntimeException e) {
+            LOG.error("Failed to create the initial administrator; will retry", e);
+        }
+    }
+
+    private RealmFileWatcher createWatcher(SecuritySettings newSettings) {
+        return new RealmFileWatcher(
+                baseDir.resolve(newSettings.realmsFile()), repository, this::hashBlocking);
+    }
+
+    @Deactivate
+    void deactivate() {
+        worker.shutdown();
+        storeRegistration.close();
+        loginService.hashExecutor().close();
+        tickets.close();
+        executor.close();
+        directory.close();
+    }
+
+    @Override
+    public Optional<String> waitingFor() {
+        return adminBootstrap.waitingFor();
+    }
+
+    SessionCloser sessionCloser() {
+        return sessionCloser;
+    }
+
+    SigningKeys signingKeys() {
+        return signingKeys;
+    }
+
+    /** Returns the client that calls dynamic authenticators and authorizers. */
+    AuthProcedureClient procedureClient() {
+        return procedureClient;
+    }
+
+    @Override
+    public Collection<ManagementProcedure> procedures() {
+        return procedures;
+    }
+
+    @Override
+    public ListenerRegistration watch(Listener listener) {
+        return directory.watch(listener);
+    }
+
+    @Override
+    public CompletionStage<Boolean> autoCreate(Uri realm, ConnectionInfo client) {
+        return autoCreateLimiter.autoCreate(realm, client);
+    }
+
+    OAuthTokenIssuer tokens() {
+        return tokens;
+    }
+
+    TicketIssuer tickets() {
+        return tickets;
+    }
+
+    SecurityRepository repository() {
+        return repository;
+    }
+
+    @Override
+    public void collect(Sink sink) {
+        loginService.collect(sink);
+        procedureClient.collect(sink);
+    }
+}

@@ -1,0 +1,183 @@
+package io.patchbay.security.dynamic;
+
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.realm.Feature;
+import io.patchbay.api.realm.RealmSecurity;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.LocalSessions;
+import io.patchbay.api.session.WampException;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Calls dynamic authenticators and authorizers, using one internal session per realm. Thread-safe
+ * and non-blocking.
+ */
+public final class AuthProcedureClient {
+    private static final Identity ROUTER_IDENTITY =
+            new Identity("patchbay", Identity.TRUSTED, "local", "static", Dict.EMPTY);
+
+    private final Map<Uri, LocalSession> sessionsByRealm = new ConcurrentHashMap<>();
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final LongAdder requests = new LongAdder();
+    private final LongAdder overloaded = new LongAdder();
+    private final LongAdder errors = new LongAdder();
+    private volatile Limits limits;
+    private volatile @Nullable LocalSessions sessions;
+
+    /**
+     * The limits for calls.
+     *
+     * @param maxInFlight the maximum number of calls in flight
+     * @param timeoutMs the call timeout, in milliseconds
+     */
+    public record Limits(int maxInFlight, int timeoutMs) {
+        public static final Limits DEFAULT = new Limits(1000, 5000);
+    }
+
+    public AuthProcedureClient(Limits limits) {
+        this.limits = limits;
+    }
+
+    public void setLimits(Limits newLimits) {
+        limits = newLimits;
+    }
+
+    /** Binds the service that opens internal sessions. */
+    public void connect(LocalSessions localSessions) {
+        sessions = localSessions;
+    }
+
+    /** Unbinds the service and closes all internal sessions. */
+    public void disconnect() {
+        sessions = null;
+        sessionsByRealm.keySet().forEach(this::closeSession);
+    }
+
+    /** Closes the realm's internal session, if any. */
+    public void closeSession(Uri realm) {
+        LocalSession session = sessionsByRealm.remove(realm);
+        if (session != null) {
+            session.close();
+        }
+    }
+
+    /**
+     * Calls a procedure. Fails with {@link WampException}, which is {@code wamp.error.unavailable}
+     * if too many calls are in flight or no session can be opened, or with {@link
+     * java.util.concurrent.TimeoutException}.
+     */
+    CompletionStage<Payload> call(RealmSecurity realm, Uri procedure, Payload payload) {
+        Limits currentLimits = limits;
+        if (inFlight.incrementAndGet() > currentLimits.maxInFlight()) {
+            inFlight.decrementAndGet();
+            overloaded.increment();
+            return unavailable(
+                    "too many dynamic auth calls in flight (limit "
+                            + currentLimits.maxInFlight()
+                            + ")");
+        }
+        requests.increment();
+        CompletableFuture<Payload> response =
+                session(realm.uri())
+                        .map(session -> call(session, realm, procedure, payload, currentLimits))
+                        .orElseGet(
+                                () ->
+                                        unavailable(
+                                                "no internal session is available for dynamic auth calls"));
+        response.whenComplete((result, failure) -> inFlight.decrementAndGet());
+        return response.copy()
+                .orTimeout(currentLimits.timeoutMs(), TimeUnit.MILLISECONDS)
+                .whenComplete((result, failure) -> countFailure(failure));
+    }
+
+    private void countFailure(@Nullable Throwable failure) {
+        if (failure != null) {
+            errors.increment();
+        }
+    }
+
+    private static <T> CompletableFuture<T> unavailable(String reason) {
+        return CompletableFuture.failedFuture(
+                new WampException(WampError.UNAVAILABLE, Payload.of(reason)));
+    }
+
+    private CompletableFuture<Payload> call(
+            LocalSession session,
+            RealmSecurity realm,
+            Uri procedure,
+            Payload payload,
+            Limits currentLimits) {
+        Dict options =
+                realm.rules().disabledFeatures().contains(Feature.CALL_TIMEOUT)
+                        ? Dict.EMPTY
+                        : Dict.of("timeout", (long) currentLimits.timeoutMs());
+        return session.call(procedure, options, payload)
+                .whenComplete((result, failure) -> evictIfClosed(session, failure))
+                .toCompletableFuture();
+    }
+
+    /**
+     * Discards the session on {@code wamp.error.canceled}, with which calls fail after the router
+     * has closed it.
+     */
+    private void evictIfClosed(LocalSession session, @Nullable Throwable failure) {
+        if (WampException.unwrap(failure) instanceof WampException wampException
+                && wampException.error().equals(WampError.CANCELED)
+                && sessionsByRealm.remove(session.realm(), session)) {
+            session.close();
+        }
+    }
+
+    private Optional<LocalSession> session(Uri realm) {
+        LocalSessions localSessions = sessions;
+        LocalSession cached = sessionsByRealm.get(realm);
+        if (cached != null || localSessions == null) {
+            return Optional.ofNullable(cached);
+        }
+        synchronized (sessionsByRealm) {
+            LocalSession existing = sessionsByRealm.get(realm);
+            if (existing != null) {
+                return Optional.of(existing);
+            }
+            Optional<LocalSession> opened = localSessions.open(realm, ROUTER_IDENTITY);
+            opened.ifPresent(session -> sessionsByRealm.put(realm, session));
+            return opened;
+        }
+    }
+
+    public void collect(MetricSource.Sink sink) {
+        sink.counter(
+                "patchbay_decisions_asked_total",
+                "Calls to dynamic authenticators and authorizers",
+                requests.sum());
+        sink.counter(
+                "patchbay_decisions_failed_total",
+                "Dynamic auth calls that failed or timed out",
+                errors.sum());
+        sink.counter(
+                "patchbay_decisions_refused_total",
+                "Dynamic auth calls rejected because too many were in flight",
+                overloaded.sum());
+        sink.gauge("patchbay_decisions_awaited", "Dynamic auth calls in flight", inFlight.get());
+    }
+
+    /** Returns the number of calls in flight. */
+    public int inFlight() {
+        return inFlight.get();
+    }
+}

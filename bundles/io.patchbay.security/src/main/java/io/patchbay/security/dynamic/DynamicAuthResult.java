@@ -1,0 +1,38 @@
+package io.patchbay.security.dynamic;
+
+import io.patchbay.api.auth.CraKey;
+import io.patchbay.api.session.Identity;
+import io.patchbay.wamp.Dict;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * The result of a dynamic authenticator.
+ *
+ * @param authid the client's authid
+ * @param roles the client's roles; at least one
+ * @param extra the {@code authextra} to send in WELCOME
+ * @param cra the WAMP-CRA key, or {@code null} if none was returned
+ * @param publicKey the Cryptosign public key, or {@code null} if none was returned
+ */
+public record DynamicAuthResult(
+        String authid,
+        List<String> roles,
+        Dict extra,
+        @Nullable CraKey cra,
+        byte @Nullable [] publicKey) {
+    private static final String PROVIDER = "dynamic";
+
+    /** Returns the identity that the client has after authenticating with the given method. */
+    public Identity identity(String method) {
+        return new Identity(
+                authid,
+                roles.get(0),
+                method,
+                PROVIDER,
+                extra,
+                roles.size() == 1 ? List.of() : roles);
+    }
+}

@@ -1,0 +1,230 @@
+package io.patchbay.security.dynamic;
+
+import io.patchbay.api.access.Action;
+import io.patchbay.api.realm.RealmSecurity;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.WampException;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Calls a realm's dynamic authorizer and caches its decisions in an LRU cache. The procedure
+ * receives the client, URI, action and options, and returns a boolean or a dictionary with {@code
+ * allow} and {@code cache}. A failed call denies the action. Thread-safe and non-blocking.
+ */
+public final class DynamicAuthorizer {
+    private static final Logger LOG = LoggerFactory.getLogger(DynamicAuthorizer.class);
+
+    /** Longer URIs are denied without calling the authorizer. */
+    private static final int MAX_URI_LENGTH = 1024;
+
+    /** How long the denial after a failed call is cached. */
+    private static final long FAILURE_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final Map<Action, String> ACTIONS =
+            new EnumMap<>(
+                    Map.of(
+                            Action.CALL, "call",
+                            Action.PUBLISH, "publish",
+                            Action.REGISTER, "register",
+                            Action.SUBSCRIBE, "subscribe"));
+
+    private final AuthProcedureClient procedureClient;
+    private final LongSupplier nanoTime;
+    private final RateLimitedLogger warnings = new RateLimitedLogger(LOG);
+    private final Map<CacheKey, CompletableFuture<Void>> inFlight = new ConcurrentHashMap<>();
+    private final Map<CacheKey, CacheEntry> cache;
+    private volatile CacheSettings cacheSettings;
+
+    /**
+     * The limits of the decision cache.
+     *
+     * @param maxEntries the maximum number of decisions
+     * @param ttlS their time to live, in seconds
+     */
+    public record CacheSettings(int maxEntries, int ttlS) {
+        public static final CacheSettings DEFAULT = new CacheSettings(100_000, 60);
+    }
+
+    /** An authorization request, shared by all sessions with the same identity. */
+    private record CacheKey(
+            Uri realm,
+            Uri procedure,
+            Identity identity,
+            Action action,
+            Uri uri,
+            MatchPolicy match) {}
+
+    private record CacheEntry(boolean allows, long expiresAtNanos) {}
+
+    public DynamicAuthorizer(
+            AuthProcedureClient procedureClient,
+            CacheSettings cacheSettings,
+            LongSupplier nanoTime) {
+        this.procedureClient = procedureClient;
+        this.cacheSettings = cacheSettings;
+        this.nanoTime = nanoTime;
+        this.cache =
+                new LinkedHashMap<>(16, 0.75f, true) {
+                    private static final long serialVersionUID = 1;
+
+                    @Override
+                    protected boolean removeEldestEntry(Map.Entry<CacheKey, CacheEntry> eldest) {
+                        return size() > DynamicAuthorizer.this.cacheSettings.maxEntries();
+                    }
+                };
+    }
+
+    public void setCacheSettings(CacheSettings newSettings) {
+        cacheSettings = newSettings;
+    }
+
+    /** Returns whether the action is subject to dynamic authorization. */
+    public static boolean appliesTo(Action action) {
+        return ACTIONS.containsKey(action);
+    }
+
+    /**
+     * Calls the authorizer unless the decision is cached. Identical concurrent requests share one
+     * call.
+     *
+     * @return a stage that completes once the decision is cached, or {@code null} if no call is
+     *     needed
+     */
+    public @Nullable CompletionStage<Void> prepare(
+            RealmSecurity realm,
+            Uri procedure,
+            Identity identity,
+            Action action,
+            Uri uri,
+            MatchPolicy match) {
+        var key = new CacheKey(realm.uri(), procedure, withoutExtra(identity), action, uri, match);
+        if (!appliesTo(action) || uri.toString().length() > MAX_URI_LENGTH || isCached(key)) {
+            return null;
+        }
+        var future = new CompletableFuture<Void>();
+        CompletableFuture<Void> existing = inFlight.putIfAbsent(key, future);
+        if (existing != null) {
+            return existing;
+        }
+        call(realm, key)
+                .whenComplete(
+                        (result, failure) -> {
+                            cacheDecision(realm, key, result, failure);
+                            inFlight.remove(key);
+                            future.complete(null);
+                        });
+        return future;
+    }
+
+    /** Removes {@code authextra}, which is not part of the cache key. */
+    private static Identity withoutExtra(Identity identity) {
+        return identity.withExtra(Dict.EMPTY);
+    }
+
+    private CompletionStage<Payload> call(RealmSecurity realm, CacheKey key) {
+        Identity identity = key.identity();
+        var client = new LinkedHashMap<String, Object>();
+        client.put("realm", key.realm().toString());
+        client.put("authid", identity.authid());
+        client.put("authrole", identity.authrole());
+        client.put("authmethod", identity.authmethod());
+        client.put("authprovider", identity.authprovider());
+        client.put("x_authroles", identity.roles());
+        Payload payload =
+                Payload.of(
+                        client,
+                        key.uri().toString(),
+                        String.valueOf(ACTIONS.get(key.action())),
+                        Map.of("match", key.match().wireName()));
+        return procedureClient.call(realm, key.procedure(), payload);
+    }
+
+    private void cacheDecision(
+            RealmSecurity realm,
+            CacheKey key,
+            @Nullable Payload result,
+            @Nullable Throwable failure) {
+        Decision decision = Decision.of(result);
+        if (!decision.isValid()) {
+            warnings.warn(
+                    realm.uri(),
+                    key.procedure(),
+                    "denying authorization: "
+                            + (failure == null
+                                    ? "the result is not a boolean or a dictionary with 'allow'"
+                                    : WampException.unwrap(failure)));
+        }
+        long expiresAtNanos = nanoTime.getAsLong() + decision.ttlNanos(cacheSettings.ttlS());
+        synchronized (cache) {
+            cache.put(key, new CacheEntry(decision.allows(), expiresAtNanos));
+        }
+    }
+
+    /**
+     * The parsed result of an authorizer.
+     *
+     * @param isSingleUse whether it must not be reused for later messages
+     */
+    private record Decision(boolean isValid, boolean allows, boolean isSingleUse) {
+        static Decision of(@Nullable Payload result) {
+            Object value = result == null || result.args().isEmpty() ? null : result.args().get(0);
+            if (value instanceof Boolean allows) {
+                return new Decision(true, allows, false);
+            }
+            if (value instanceof Map<?, ?> map && map.get("allow") instanceof Boolean allows) {
+                return new Decision(true, allows, Boolean.FALSE.equals(map.get("cache")));
+            }
+            return new Decision(false, false, false);
+        }
+
+        long ttlNanos(int defaultTtlS) {
+            if (!isValid) {
+                return FAILURE_TTL_NANOS;
+            }
+            return isSingleUse ? 0 : TimeUnit.SECONDS.toNanos(defaultTtlS);
+        }
+    }
+
+    private boolean isCached(CacheKey key) {
+        synchronized (cache) {
+            CacheEntry entry = cache.get(key);
+            return entry != null && entry.expiresAtNanos() - nanoTime.getAsLong() > 0;
+        }
+    }
+
+    /**
+     * Returns the most recent decision, even if it has expired, or {@code false} if none is cached.
+     */
+    public boolean allows(
+            RealmSecurity realm,
+            Uri procedure,
+            Identity identity,
+            Action action,
+            Uri uri,
+            MatchPolicy match) {
+        if (!appliesTo(action)) {
+            return true;
+        }
+        var key = new CacheKey(realm.uri(), procedure, withoutExtra(identity), action, uri, match);
+        synchronized (cache) {
+            CacheEntry entry = cache.get(key);
+            return entry != null && entry.allows();
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.patchbay.security.file;
+
+import io.patchbay.api.config.FileWatch;
+import io.patchbay.api.store.Change;
+import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.security.record.BlockingPasswordHasher;
+import io.patchbay.security.record.InvalidRecordException;
+import io.patchbay.security.record.RealmTree;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordView;
+import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.record.UserRecord;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
+
+/**
+ * Applies changes in the static realm file to the store. An invalid file changes nothing. Not
+ * thread-safe; blocks on the store.
+ */
+public final class RealmFileWatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(RealmFileWatcher.class);
+
+    private final Path file;
+    private final FileWatch watch;
+    private final SecurityRepository repository;
+    private final BlockingPasswordHasher hasher;
+    private volatile BiConsumer<Uri, String> listener = (realm, username) -> {};
+
+    public RealmFileWatcher(
+            Path file, SecurityRepository repository, BlockingPasswordHasher hasher) {
+        this.file = file;
+        this.watch = new FileWatch(file);
+        this.repository = repository;
+        this.hasher = hasher;
+    }
+
+    /**
+     * Sets the listener that receives the realm and name of each user whose credentials the file
+     * changes.
+     */
+    public void setCredentialsListener(BiConsumer<Uri, String> credentialsListener) {
+        listener = credentialsListener;
+    }
+
+    public void reloadIfChanged() {
+        if (watch.hasChanged()) {
+            if (Files.exists(file)) {
+                load();
+            } else {
+                LOG.error("Realm file {} does not exist; realms are unchanged", file);
+            }
+        }
+    }
+
+    private void load() {
+        try {
+            var lookup = new NonFileRecords(repository, repository.fileRecordIds());
+            List<RealmTree> trees = new RealmFile(file).read(lookup);
+            apply(RealmFileDiff.of(repository, hasher, trees));
+            LOG.info(
+                    "Loaded realm file {}: {}",
+                    file,
+                    trees.stream().map(tree -> tree.realm().uri()).toList());
+        } catch (InvalidRecordException e) {
+            LOG.error("Invalid realm file: {}; realms are unchanged", e.getMessage());
+        } catch (CompletionException e) {
+            watch.reset();
+            LOG.error("Failed to apply realm file {}; will retry", file, e.getCause());
+        }
+    }
+
+    private void apply(List<Change> changes) {
+        if (!changes.isEmpty()) {
+            List<RecordId> users = usersWithChangedCredentials(changes);
+            repository.commit(changes, WriteOrigin.FILE).toCompletableFuture().join();
+            users.forEach(user -> listener.accept(user.realm(), user.name()));
+        }
+    }
+
+    private List<RecordId> usersWithChangedCredentials(List<Change> changes) {
+        return changes.stream()
+                .filter(change -> change.map().equals(RecordId.USERS))
+                .filter(change -> hasChangedCredentials(RecordId.of(change), change.value()))
+                .map(RecordId::of)
+                .toList();
+    }
+
+    private boolean hasChangedCredentials(RecordId id, byte @Nullable [] value) {
+        Optional<UserRecord> previous = repository.findUser(id.realm(), id.name());
+        return value != null
+                && previous.isPresent()
+                && RecordView.read(id, value, UserRecord::readStored)
+                        .filter(
+                                updated ->
+                                        !updated.credentialsDigest()
+                                                .equals(previous.get().credentialsDigest()))
+                        .isPresent();
+    }
+}

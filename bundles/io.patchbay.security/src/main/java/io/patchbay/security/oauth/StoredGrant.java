@@ -1,0 +1,73 @@
+package io.patchbay.security.oauth;
+
+import io.patchbay.security.realm.CredentialBinding;
+import io.patchbay.security.record.InvalidRecordException;
+import io.patchbay.security.record.JsonCursor;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.wamp.Uri;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * What is stored of the tokens of a user at a client: nothing by which anybody could come in.
+ *
+ * @param id what the tokens are known by
+ * @param generation how often they were refreshed: the refresh token of another turn is not good
+ * @param issuedAt when, in seconds since 1970
+ * @param expiresAt when the last of them is not good any more
+ * @param isRefreshable whether there is a refresh token
+ * @param binding the account and roles of the session that authenticated the user
+ * @param clientAccount the account ID of the client; empty if unknown
+ */
+record StoredGrant(
+        String id,
+        String username,
+        String client,
+        String device,
+        long generation,
+        long issuedAt,
+        long expiresAt,
+        boolean isRefreshable,
+        CredentialBinding binding,
+        String clientAccount) {
+
+    static StoredGrant read(JsonCursor json) throws InvalidRecordException {
+        return new StoredGrant(
+                json.get("id").asString(),
+                json.get("username").asString(),
+                json.get("client").asString(),
+                json.get("device").asString(),
+                json.get("turn").asLong(),
+                json.get("issued_at").asLong(),
+                json.get("expires_at").asLong(),
+                json.get("refreshable").asBoolean(false),
+                CredentialBinding.read(json),
+                json.has("client_account") ? json.get("client_account").asString() : "");
+    }
+
+    Map<String, Object> toJson() {
+        Map<String, Object> json = view();
+        json.put("turn", generation);
+        binding.write(json);
+        json.put("client_account", clientAccount);
+        return json;
+    }
+
+    /** Returns the fields that may be exposed to callers. */
+    Map<String, Object> view() {
+        var json = new LinkedHashMap<String, Object>();
+        json.put("id", id);
+        json.put("username", username);
+        json.put("client", client);
+        json.put("device", device);
+        json.put("issued_at", issuedAt);
+        json.put("expires_at", expiresAt);
+        json.put("refreshable", isRefreshable);
+        return json;
+    }
+
+    RecordId recordId(Uri realm) {
+        return RecordId.oauthGrant(realm, username, client, device);
+    }
+}

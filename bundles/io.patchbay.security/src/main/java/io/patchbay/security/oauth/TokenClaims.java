@@ -1,0 +1,79 @@
+package io.patchbay.security.oauth;
+
+import io.patchbay.api.auth.AccessTokens.CodeBinding;
+import io.patchbay.security.record.InvalidRecordException;
+import io.patchbay.security.record.JsonCursor;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The claims of an OAuth 2 token or authorization code presented by a client.
+ *
+ * @param id the grant ID
+ * @param issuedAt the issue time, in epoch seconds
+ * @param expiresAt the expiry time, in epoch seconds
+ * @param scope the user's roles; empty except in access tokens
+ * @param generation the rotation counter of a refresh token or code; empty for an access token
+ * @param binding the redirect URI and PKCE challenge of a code; empty for tokens
+ */
+record TokenClaims(
+        String id,
+        String username,
+        String client,
+        String device,
+        long issuedAt,
+        long expiresAt,
+        String scope,
+        Optional<Long> generation,
+        Optional<CodeBinding> binding) {
+    private static final String REDIRECT = "redirect_uri";
+    private static final String CHALLENGE = "challenge";
+
+    static TokenClaims read(JsonCursor claims) throws InvalidRecordException {
+        return new TokenClaims(
+                claims.get("id").asString(),
+                claims.get("sub").asString(),
+                claims.get("iss").asString(),
+                claims.get("device").asString(),
+                claims.get("iat").asLong(),
+                claims.get("exp").asLong(),
+                claims.has("auth") ? claims.get("auth").get("scope").asString() : "",
+                claims.has("turn") ? Optional.of(claims.get("turn").asLong()) : Optional.empty(),
+                claims.has(CHALLENGE)
+                        ? Optional.of(
+                                new CodeBinding(
+                                        claims.get(REDIRECT).asString(),
+                                        claims.get(CHALLENGE).asString()))
+                        : Optional.empty());
+    }
+
+    /** Returns the claims specific to an authorization code. */
+    static Map<String, Object> bindingClaims(CodeBinding binding) {
+        return Map.of(REDIRECT, binding.redirectUri(), CHALLENGE, binding.challenge());
+    }
+
+    boolean isAccessToken() {
+        return generation.isEmpty() && binding.isEmpty();
+    }
+
+    boolean isRefreshToken() {
+        return generation.isPresent() && binding.isEmpty();
+    }
+
+    /** Returns the introspection response (RFC 7662). */
+    Map<String, Object> introspection(String realm) {
+        var response = new LinkedHashMap<String, Object>();
+        response.put("active", true);
+        response.put("token_type", isAccessToken() ? "bearer" : "refresh_token");
+        response.put("scope", scope);
+        response.put("client_id", client);
+        response.put("username", username);
+        response.put("sub", username);
+        response.put("aud", realm);
+        response.put("iat", issuedAt);
+        response.put("exp", expiresAt);
+        return response;
+    }
+}

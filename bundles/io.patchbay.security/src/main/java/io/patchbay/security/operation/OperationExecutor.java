@@ -1,0 +1,307 @@
+package io.patchbay.security.operation;
+
+import io.patchbay.api.store.StoreException;
+import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.security.record.InvalidRecordException;
+import io.patchbay.security.record.JsonCursor;
+import io.patchbay.security.record.JsonTree;
+import io.patchbay.security.record.RealmReader;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordTransaction;
+import io.patchbay.security.record.RecordView;
+import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/**
+ * A serial executor for security operations, with group commit. Each operation sees the changes of
+ * earlier ones. Operations queued during a commit share the next commit. Thread-safe.
+ */
+public final class OperationExecutor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(OperationExecutor.class);
+    private static final int QUEUE_CAPACITY = 10_000;
+    private static final int MAX_BATCH_SIZE = 256;
+
+    private final SecurityRepository records;
+    private final byte[] instanceId =
+            UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
+    private final List<SecurityEvent.Listener> listeners = new CopyOnWriteArrayList<>();
+    private final BlockingQueue<Task<?>> queue = new LinkedBlockingQueue<>(QUEUE_CAPACITY);
+    private final Thread thread = new Thread(this::run, "patchbay-security-operations");
+
+    public OperationExecutor(SecurityRepository records) {
+        this.records = records;
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** An operation on the security records. */
+    @FunctionalInterface
+    public interface Operation<T> {
+        /**
+         * Writes the changes to the transaction and appends the resulting events to the list.
+         *
+         * @throws OperationRejectedException if the operation is rejected
+         */
+        T run(RecordTransaction transaction, List<SecurityEvent> events)
+                throws InvalidRecordException;
+    }
+
+    private static final class Task<T> {
+        private final Operation<T> operation;
+        private final WriteOrigin origin;
+        private final CompletableFuture<T> future = new CompletableFuture<>();
+
+        Task(Operation<T> operation, WriteOrigin origin) {
+            this.origin = origin;
+            this.operation = operation;
+        }
+
+        /**
+         * Runs the operation in a nested transaction and returns the completion to run after the
+         * commit.
+         */
+        Runnable execute(RecordTransaction batch, List<SecurityEvent> events) {
+            var transaction = new RecordTransaction(batch);
+            var taskEvents = new ArrayList<SecurityEvent>();
+            try {
+                T result = operation.run(transaction, taskEvents);
+                transaction.changes().forEach(batch::apply);
+                events.addAll(taskEvents);
+                return () -> future.complete(result);
+            } catch (InvalidRecordException e) {
+                return () -> future.completeExceptionally(OperationRejectedException.of(e));
+            } catch (RuntimeException e) {
+                return () -> future.completeExceptionally(e);
+            }
+        }
+    }
+
+    /**
+     * Queues an operation. The stage completes once the changes are durable and in effect, and
+     * fails with {@link OperationRejectedException} if the operation is rejected.
+     */
+    public <T> CompletionStage<T> submit(Operation<T> operation) {
+        return submit(operation, WriteOrigin.USER);
+    }
+
+    /** Submits an operation whose changes are {@link WriteOrigin#GENERATED}. */
+    <T> CompletionStage<T> submitGenerated(Operation<T> operation) {
+        return submit(operation, WriteOrigin.GENERATED);
+    }
+
+    private <T> CompletionStage<T> submit(Operation<T> operation, WriteOrigin origin) {
+        var task = new Task<>(operation, origin);
+        if (!queue.offer(task)) {
+            task.future.completeExceptionally(
+                    new OperationRejectedException(
+                            OperationRejectedException.TOO_MANY_REQUESTS,
+                            "the security operation queue is full ("
+                                    + QUEUE_CAPACITY
+                                    + " operations)"));
+        }
+        return task.future.minimalCompletionStage();
+    }
+
+    /** An operation without a result. */
+    @FunctionalInterface
+    public interface VoidOperation {
+        /** See {@link Operation#run}. */
+        void run(RecordTransaction transaction, List<SecurityEvent> events)
+                throws InvalidRecordException;
+    }
+
+    public CompletionStage<Void> execute(VoidOperation operation) {
+        return submit(
+                        (transaction, events) -> {
+                            operation.run(transaction, events);
+                            return transaction;
+                        })
+                .thenAccept(transaction -> {});
+    }
+
+    /**
+     * Writes a replicated marker for a credential change so that other nodes also kill the user's
+     * sessions.
+     */
+    void markCredentialsChanged(RecordTransaction transaction, Uri realm, String username) {
+        transaction.put(RecordId.credentialChange(realm, username), instanceId);
+    }
+
+    /** Returns the users whose credentials were changed on other nodes. */
+    public List<RecordId> remoteCredentialChanges(List<io.patchbay.api.store.Change> changes) {
+        return changes.stream()
+                .filter(change -> change.map().equals(RecordId.CREDENTIAL_CHANGES))
+                .filter(
+                        change ->
+                                change.value() != null
+                                        && !Arrays.equals(change.value(), instanceId))
+                .map(RecordId::of)
+                .toList();
+    }
+
+    public void addListener(SecurityEvent.Listener listener) {
+        listeners.add(listener);
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                var tasks = new ArrayList<Task<?>>();
+                tasks.add(queue.take());
+                while (tasks.size() < MAX_BATCH_SIZE && nextHasOrigin(tasks.getFirst().origin)) {
+                    tasks.add(queue.remove());
+                }
+                execute(tasks);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // closed
+        }
+    }
+
+    private boolean nextHasOrigin(WriteOrigin origin) {
+        Task<?> next = queue.peek();
+        return next != null && next.origin == origin;
+    }
+
+    private void execute(List<Task<?>> tasks) {
+        var transaction = new RecordTransaction(records);
+        var events = new ArrayList<SecurityEvent>();
+        var completions = new ArrayList<Runnable>();
+        tasks.forEach(task -> completions.add(task.execute(transaction, events)));
+        listeners.forEach(listener -> listener.onPendingEvents(events));
+        try {
+            if (!transaction.changes().isEmpty()) {
+                records.commit(transaction.changes(), tasks.getFirst().origin)
+                        .toCompletableFuture()
+                        .join();
+            }
+        } catch (RuntimeException e) {
+            if (e.getCause() instanceof StoreException failure) {
+                LOG.warn("Failed to commit security changes: {}", failure.getMessage());
+            } else {
+                LOG.error("Failed to commit security changes", e);
+            }
+            tasks.forEach(task -> task.future.completeExceptionally(e));
+            return;
+        } finally {
+            listeners.forEach(listener -> listener.onPendingEvents(List.of()));
+        }
+        events.forEach(this::notifyListeners);
+        completions.forEach(Runnable::run);
+    }
+
+    private void notifyListeners(SecurityEvent event) {
+        for (SecurityEvent.Listener listener : listeners) {
+            try {
+                listener.onEvent(event);
+            } catch (RuntimeException e) {
+                LOG.error("Security event listener failed for topic {}", event.topic(), e);
+            }
+        }
+    }
+
+    public RecordView records() {
+        return records;
+    }
+
+    /** Returns the realm, or throws {@link OperationRejectedException} if it does not exist. */
+    static RealmRecord requireRealm(RecordView records, Uri uri) {
+        return records.realm(uri)
+                .orElseThrow(
+                        () ->
+                                new OperationRejectedException(
+                                        OperationRejectedException.NOT_FOUND,
+                                        "realm '" + uri + "' does not exist"));
+    }
+
+    /** Wraps request data in a cursor. */
+    static JsonCursor cursor(Map<String, Object> data) {
+        return JsonCursor.root("data", data);
+    }
+
+    /** Creates a reader that collects unknown fields so that they can be rejected. */
+    static RealmReader reader(RecordView records, List<JsonCursor> unknown) {
+        return new RealmReader(records, unknown::add);
+    }
+
+    static void rejectUnknownFields(List<JsonCursor> unknown) throws InvalidRecordException {
+        if (!unknown.isEmpty()) {
+            throw unknown.get(0).invalidSecret("no value (unknown field)"); // may be a secret
+        }
+    }
+
+    /** Returns a copy of the request data without the derived fields. */
+    static Map<String, Object> withoutFields(Map<String, Object> data, Set<String> derived) {
+        var remaining = new LinkedHashMap<>(data);
+        remaining.keySet().removeAll(derived);
+        return remaining;
+    }
+
+    /**
+     * Rejects derived fields that differ from their computed values. A caller can thus send back a
+     * view unchanged, but an attempt to set such a field is not silently ignored.
+     *
+     * @param view the view of the record after the operation
+     */
+    static void checkDerived(
+            Map<String, Object> data, Set<String> derived, Map<String, Object> view)
+            throws InvalidRecordException {
+        for (String field : derived) {
+            if (data.containsKey(field) && !jsonEquals(data.get(field), view.get(field))) {
+                throw cursor(data)
+                        .get(field)
+                        .invalid("\"" + view.get(field) + "\" (derived from other fields)");
+            }
+        }
+    }
+
+    /** Compares values by canonical JSON, so that the Java type of numbers is irrelevant. */
+    private static boolean jsonEquals(@Nullable Object left, @Nullable Object right) {
+        return Arrays.equals(
+                JsonTree.write(Arrays.asList(left)), JsonTree.write(Arrays.asList(right)));
+    }
+
+    /** Overlays request data on the current fields, rejecting changes to immutable fields. */
+    static JsonCursor merge(
+            Map<String, Object> current, Map<String, Object> data, Set<String> immutableFields)
+            throws InvalidRecordException {
+        var merged = new LinkedHashMap<String, Object>(current);
+        for (var field : data.entrySet()) {
+            Object previous = current.get(field.getKey());
+            if (immutableFields.contains(field.getKey())
+                    && previous != null
+                    && !previous.equals(field.getValue())) {
+                throw cursor(data)
+                        .get(field.getKey())
+                        .invalid("\"" + previous + "\" (cannot be changed)");
+            }
+            merged.put(field.getKey(), field.getValue());
+        }
+        return cursor(merged);
+    }
+
+    /** Stops the executor. Queued operations are not run. */
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

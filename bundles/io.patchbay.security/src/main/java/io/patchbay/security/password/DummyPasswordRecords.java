@@ -1,0 +1,53 @@
+package io.patchbay.security.password;
+
+import io.patchbay.api.auth.CraKey;
+import io.patchbay.api.auth.ScramKey;
+
+import java.util.Base64;
+
+/**
+ * Generates deterministic password records for unknown users. They look like the realm's real
+ * records but match no password. Thread-safe.
+ */
+public final class DummyPasswordRecords {
+    private final byte[] key;
+
+    /**
+     * @param key the derivation key, which must stay secret because it identifies dummy records;
+     *     nodes with the same key generate the same records
+     */
+    public DummyPasswordRecords(byte[] key) {
+        this.key = key.clone();
+    }
+
+    public PasswordRecord record(String realm, String authid, PasswordOptions options) {
+        SaltGenerator salts = SaltGenerator.derived(key, "decoy" + '\0' + realm + '\0' + authid);
+        var scram =
+                new ScramKey(
+                        options.kdf().wireName(),
+                        salts.next(),
+                        options.iterations(),
+                        options.memoryKib(),
+                        nextKey(salts),
+                        nextKey(salts));
+        int iterations =
+                options.craIterations() == 0
+                        ? PasswordOptions.DEFAULT_CRA_ITERATIONS
+                        : options.craIterations();
+        Base64.Encoder base64 = Base64.getEncoder();
+        var cra =
+                new CraKey(
+                        base64.encodeToString(salts.next()),
+                        iterations,
+                        Kdf.KEY_BYTES,
+                        base64.encode(nextKey(salts)));
+        return new PasswordRecord(scram, cra);
+    }
+
+    private static byte[] nextKey(SaltGenerator salts) {
+        byte[] key = new byte[2 * SaltGenerator.LENGTH];
+        System.arraycopy(salts.next(), 0, key, 0, SaltGenerator.LENGTH);
+        System.arraycopy(salts.next(), 0, key, SaltGenerator.LENGTH, SaltGenerator.LENGTH);
+        return key;
+    }
+}

@@ -1,0 +1,157 @@
+package io.patchbay.security.password;
+
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.session.WampException;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.WampError;
+
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+
+/**
+ * A bounded thread pool that hashes and verifies passwords. Idle threads terminate, and tasks are
+ * rejected when the queue is full. Thread-safe.
+ */
+public final class PasswordHashExecutor implements AutoCloseable {
+    /** The minimum password length, in characters. */
+    public static final int MIN_PASSWORD_LENGTH = 6;
+
+    /** The maximum password length, in characters. */
+    public static final int MAX_PASSWORD_LENGTH = 254;
+
+    private static final int KEEP_ALIVE_S = 10;
+    private static final byte[] STATIC_SALT_KEY =
+            "io.patchbay.security.password.static".getBytes(StandardCharsets.UTF_8);
+
+    private final SaltGenerator randomSalts = SaltGenerator.random();
+    private final LongAdder hashCount = new LongAdder();
+    private final LongAdder overloaded = new LongAdder();
+    private final LongAdder cacheHits = new LongAdder();
+    private final VerifiedPasswordCache cache;
+    private final ThreadPoolExecutor workers;
+
+    /**
+     * The limits of the thread pool.
+     *
+     * @param threads the number of hashing threads
+     * @param queueCapacity the maximum number of queued tasks
+     */
+    public record Limits(int threads, int queueCapacity) {}
+
+    /** Creates an executor without a verification cache. */
+    public PasswordHashExecutor(Limits limits) {
+        this(
+                limits,
+                new VerifiedPasswordCache(VerifiedPasswordCache.Limits.DISABLED, System::nanoTime));
+    }
+
+    public PasswordHashExecutor(Limits limits, VerifiedPasswordCache cache) {
+        this.cache = cache;
+        workers =
+                new ThreadPoolExecutor(
+                        limits.threads(),
+                        limits.threads(),
+                        KEEP_ALIVE_S,
+                        TimeUnit.SECONDS,
+                        new ArrayBlockingQueue<>(limits.queueCapacity()),
+                        Thread.ofPlatform().name("patchbay-passwords").daemon().factory());
+        workers.allowCoreThreadTimeOut(true);
+    }
+
+    /**
+     * Hashes a password with random salts. Fails with {@link WampException} if the queue is full.
+     */
+    public CompletionStage<PasswordRecord> hash(String password, PasswordOptions options) {
+        return submit(() -> PasswordRecord.of(password, options, randomSalts));
+    }
+
+    /**
+     * Hashes a password from the static realm file with derived salts, so that every load on every
+     * node produces the same record. Blocks the calling thread.
+     */
+    public PasswordRecord hashDeterministic(
+            String realm, String username, String password, PasswordOptions options) {
+        hashCount.increment();
+        return PasswordRecord.of(
+                password, options, SaltGenerator.derived(STATIC_SALT_KEY, realm + '\0' + username));
+    }
+
+    /** Verifies a password. Blocks the calling thread. */
+    public boolean matches(PasswordRecord password, String candidate) {
+        hashCount.increment();
+        return password.matches(candidate);
+    }
+
+    /**
+     * Verifies a password asynchronously. Fails with {@link WampException} if the queue is full.
+     */
+    public CompletionStage<Boolean> verify(PasswordRecord password, String candidate) {
+        if (candidate.length() > MAX_PASSWORD_LENGTH) { // the length is client-controlled
+            return submit(() -> password.matches("") && false);
+        }
+        if (cache.contains(password, candidate)) {
+            cacheHits.increment();
+            return CompletableFuture.completedStage(true);
+        }
+        return submit(() -> verifyAndCache(password, candidate));
+    }
+
+    private boolean verifyAndCache(PasswordRecord password, String candidate) {
+        boolean valid = password.matches(candidate);
+        if (valid) {
+            cache.add(password, candidate);
+        }
+        return valid;
+    }
+
+    /** Runs a task on the pool, or fails if the queue is full. */
+    <T> CompletionStage<T> submit(Supplier<T> task) {
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        hashCount.increment();
+                        return task.get();
+                    },
+                    workers);
+        } catch (RejectedExecutionException e) {
+            overloaded.increment();
+            return CompletableFuture.failedStage(
+                    new WampException(WampError.UNAVAILABLE, Payload.EMPTY));
+        }
+    }
+
+    /** Returns the number of passwords hashed or verified. */
+    public long hashCount() {
+        return hashCount.sum();
+    }
+
+    public void collect(MetricSource.Sink sink) {
+        sink.counter(
+                "patchbay_passwords_hashed_total", "Passwords hashed or verified", hashCount.sum());
+        sink.counter(
+                "patchbay_passwords_recalled_total",
+                "Password verifications served from the cache",
+                cacheHits.sum());
+        sink.counter(
+                "patchbay_passwords_refused_total",
+                "Password hashing tasks rejected because the queue was full",
+                overloaded.sum());
+        sink.gauge(
+                "patchbay_passwords_waiting",
+                "Queued password hashing tasks",
+                workers.getQueue().size());
+    }
+
+    /** Rejects new tasks. Running and queued tasks still complete. */
+    @Override
+    public void close() {
+        workers.shutdown();
+    }
+}

@@ -1,0 +1,32 @@
+package io.patchbay.security.password;
+
+import java.security.SecureRandom;
+import java.util.Arrays;
+
+/** A source of salts. */
+@FunctionalInterface
+interface SaltGenerator {
+    int LENGTH = 16;
+
+    /** Returns the next salt. */
+    byte[] next();
+
+    /** Returns a generator of cryptographically random salts. */
+    static SaltGenerator random() {
+        var random = new SecureRandom();
+        return () -> {
+            byte[] salt = new byte[LENGTH];
+            random.nextBytes(salt);
+            return salt;
+        };
+    }
+
+    /**
+     * Returns a generator whose sequence is determined by the key and purpose. It is not
+     * thread-safe.
+     */
+    static SaltGenerator derived(byte[] key, String purpose) {
+        int[] counter = {0};
+        return () -> Arrays.copyOf(Scram.hmac(key, purpose + '\0' + counter[0]++), LENGTH);
+    }
+}

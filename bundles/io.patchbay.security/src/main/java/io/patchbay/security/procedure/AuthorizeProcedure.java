@@ -1,0 +1,133 @@
+package io.patchbay.security.procedure;
+
+import static io.patchbay.security.procedure.AccessProcedures.invalid;
+import static io.patchbay.security.procedure.AccessProcedures.notFound;
+
+import io.patchbay.api.access.Action;
+import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.realm.JoinDecision;
+import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.session.Identity;
+import io.patchbay.security.realm.Account;
+import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.security.record.GrantRecord;
+import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One call to {@code bondy.rbac.authorize}, which checks whether a session of a user would
+ * currently have a permission. The context may restrict the roles and set the resource's match
+ * policy.
+ */
+record AuthorizeProcedure(StoredRealmSecurity security, ManagementCall call) {
+    private static final String CONTEXT = "context";
+    private static final String ROLES = "x_authroles";
+    private static final String MATCH = "match";
+    private static final Set<String> CONTEXT_FIELDS = Set.of("authrole", ROLES, MATCH);
+
+    CompletionStage<Payload> execute() {
+        String permission = call.stringArg("permission");
+        if (!GrantRecord.isPermission(permission)) {
+            throw invalid("permission", permission, "a URI such as wamp.call");
+        }
+        Uri resource = Uri.of(call.stringArg("resource"));
+        Dict context = context();
+        MatchPolicy match = match(context);
+        Optional<Identity> identity = identity(context);
+        return identity.map(found -> authorize(found, permission, resource, match))
+                .orElseGet(() -> CompletableFuture.completedStage(false))
+                .thenApply(isGranted -> toResult(isGranted, permission, resource));
+    }
+
+    private static Payload toResult(boolean isGranted, String permission, Uri resource) {
+        String message = "%s on '%s' is not granted".formatted(permission, resource);
+        return isGranted
+                ? Payload.of(true)
+                : Payload.of(List.of(false), Map.of("message", message));
+    }
+
+    private CompletionStage<Boolean> authorize(
+            Identity identity, String permission, Uri resource, MatchPolicy match) {
+        return GrantRecord.action(permission)
+                .map(action -> authorize(identity, action, resource, match))
+                .orElseGet(
+                        () ->
+                                CompletableFuture.completedStage(
+                                        security.isGranted(identity, permission, resource, match)));
+    }
+
+    /** Authorizes an action as for a WAMP message, including any dynamic authorizer. */
+    private CompletionStage<Boolean> authorize(
+            Identity identity, Action action, Uri resource, MatchPolicy match) {
+        SessionPermissions permissions = security.permissions(identity);
+        CompletionStage<?> prepared =
+                permissions.requiresAsyncCheck()
+                        ? permissions.prepare(action, resource, match)
+                        : null;
+        return (prepared == null ? CompletableFuture.completedStage(null) : prepared)
+                .thenApply(ready -> permissions.isAllowed(action, resource, match));
+    }
+
+    private Dict context() {
+        if (!call.has(CONTEXT)) {
+            return Dict.EMPTY;
+        }
+        Map<String, Object> context = call.dictArg(CONTEXT);
+        for (String field : context.keySet()) {
+            if (!CONTEXT_FIELDS.contains(field)) {
+                throw invalid(CONTEXT, field, "one of the fields " + new TreeSet<>(CONTEXT_FIELDS));
+            }
+        }
+        return Dict.of(context);
+    }
+
+    private static MatchPolicy match(Dict context) {
+        Object value = context.has(MATCH) ? context.get(MATCH) : MatchPolicy.EXACT.wireName();
+        for (MatchPolicy policy : MatchPolicy.values()) {
+            if (policy.wireName().equals(value)) {
+                return policy;
+            }
+        }
+        throw invalid(CONTEXT, String.valueOf(value), "'match' to be exact, prefix or wildcard");
+    }
+
+    /** Returns the identity that a session would have, or empty if the user could not join. */
+    private Optional<Identity> identity(Dict context) {
+        String authid = call.stringArg("authid");
+        if (PrincipalNames.normalize(authid).equals(PrincipalNames.ANONYMOUS)) {
+            return Optional.of(new Identity(authid, PrincipalNames.ANONYMOUS, "", "", Dict.EMPTY));
+        }
+        Account account = security.account(authid).orElseThrow(() -> notFound("user", authid));
+        return switch (authorizeJoin(account, context)) {
+            case JoinDecision.Admitted admitted -> Optional.of(admitted.identity());
+            case JoinDecision.Rejected rejected
+                    when rejected.equals(JoinDecision.AUTHENTICATION_FAILED) ->
+                    Optional.empty();
+            case JoinDecision.Rejected rejected ->
+                    throw invalid(CONTEXT, context.asMap(), "roles of the user");
+        };
+    }
+
+    private JoinDecision authorizeJoin(Account account, Dict context) {
+        try {
+            return security.authorizeJoin(Identity.ofUser(account.username(), ""), context);
+        } catch (InvalidOptionException e) {
+            throw invalid(
+                    CONTEXT,
+                    context.asMap(),
+                    "authrole to be a string and " + ROLES + " to be a list");
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.patchbay.security.realm;
+
+import io.patchbay.api.access.Action;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The permissions compiled from all grants that apply to a role set. An action is allowed if a
+ * grant allows it and none denies it. Thread-safe and lock-free.
+ */
+final class CompiledPermissions {
+    /** Permissions that allow nothing. */
+    static final CompiledPermissions NONE = new CompiledPermissions(List.of());
+
+    private static final int MIN_CACHE_SIZE = 64;
+    private static final int MAX_CACHE_SIZE = 4096;
+    private static final int MAX_CACHED_URI_LENGTH = 128;
+
+    private final List<CompiledGrant> grants;
+    private final GrantIndex index;
+    private final int globalActions;
+    private final TrustLevels trust;
+
+    /**
+     * A two-way set-associative cache. Entries are immutable, so a data race at worst repeats a
+     * lookup.
+     */
+    private final @Nullable CacheEntry[] cache;
+
+    private record CacheEntry(Uri uri, int actions) {}
+
+    CompiledPermissions(List<CompiledGrant> grants) {
+        this(grants, TrustLevels.NONE);
+    }
+
+    CompiledPermissions(List<CompiledGrant> grants, TrustLevels trust) {
+        this.trust = trust;
+        this.grants = List.copyOf(grants);
+        this.index = new GrantIndex(grants);
+        this.globalActions =
+                actions(grants, grant -> !grant.denies() && matchesAllUris(grant))
+                        & ~actions(grants, CompiledGrant::denies);
+        this.cache = new CacheEntry[cacheSize(grants.size())];
+    }
+
+    /**
+     * Returns a power of two that grows with the number of grants, as more grants suggest more
+     * distinct URIs.
+     */
+    private static int cacheSize(int grantCount) {
+        int size = Math.clamp(4L * grantCount, MIN_CACHE_SIZE, MAX_CACHE_SIZE);
+        return Integer.highestOneBit(size - 1) << 1;
+    }
+
+    private static boolean matchesAllUris(CompiledGrant grant) {
+        return grant.match() == MatchPolicy.PREFIX && grant.uri().toString().isEmpty();
+    }
+
+    private static int actions(List<CompiledGrant> grants, Predicate<CompiledGrant> condition) {
+        return grants.stream()
+                .filter(condition)
+                .mapToInt(CompiledGrant::actions)
+                .reduce(0, (first, second) -> first | second);
+    }
+
+    /** Returns whether the action is allowed on every URI that the URI or pattern matches. */
+    boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
+        int bit = 1 << action.ordinal();
+        return (globalActions & bit) != 0
+                || (match == MatchPolicy.EXACT
+                        ? (allowedActions(uri) & bit) != 0
+                        : allowsPattern(bit, uri, match));
+    }
+
+    /** See {@link io.patchbay.api.realm.SessionPermissions#trustLevel}. */
+    int trustLevel(Uri uri) {
+        return trust.levelFor(uri);
+    }
+
+    private boolean allowsPattern(int bit, Uri pattern, MatchPolicy match) {
+        return evaluate(grant -> (grant.actions() & bit) != 0, pattern, match);
+    }
+
+    /**
+     * Returns whether a custom permission is granted on every URI that the URI or pattern matches.
+     */
+    boolean isAllowed(String permission, Uri uri, MatchPolicy match) {
+        return evaluate(grant -> grant.customPermissions().contains(permission), uri, match);
+    }
+
+    private boolean evaluate(Predicate<CompiledGrant> filter, Uri pattern, MatchPolicy match) {
+        boolean isGranted = false;
+        for (CompiledGrant grant : grants) {
+            if (filter.test(grant)) {
+                if (grant.denies()) {
+                    if (grant.intersects(pattern, match)) {
+                        return false;
+                    }
+                } else {
+                    isGranted = isGranted || grant.covers(pattern, match);
+                }
+            }
+        }
+        return isGranted;
+    }
+
+    /**
+     * Returns the actions allowed on a URI. Clients choose the URIs, so the cache limits both their
+     * number and length.
+     */
+    private int allowedActions(Uri uri) {
+        int hash = uri.hashCode();
+        int slot = (hash ^ hash >>> 16) & cache.length - 1;
+        CacheEntry recent = cache[slot];
+        if (recent != null && recent.uri.equals(uri)) {
+            return recent.actions;
+        }
+        CacheEntry earlier = cache[slot ^ 1];
+        if (earlier != null && earlier.uri.equals(uri)) {
+            return earlier.actions;
+        }
+        int actions = index.allowedActions(uri);
+        if (uri.toString().length() <= MAX_CACHED_URI_LENGTH) {
+            cache[slot ^ 1] = recent;
+            cache[slot] = new CacheEntry(uri, actions);
+        }
+        return actions;
+    }
+}

@@ -1,0 +1,283 @@
+package io.patchbay.security.realm;
+
+import io.patchbay.api.realm.RealmRules;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.security.key.KeyRing;
+import io.patchbay.security.password.PasswordOptions;
+import io.patchbay.security.record.DynamicAuthConfig;
+import io.patchbay.security.record.GrantRecord;
+import io.patchbay.security.record.GroupRecord;
+import io.patchbay.security.record.GroupTree;
+import io.patchbay.security.record.InheritableSettings;
+import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.Role;
+import io.patchbay.security.record.SourceRecord;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The effective settings, groups, sources and grants of a realm, including those inherited from its
+ * prototype. Replaced whenever either realm changes. Thread-safe.
+ */
+public final class EffectiveRealmPolicy {
+    private static final int MAX_CACHED_ROLE_SETS = 1000;
+
+    private final RealmState state;
+    private final InheritableSettings settings;
+    private final GroupTree groups;
+    private final Map<String, List<CompiledGrant>> grants = new HashMap<>();
+    private final List<SourceRecord> sources = new ArrayList<>();
+    private final Map<RoleSet, CompiledPermissions> permissionsCache = new ConcurrentHashMap<>();
+    private volatile @Nullable KeyRing keys;
+    private volatile boolean current = true;
+
+    EffectiveRealmPolicy(RealmState state, @Nullable RealmState prototype) {
+        this.state = state;
+        InheritableSettings defaults = InheritableSettings.defaults(state.realm().uri());
+        this.settings =
+                state.realm()
+                        .inheritable()
+                        .withFallback(
+                                prototype == null
+                                        ? defaults
+                                        : prototype.realm().inheritable().withFallback(defaults));
+        var allGroups = new TreeMap<String, GroupRecord>();
+        sources.addAll(state.sources());
+        if (prototype != null) {
+            inherit(prototype, allGroups);
+        }
+        allGroups.putAll(state.groups());
+        this.groups = new GroupTree(allGroups);
+        state.grantsByRole().forEach(this::addGrants);
+        sources.sort(Comparator.comparingInt(source -> -source.cidr().prefixLength()));
+    }
+
+    private void inherit(RealmState prototype, Map<String, GroupRecord> allGroups) {
+        allGroups.putAll(prototype.groups());
+        prototype.sources().stream()
+                .filter(source -> source.username().equals(PrincipalNames.ALL))
+                .forEach(sources::add);
+        prototype
+                .grantsByRole()
+                .forEach(
+                        (role, roleGrants) -> {
+                            if (isInherited(role)) {
+                                addGrants(role, roleGrants);
+                            }
+                        });
+    }
+
+    /**
+     * Returns whether the prototype's grants for a role are inherited. A realm's own group shadows
+     * the prototype's, and user grants are never inherited.
+     */
+    private boolean isInherited(String role) {
+        return role.startsWith(Role.GROUP_PREFIX)
+                ? !state.groups().containsKey(role.substring(Role.GROUP_PREFIX.length()))
+                : !role.startsWith(Role.USER_PREFIX);
+    }
+
+    private void addGrants(String role, List<GrantRecord> roleGrants) {
+        List<CompiledGrant> list = grants.computeIfAbsent(role, key -> new ArrayList<>());
+        roleGrants.forEach(record -> list.add(CompiledGrant.of(record)));
+    }
+
+    /** Returns a policy for the same realm that rejects all joins and has no grants. */
+    EffectiveRealmPolicy closed() {
+        RealmRecord closed = state.realm().closed();
+        return new EffectiveRealmPolicy(
+                RealmState.of(closed, List.of(), List.of(), List.of()), null);
+    }
+
+    public RealmState state() {
+        return state;
+    }
+
+    public RealmRules rules() {
+        return state.realm().rules();
+    }
+
+    /** Returns the signing keys, which are parsed lazily because most realms never use them. */
+    KeyRing keys() {
+        KeyRing ring = keys;
+        if (ring == null) {
+            RealmRecord realm = state.realm();
+            ring = KeyRing.of(realm.uri(), realm.keys().signing());
+            keys = ring;
+        }
+        return ring;
+    }
+
+    boolean isSecured() {
+        return isMaster() || !Boolean.FALSE.equals(settings.securityEnabled());
+    }
+
+    /**
+     * Returns whether this is the master realm, which is always secured and rejects anonymous
+     * clients.
+     */
+    private boolean isMaster() {
+        return state.realm().uri().equals(RealmRecord.MASTER);
+    }
+
+    /**
+     * Returns the realm that stores the credentials of SSO users, or {@code null} if there is none.
+     */
+    @Nullable Uri ssoRealm() {
+        return settings.ssoRealmUri();
+    }
+
+    /** Returns the realm's dynamic authenticators and authorizer. */
+    public DynamicAuthConfig dynamicAuth() {
+        return state.realm().dynamicAuth();
+    }
+
+    /** Returns the realm's password hashing parameters. */
+    public PasswordOptions passwordOptions() {
+        return state.realm().passwordOptions(authmethods());
+    }
+
+    private List<String> authmethods() {
+        return Objects.requireNonNullElse(settings.authmethods(), List.of());
+    }
+
+    /** Returns whether the realm accepts connections and the given authentication method. */
+    public boolean acceptsMethod(String method) {
+        return !state.realm().isPrototype()
+                && !Boolean.FALSE.equals(settings.allowConnections())
+                && authmethods().contains(method)
+                && !(isMaster() && method.equals(PrincipalNames.ANONYMOUS))
+                && (isSecured() || method.equals(PrincipalNames.ANONYMOUS));
+    }
+
+    /**
+     * Returns the most specific source that matches the method, user and client address. A peer
+     * without an IP address is local and is treated as loopback.
+     *
+     * @param username the username, or {@code anonymous} for anonymous clients
+     */
+    public Optional<SourceRecord> findSource(
+            String method, String username, ConnectionInfo connection) {
+        return sources.stream()
+                .filter(source -> source.authmethod().equals(method))
+                .filter(source -> matchesUser(source, username))
+                .filter(source -> matchesAddress(source, connection))
+                .findFirst();
+    }
+
+    /** Returns whether a user may connect from the client's address with any accepted method. */
+    public boolean allowsUser(String username, ConnectionInfo connection) {
+        return sources.stream()
+                .filter(
+                        source ->
+                                matchesUser(source, username) && acceptsMethod(source.authmethod()))
+                .anyMatch(source -> matchesAddress(source, connection));
+    }
+
+    /**
+     * Returns whether any non-anonymous user may connect from the client's address with the method.
+     */
+    public boolean allowsAnyUser(String method, ConnectionInfo connection) {
+        return sources.stream()
+                .filter(source -> source.authmethod().equals(method))
+                .filter(source -> !source.username().equals(PrincipalNames.ANONYMOUS))
+                .anyMatch(source -> matchesAddress(source, connection));
+    }
+
+    private static boolean matchesAddress(SourceRecord source, ConnectionInfo connection) {
+        return source.cidr()
+                .contains(connection.address().orElseGet(InetAddress::getLoopbackAddress));
+    }
+
+    private static boolean matchesUser(SourceRecord source, String username) {
+        return source.username().equals(username)
+                || (source.username().equals(PrincipalNames.ALL)
+                        && !username.equals(PrincipalNames.ANONYMOUS));
+    }
+
+    /** Returns the given groups and their transitive parents, ignoring unknown groups. */
+    Set<String> expandGroups(Collection<String> names) {
+        return groups.expand(names);
+    }
+
+    /**
+     * Returns the roles in {@code limit} that the user still has, or its groups if there is no
+     * limit.
+     */
+    public List<String> roles(Account account, @Nullable List<String> limit) {
+        List<String> own = account.user().groups();
+        return limit == null ? own : limit.stream().filter(expandGroups(own)::contains).toList();
+    }
+
+    /** Returns the named group, or {@code null} if it does not exist. */
+    @Nullable GroupRecord group(String name) {
+        return groups.groups().get(name);
+    }
+
+    /** Returns the permissions of a user with the given active groups and memberships. */
+    CompiledPermissions permissions(
+            String username, Collection<String> activeGroups, Collection<String> memberGroups) {
+        String role = Role.user(username);
+        boolean isNamed =
+                grants.containsKey(role)
+                        || state.realm().trustRules().stream()
+                                .anyMatch(rule -> rule.roles().contains(role));
+        return permissions(RoleSet.of(isNamed ? username : "", activeGroups, memberGroups));
+    }
+
+    CompiledPermissions permissions(RoleSet roles) {
+        CompiledPermissions cached = permissionsCache.get(roles);
+        if (cached != null) {
+            return cached;
+        }
+        if (permissionsCache.size() >= MAX_CACHED_ROLE_SETS) {
+            permissionsCache.clear();
+        }
+        return permissionsCache.computeIfAbsent(roles, this::compile);
+    }
+
+    private CompiledPermissions compile(RoleSet roles) {
+        if (isMaster() && roles.base().equals(PrincipalNames.ANONYMOUS)) {
+            return CompiledPermissions.NONE;
+        }
+        var applicable = new ArrayList<>(CompiledGrant.IMPLICIT_GRANTS);
+        collect(roles.base(), applicable);
+        collect(Role.user(roles.user()), applicable);
+        Set<String> activeGroups = groups.expand(roles.activeGroups());
+        activeGroups.forEach(name -> collect(Role.group(name), applicable));
+        var memberGrants = new ArrayList<CompiledGrant>();
+        groups.expand(roles.memberGroups())
+                .forEach(name -> collect(Role.group(name), memberGrants));
+        memberGrants.stream().filter(CompiledGrant::denies).forEach(applicable::add);
+        return new CompiledPermissions(
+                applicable, TrustLevels.of(state.realm().trustRules(), roles, activeGroups));
+    }
+
+    private void collect(String role, List<CompiledGrant> target) {
+        target.addAll(grants.getOrDefault(role, List.of()));
+    }
+
+    boolean isCurrent() {
+        return current;
+    }
+
+    /** Marks this policy as superseded. */
+    void invalidate() {
+        current = false;
+    }
+}

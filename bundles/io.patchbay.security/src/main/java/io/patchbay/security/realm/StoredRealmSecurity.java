@@ -1,0 +1,370 @@
+package io.patchbay.security.realm;
+
+import io.patchbay.api.access.Action;
+import io.patchbay.api.realm.JoinDecision;
+import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.realm.RealmRules;
+import io.patchbay.api.realm.RealmSecurity;
+import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.session.Authentication;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.key.KeyRing;
+import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.security.record.UserLookup;
+import io.patchbay.security.record.UserRecord;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** The authentication and authorization of a realm, based on its stored records. Thread-safe. */
+public final class StoredRealmSecurity implements RealmSecurity {
+    private final Uri uri;
+    private final UserLookup users;
+    private final LoginAttemptFactory loginFactory;
+    private final DynamicAuthorizer authorizer;
+    private final UserEpochs epochs = new UserEpochs();
+    private final UserEpochs revocationEpochs = new UserEpochs();
+    private volatile EffectiveRealmPolicy currentPolicy;
+
+    StoredRealmSecurity(
+            RealmState state,
+            @Nullable RealmState prototype,
+            UserLookup users,
+            LoginAttemptFactory loginFactory,
+            DynamicAuthorizer authorizer) {
+        this.uri = state.realm().uri();
+        this.users = users;
+        this.loginFactory = loginFactory;
+        this.authorizer = authorizer;
+        this.currentPolicy = new EffectiveRealmPolicy(state, prototype);
+    }
+
+    /** Replaces the policy and invalidates the previous one. Must not be called concurrently. */
+    void update(RealmState state, @Nullable RealmState prototype) {
+        EffectiveRealmPolicy previous = currentPolicy;
+        currentPolicy = new EffectiveRealmPolicy(state, prototype);
+        previous.invalidate();
+    }
+
+    /** Revokes the permissions of the realm's sessions after it was removed. */
+    void close() {
+        EffectiveRealmPolicy previous = currentPolicy;
+        currentPolicy = previous.closed();
+        previous.invalidate();
+    }
+
+    /** Returns whether the given realm is this realm or its SSO realm. */
+    public boolean usesUsersOf(Uri realm) {
+        return uri.equals(realm) || Objects.equals(realm, currentPolicy.ssoRealm());
+    }
+
+    /** Invalidates the permissions of a user that changed in this realm or its SSO realm. */
+    void userChanged(String username) {
+        epochs.advance(username);
+    }
+
+    /** Records that the user's current sessions are about to be killed. */
+    public void advanceRevocationEpoch(String username) {
+        revocationEpochs.advance(username);
+    }
+
+    /** Returns a counter that changes whenever the user's sessions are about to be killed. */
+    public int revocationEpoch(String username) {
+        return revocationEpochs.get(UserEpochs.stripe(username));
+    }
+
+    @Override
+    public Uri uri() {
+        return uri;
+    }
+
+    @Override
+    public RealmRules rules() {
+        return currentPolicy.rules();
+    }
+
+    public EffectiveRealmPolicy policy() {
+        return currentPolicy;
+    }
+
+    /** Returns whether the realm has a signing key. */
+    public boolean hasKeys() {
+        return !currentPolicy.state().realm().keys().signing().isEmpty();
+    }
+
+    /** Returns the realm's signing keys. Keys are not inherited from the prototype. */
+    public KeyRing keys() {
+        return currentPolicy.keys();
+    }
+
+    @Override
+    public LoginAttempt login(@Nullable String authid, ConnectionInfo connection) {
+        return loginFactory.begin(this, authid, connection);
+    }
+
+    /**
+     * Looks up an account by username or alias.
+     *
+     * @param authid the case-insensitive username or alias
+     */
+    public Optional<Account> account(String authid) {
+        String name = PrincipalNames.normalize(authid);
+        return users.findUser(uri, name)
+                .or(() -> users.alias(uri, name).flatMap(owner -> users.findUser(uri, owner)))
+                .flatMap(this::account);
+    }
+
+    /**
+     * Returns the account that authenticated; empty if it was disabled, deleted or replaced. A
+     * session that a bundle opened without a login is identified by name only.
+     */
+    public Optional<Account> account(Identity identity) {
+        return identity.authprovider().equals(Identity.REALM_USER)
+                ? account(identity.authid())
+                        .filter(found -> found.isEnabled() && !isReplaced(identity, found))
+                : Optional.empty();
+    }
+
+    private Optional<Account> account(UserRecord user) {
+        Uri sso = user.ssoRealmUri();
+        return sso == null
+                ? Optional.of(new Account(user, user))
+                : users.findUser(sso, user.username())
+                        .map(credentialOwner -> new Account(user, credentialOwner));
+    }
+
+    /** Returns the account with exactly this username, ignoring aliases. */
+    public Optional<Account> exactAccount(String username) {
+        return users.findUser(uri, username).flatMap(this::account);
+    }
+
+    private static boolean isReplaced(Identity identity, Account current) {
+        Authentication verified = identity.authentication();
+        return verified != null && !verified.account().equals(current.id());
+    }
+
+    /**
+     * Returns the binding for a credential that a session issues. Empty unless the account and
+     * credentials verified at login are still current, or the session changed those credentials
+     * itself.
+     *
+     * @param session the session ID, or 0 if there is no open session
+     */
+    public Optional<CredentialBinding> bind(Identity identity, long session) {
+        Authentication verified = identity.authentication();
+        Account account = account(identity).orElse(null);
+        if (verified == null || account == null) {
+            return Optional.empty();
+        }
+        String credentials = account.credentialOwner().credentialsDigest();
+        boolean isOwnChange =
+                session != 0 && account.credentialOwner().revision().changedBy() == session;
+        if (!isOwnChange && !credentials.equals(verified.credentials())) {
+            return Optional.empty();
+        }
+        var issuer =
+                new CredentialBinding.Issuer(
+                        uri,
+                        account.id(),
+                        currentRoles(currentPolicy, identity, account),
+                        !identity.roles().isEmpty());
+        return Optional.of(new CredentialBinding(credentials, issuer));
+    }
+
+    private static @Nullable List<String> roleLimit(Identity identity) {
+        Authentication verified = identity.authentication();
+        return verified == null ? null : verified.roleLimit();
+    }
+
+    private static List<String> currentRoles(
+            EffectiveRealmPolicy policy, Identity identity, Account account) {
+        List<String> permitted = policy.roles(account, roleLimit(identity));
+        return identity.roles().isEmpty()
+                ? permitted
+                : identity.roles().stream()
+                        .filter(policy.expandGroups(permitted)::contains)
+                        .toList();
+    }
+
+    /**
+     * Decides whether an authenticated client may join, and with which roles. An enabled realm user
+     * gets the requested subset of its roles. An external identity gets the roles asserted for it,
+     * unless its authid names a disabled user.
+     *
+     * @param details {@code HELLO.Details}
+     */
+    public JoinDecision authorizeJoin(Identity authenticated, Dict details) {
+        if (authenticated.authrole().equals(Identity.TRUSTED)
+                || authenticated.roles().contains(Identity.TRUSTED)) {
+            return JoinDecision.AUTHENTICATION_FAILED;
+        }
+        var roleResolver = new RoleResolver(currentPolicy, authenticated, details);
+        Optional<Account> account =
+                authenticated.authrole().equals(PrincipalNames.ANONYMOUS)
+                        ? Optional.empty()
+                        : account(authenticated.authid());
+        if (account.filter(found -> !found.isEnabled()).isPresent()) {
+            return JoinDecision.AUTHENTICATION_FAILED;
+        }
+        if (!authenticated.authrole().isEmpty()
+                && !authenticated.authprovider().equals(Identity.REALM_USER)) {
+            return roleResolver.resolveExternal(uri);
+        }
+        if (account.isEmpty() || isReplaced(authenticated, account.get())) {
+            return JoinDecision.AUTHENTICATION_FAILED;
+        }
+        Authentication verified = authenticated.authentication();
+        if (verified == null) {
+            verified = account.get().authentication(uri, null, Authentication.NO_EXPIRY);
+        }
+        return verified.credentials().equals(account.get().credentialOwner().credentialsDigest())
+                ? roleResolver.resolveUser(account.get(), verified)
+                : JoinDecision.AUTHENTICATION_FAILED;
+    }
+
+    @Override
+    public SessionPermissions permissions(Identity identity) {
+        EffectiveRealmPolicy policy = currentPolicy;
+        if (identity.authrole().equals(Identity.TRUSTED)) {
+            return new UnrestrictedPermissions(policy, CompiledPermissions.NONE);
+        }
+        if (!policy.isSecured()) {
+            return new UnrestrictedPermissions(policy, policy.permissions(RoleSet.ANONYMOUS));
+        }
+        SessionPermissions granted = grantedPermissions(policy, identity);
+        Uri authorizerUri = policy.dynamicAuth().authorizer();
+        return authorizerUri == null
+                ? granted
+                : new DynamicPermissions(granted, authorizer, authorizerUri, this, identity);
+    }
+
+    private SessionPermissions grantedPermissions(EffectiveRealmPolicy policy, Identity identity) {
+        return identity.authprovider().equals(Identity.REALM_USER)
+                ? userSessionPermissions(policy, identity)
+                : new ExternalPermissions(policy, externalPermissions(policy, identity));
+    }
+
+    private static CompiledPermissions externalPermissions(
+            EffectiveRealmPolicy policy, Identity identity) {
+        return identity.authrole().equals(PrincipalNames.ANONYMOUS)
+                ? policy.permissions(RoleSet.ANONYMOUS)
+                : policy.permissions(
+                        "",
+                        roles(identity),
+                        Objects.requireNonNullElse(roleLimit(identity), roles(identity)));
+    }
+
+    /**
+     * Returns whether an identity has a custom permission, which the router itself never checks.
+     */
+    public boolean isGranted(Identity identity, String permission, Uri uri, MatchPolicy match) {
+        EffectiveRealmPolicy policy = currentPolicy;
+        CompiledPermissions permissions =
+                identity.authprovider().equals(Identity.REALM_USER)
+                        ? userPermissions(policy, identity)
+                        : externalPermissions(policy, identity);
+        return !policy.isSecured() || permissions.isAllowed(permission, uri, match);
+    }
+
+    private static Collection<String> roles(Identity identity) {
+        return identity.roles().isEmpty() ? List.of(identity.authrole()) : identity.roles();
+    }
+
+    /**
+     * Computes a user's permissions. The epoch is read before the user so that no concurrent change
+     * is missed.
+     */
+    private SessionPermissions userSessionPermissions(
+            EffectiveRealmPolicy policy, Identity identity) {
+        int stripe = UserEpochs.stripe(identity.authid());
+        int epoch = epochs.get(stripe);
+        boolean isReplaced =
+                account(identity.authid()).filter(found -> isReplaced(identity, found)).isPresent();
+        return new UserPermissions(
+                policy, userPermissions(policy, identity), epochs, stripe, epoch, isReplaced);
+    }
+
+    private CompiledPermissions userPermissions(EffectiveRealmPolicy policy, Identity identity) {
+        Optional<Account> account = account(identity);
+        if (account.isEmpty()) {
+            return CompiledPermissions.NONE;
+        }
+        Set<String> memberGroups = policy.expandGroups(account.get().user().groups());
+        List<String> activeGroups = currentRoles(policy, identity, account.get());
+        return policy.permissions(identity.authid(), activeGroups, memberGroups);
+    }
+
+    /** The permissions of internal sessions, and of all sessions if security is disabled. */
+    private record UnrestrictedPermissions(
+            EffectiveRealmPolicy policy, CompiledPermissions trustSource)
+            implements SessionPermissions {
+        @Override
+        public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
+            return true;
+        }
+
+        @Override
+        public int trustLevel(Uri uri) {
+            return trustSource.trustLevel(uri);
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return policy.isCurrent();
+        }
+    }
+
+    /** The permissions of a client that is not a user of the realm. */
+    private record ExternalPermissions(EffectiveRealmPolicy policy, CompiledPermissions permissions)
+            implements SessionPermissions {
+        @Override
+        public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
+            return permissions.isAllowed(action, uri, match);
+        }
+
+        @Override
+        public int trustLevel(Uri uri) {
+            return permissions.trustLevel(uri);
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return policy.isCurrent();
+        }
+    }
+
+    /** The permissions of a user of the realm. */
+    private record UserPermissions(
+            EffectiveRealmPolicy policy,
+            CompiledPermissions permissions,
+            UserEpochs epochs,
+            int stripe,
+            int epoch,
+            boolean isAccountReplaced)
+            implements SessionPermissions {
+        @Override
+        public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
+            return permissions.isAllowed(action, uri, match);
+        }
+
+        @Override
+        public int trustLevel(Uri uri) {
+            return permissions.trustLevel(uri);
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return policy.isCurrent() && epochs.get(stripe) == epoch;
+        }
+    }
+}

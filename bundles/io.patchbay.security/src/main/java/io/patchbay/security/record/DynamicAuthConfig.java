@@ -1,0 +1,63 @@
+package io.patchbay.security.record;
+
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The procedure URIs of a realm's dynamic authenticators and authorizer.
+ *
+ * @param authenticators the authenticators by authentication method
+ * @param authorizer the procedure that must also approve granted actions, or {@code null} for none
+ */
+public record DynamicAuthConfig(Map<String, Uri> authenticators, @Nullable Uri authorizer) {
+    private static final String AUTHENTICATORS = "dynamic_authenticators";
+    private static final String AUTHORIZER = "dynamic_authorizer";
+    private static final Set<String> METHODS =
+            Set.of("password", "ticket", "wampcra", "cryptosign");
+
+    public DynamicAuthConfig {
+        authenticators = Map.copyOf(authenticators);
+    }
+
+    static DynamicAuthConfig read(JsonCursor realm) throws InvalidRecordException {
+        JsonCursor authenticators = realm.get(AUTHENTICATORS);
+        JsonCursor authorizer = realm.get(AUTHORIZER);
+        var byMethod = new LinkedHashMap<String, Uri>();
+        for (String method : authenticators.asMap().keySet()) {
+            JsonCursor procedure = authenticators.get(method);
+            if (!METHODS.contains(method)) {
+                throw procedure.invalid(
+                        "no value (dynamic authenticators support only "
+                                + String.join(", ", new TreeSet<>(METHODS))
+                                + ")");
+            }
+            byMethod.put(method, procedure(procedure));
+        }
+        return new DynamicAuthConfig(
+                byMethod, authorizer.value() == null ? null : procedure(authorizer));
+    }
+
+    private static Uri procedure(JsonCursor cursor) throws InvalidRecordException {
+        Uri uri = Uri.of(cursor.asString());
+        if (!uri.isValid(UriRule.LOOSE) || uri.isReserved()) {
+            throw cursor.invalid("the URI of a procedure, such as \"com.example.authenticate\"");
+        }
+        return uri;
+    }
+
+    void write(Map<String, Object> json) {
+        if (!authenticators.isEmpty()) {
+            json.put(AUTHENTICATORS, authenticators);
+        }
+        if (authorizer != null) {
+            json.put(AUTHORIZER, authorizer);
+        }
+    }
+}

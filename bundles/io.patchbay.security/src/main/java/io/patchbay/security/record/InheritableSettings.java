@@ -1,0 +1,71 @@
+package io.patchbay.security.record;
+
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The realm settings that can be inherited from a prototype. A {@code null} value means unset.
+ *
+ * @param authmethods the accepted authentication methods
+ * @param allowConnections whether clients may join
+ * @param securityEnabled whether grants are enforced
+ * @param ssoRealmUri the realm that stores the credentials of SSO users
+ */
+public record InheritableSettings(
+        @Nullable List<String> authmethods,
+        @Nullable Boolean allowConnections,
+        @Nullable Boolean securityEnabled,
+        @Nullable Uri ssoRealmUri) {
+    private static final List<String> DEFAULT_AUTHMETHODS =
+            List.of("anonymous", "password", "oauth2", "wampcra", "ticket");
+
+    private static final InheritableSettings DEFAULTS =
+            new InheritableSettings(DEFAULT_AUTHMETHODS, true, true, null);
+
+    private static final InheritableSettings MASTER_DEFAULTS =
+            new InheritableSettings(
+                    List.of("password", "wampcra", "wamp-scram", "cryptosign", "ticket"),
+                    true,
+                    true,
+                    null);
+
+    /** Returns the default settings for a realm. */
+    public static InheritableSettings defaults(Uri realm) {
+        return realm.equals(RealmRecord.MASTER) ? MASTER_DEFAULTS : DEFAULTS;
+    }
+
+    static InheritableSettings read(JsonCursor realm) throws InvalidRecordException {
+        JsonCursor sso = realm.get("sso_realm_uri");
+        return new InheritableSettings(
+                realm.get("authmethods").optionalStrings(),
+                realm.get("allow_connections").optionalBoolean(),
+                realm.get("security_enabled").optionalBoolean(),
+                sso.value() == null ? null : RealmRecord.readUri(sso));
+    }
+
+    void write(Map<String, Object> json) {
+        putIfSet(json, "authmethods", authmethods);
+        putIfSet(json, "allow_connections", allowConnections);
+        putIfSet(json, "security_enabled", securityEnabled);
+        putIfSet(json, "sso_realm_uri", ssoRealmUri == null ? null : ssoRealmUri.toString());
+    }
+
+    private static void putIfSet(Map<String, Object> json, String key, @Nullable Object value) {
+        if (value != null) {
+            json.put(key, value);
+        }
+    }
+
+    /** Returns these settings with unset values taken from the prototype. */
+    public InheritableSettings withFallback(InheritableSettings prototype) {
+        return new InheritableSettings(
+                authmethods == null ? prototype.authmethods : authmethods,
+                allowConnections == null ? prototype.allowConnections : allowConnections,
+                securityEnabled == null ? prototype.securityEnabled : securityEnabled,
+                ssoRealmUri == null ? prototype.ssoRealmUri : ssoRealmUri);
+    }
+}

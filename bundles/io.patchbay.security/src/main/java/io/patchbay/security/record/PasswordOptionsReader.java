@@ -1,0 +1,72 @@
+package io.patchbay.security.record;
+
+import io.patchbay.security.password.Kdf;
+import io.patchbay.security.password.PasswordOptions;
+
+/** A parser for a realm's {@code password_opts}. */
+final class PasswordOptionsReader {
+    private static final String CRA = "cra";
+    private static final String SCRAM = "scram";
+
+    private PasswordOptionsReader() {}
+
+    /** Parses the options, assuming that the realm allows WAMP-CRA. */
+    static PasswordOptions read(JsonCursor options) throws InvalidRecordException {
+        PasswordOptions defaults =
+                PasswordOptions.DEFAULT.withCra(PasswordOptions.DEFAULT_CRA_ITERATIONS);
+        if (options.value() == null) {
+            return defaults;
+        }
+        JsonCursor params = options.get("params");
+        return switch (options.get("protocol").asString(SCRAM)) {
+            case SCRAM -> params.value() == null ? defaults : scram(params, defaults);
+            case CRA -> params.value() == null ? defaults : cra(params, defaults);
+            default -> throw options.get("protocol").invalid("\"cra\" or \"scram\"");
+        };
+    }
+
+    private static PasswordOptions cra(JsonCursor params, PasswordOptions defaults)
+            throws InvalidRecordException {
+        if (kdf(params.get("kdf"), Kdf.PBKDF2) != Kdf.PBKDF2) {
+            throw params.get("kdf").invalid("\"pbkdf2\" where the protocol is \"cra\"");
+        }
+        return defaults.withCra(
+                intInRange(
+                        params.get("iterations"),
+                        PasswordOptions.DEFAULT_CRA_ITERATIONS,
+                        PasswordOptions.MIN_CRA_ITERATIONS,
+                        PasswordOptions.MAX_CRA_ITERATIONS));
+    }
+
+    private static PasswordOptions scram(JsonCursor params, PasswordOptions defaults)
+            throws InvalidRecordException {
+        Kdf kdf = kdf(params.get("kdf"), defaults.kdf());
+        return new PasswordOptions(
+                kdf,
+                intInRange(
+                        params.get("iterations"),
+                        kdf.defaultIterations(),
+                        kdf.minIterations(),
+                        kdf.maxIterations()),
+                intInRange(
+                        params.get("memory"),
+                        kdf.defaultMemoryKib(),
+                        kdf.minMemoryKib(),
+                        kdf.maxMemoryKib()),
+                defaults.craIterations());
+    }
+
+    private static Kdf kdf(JsonCursor cursor, Kdf defaultValue) throws InvalidRecordException {
+        return Kdf.of(cursor.asString(defaultValue.wireName()))
+                .orElseThrow(() -> cursor.invalid("\"argon2id13\" or \"pbkdf2\""));
+    }
+
+    private static int intInRange(JsonCursor cursor, int defaultValue, int min, int max)
+            throws InvalidRecordException {
+        int number = cursor.asInt(defaultValue);
+        if (number < min || number > max) {
+            throw cursor.invalid("an integer from %d to %d".formatted(min, max));
+        }
+        return number;
+    }
+}

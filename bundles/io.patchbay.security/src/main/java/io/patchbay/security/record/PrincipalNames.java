@@ -1,0 +1,74 @@
+package io.patchbay.security.record;
+
+import io.patchbay.api.session.Identity;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** Validates and normalizes user and group names, which are case-insensitive. */
+public final class PrincipalNames {
+    public static final String ALL = "all";
+    public static final String ANONYMOUS = "anonymous";
+
+    private static final Set<String> RESERVED =
+            Set.of(ALL, ANONYMOUS, "any", "from", "on", "to", Identity.TRUSTED);
+    private static final int MAX_NAME_BYTES = 254;
+    private static final int MIN_USERNAME_BYTES = 3;
+
+    private PrincipalNames() {}
+
+    public static String normalize(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+
+    /** Parses a username or alias. */
+    public static String readUsername(JsonCursor cursor) throws InvalidRecordException {
+        return readName(cursor, MIN_USERNAME_BYTES, "a username");
+    }
+
+    public static String readGroup(JsonCursor cursor) throws InvalidRecordException {
+        return readName(cursor, 1, "the name of a group");
+    }
+
+    /** Parses a list of group names, rejecting duplicates. */
+    public static List<String> readGroups(JsonCursor list) throws InvalidRecordException {
+        var names = new ArrayList<String>();
+        for (JsonCursor item : list.optionalItems("an array of group names")) {
+            String name = readGroup(item);
+            if (names.contains(name)) {
+                throw item.invalid("a group that is not listed twice");
+            }
+            names.add(name);
+        }
+        return names;
+    }
+
+    private static String readName(JsonCursor cursor, int minBytes, String description)
+            throws InvalidRecordException {
+        String name = normalize(cursor.asString());
+        int bytes = name.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes < minBytes || bytes > MAX_NAME_BYTES) {
+            throw cursor.invalid(
+                    "%s of %d to %d bytes".formatted(description, minBytes, MAX_NAME_BYTES));
+        }
+        if (RESERVED.contains(name)) {
+            throw cursor.invalid(
+                    "%s other than %s, which are reserved".formatted(description, reserved()));
+        }
+        if (name.chars().anyMatch(Character::isISOControl)
+                || name.startsWith(Role.USER_PREFIX)
+                || name.startsWith(Role.GROUP_PREFIX)) {
+            throw cursor.invalid(
+                    "%s without control characters that does not begin with \"%s\" or \"%s\""
+                            .formatted(description, Role.USER_PREFIX, Role.GROUP_PREFIX));
+        }
+        return name;
+    }
+
+    private static String reserved() {
+        return String.join(", ", RESERVED.stream().sorted().toList());
+    }
+}

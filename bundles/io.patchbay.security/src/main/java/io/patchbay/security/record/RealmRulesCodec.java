@@ -1,0 +1,142 @@
+package io.patchbay.security.record;
+
+import io.patchbay.api.realm.Disclosure;
+import io.patchbay.api.realm.Feature;
+import io.patchbay.api.realm.HistoryRule;
+import io.patchbay.api.realm.RealmRules;
+import io.patchbay.api.realm.Retention;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The JSON codec for a realm's routing rules. */
+final class RealmRulesCodec {
+    private static final Map<String, Feature> FEATURES =
+            Stream.of(Feature.values())
+                    .collect(Collectors.toUnmodifiableMap(Feature::wireName, feature -> feature));
+
+    private RealmRulesCodec() {}
+
+    static RealmRules read(JsonCursor realm) throws InvalidRecordException {
+        return new RealmRules(
+                uriRule(realm.get("uri_rule")),
+                features(realm.get("features_off")),
+                disclosure(realm.get("caller_disclosure")),
+                disclosure(realm.get("publisher_disclosure")),
+                realm.has("retention") ? retention(realm.get("retention")) : Retention.DEFAULT,
+                history(realm.get("history")));
+    }
+
+    private static UriRule uriRule(JsonCursor cursor) throws InvalidRecordException {
+        return switch (cursor.asString("loose")) {
+            case "loose" -> UriRule.LOOSE;
+            case "strict" -> UriRule.STRICT;
+            default -> throw cursor.invalid("\"loose\" or \"strict\"");
+        };
+    }
+
+    private static Set<Feature> features(JsonCursor list) throws InvalidRecordException {
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        for (JsonCursor item : list.optionalItems("an array of features")) {
+            Feature feature = FEATURES.get(item.asString());
+            if (feature == null) {
+                throw item.invalid("a feature, one of " + new TreeSet<>(FEATURES.keySet()));
+            }
+            features.add(feature);
+        }
+        return features;
+    }
+
+    private static Disclosure disclosure(JsonCursor cursor) throws InvalidRecordException {
+        return switch (cursor.asString("on_request")) {
+            case "on_request" -> Disclosure.ON_REQUEST;
+            case "always" -> Disclosure.ALWAYS;
+            case "never" -> Disclosure.NEVER;
+            default -> throw cursor.invalid("\"on_request\", \"always\" or \"never\"");
+        };
+    }
+
+    private static Retention retention(JsonCursor cursor) throws InvalidRecordException {
+        Retention defaults = Retention.DEFAULT;
+        return new Retention(
+                cursor.get("events_max").asInt(defaults.events()),
+                cursor.get("bytes_max").asInt(defaults.bytes()),
+                cursor.get("event_bytes_max").asInt(defaults.eventBytes()));
+    }
+
+    private static List<HistoryRule> history(JsonCursor list) throws InvalidRecordException {
+        var rules = new ArrayList<HistoryRule>();
+        for (JsonCursor item : list.optionalItems("an array of rules")) {
+            rules.add(historyRule(item));
+        }
+        return rules;
+    }
+
+    private static HistoryRule historyRule(JsonCursor rule) throws InvalidRecordException {
+        MatchPolicy match = match(rule.get("match"));
+        Uri uri = Uri.of(rule.get("uri").asString());
+        if (match == MatchPolicy.EXACT
+                ? !uri.isValid(UriRule.LOOSE)
+                : !uri.isValidPattern(UriRule.LOOSE)) {
+            throw rule.get("uri").invalid("a topic URI or pattern that is valid for 'match'");
+        }
+        return new HistoryRule(
+                match,
+                uri,
+                rule.get("events_max").asInt(HistoryRule.DEFAULT_EVENTS),
+                rule.get("bytes_max").asInt(HistoryRule.DEFAULT_BYTES),
+                Duration.ofSeconds(rule.get("age_max_s").asInt(0)),
+                rule.get("is_durable").asBoolean(false));
+    }
+
+    private static MatchPolicy match(JsonCursor cursor) throws InvalidRecordException {
+        return switch (cursor.asString("exact")) {
+            case "exact" -> MatchPolicy.EXACT;
+            case "prefix" -> MatchPolicy.PREFIX;
+            case "wildcard" -> MatchPolicy.WILDCARD;
+            default -> throw cursor.invalid("\"exact\", \"prefix\" or \"wildcard\"");
+        };
+    }
+
+    static void write(RealmRules rules, Map<String, Object> json) {
+        Retention retention = rules.retention();
+        json.put("uri_rule", lowerCase(rules.uriRule()));
+        json.put(
+                "features_off",
+                rules.disabledFeatures().stream().map(Feature::wireName).sorted().toList());
+        json.put("caller_disclosure", lowerCase(rules.callerDisclosure()));
+        json.put("publisher_disclosure", lowerCase(rules.publisherDisclosure()));
+        json.put(
+                "retention",
+                Map.of(
+                        "events_max", retention.events(),
+                        "bytes_max", retention.bytes(),
+                        "event_bytes_max", retention.eventBytes()));
+        json.put("history", rules.history().stream().map(RealmRulesCodec::toJson).toList());
+    }
+
+    private static Map<String, Object> toJson(HistoryRule rule) {
+        return Map.of(
+                "match", rule.match().wireName(),
+                "uri", rule.uri().toString(),
+                "events_max", rule.events(),
+                "bytes_max", rule.bytes(),
+                "age_max_s", rule.age().toSeconds(),
+                "is_durable", rule.isDurable());
+    }
+
+    private static String lowerCase(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+}

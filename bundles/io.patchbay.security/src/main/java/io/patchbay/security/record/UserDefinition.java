@@ -1,0 +1,41 @@
+package io.patchbay.security.record;
+
+import io.patchbay.security.password.PasswordHashExecutor;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A user as defined in a request or the realm file.
+ *
+ * @param password the clear-text password, or {@code null} if unspecified; never exposed
+ */
+public record UserDefinition(UserRecord user, @Nullable String password) {
+    public static UserDefinition read(JsonCursor user) throws InvalidRecordException {
+        UserRecord record = UserRecord.read(user);
+        JsonCursor password = user.get("password");
+        return new UserDefinition(record, password.value() == null ? null : readPassword(password));
+    }
+
+    /** Parses and validates a clear-text password. */
+    public static String readPassword(JsonCursor cursor) throws InvalidRecordException {
+        if (cursor.value() instanceof String text
+                && text.length() >= PasswordHashExecutor.MIN_PASSWORD_LENGTH
+                && text.length() <= PasswordHashExecutor.MAX_PASSWORD_LENGTH) {
+            return text;
+        }
+        throw cursor.invalidSecret(
+                "a string of %d to %d characters"
+                        .formatted(
+                                PasswordHashExecutor.MIN_PASSWORD_LENGTH,
+                                PasswordHashExecutor.MAX_PASSWORD_LENGTH));
+    }
+
+    public boolean hasCredentials() {
+        return password != null || !user.authorizedKeys().isEmpty();
+    }
+
+    @Override
+    public String toString() {
+        return "UserDefinition[" + user.username() + "]";
+    }
+}

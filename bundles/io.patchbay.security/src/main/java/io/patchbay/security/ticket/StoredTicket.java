@@ -1,0 +1,25 @@
+package io.patchbay.security.ticket;
+
+import io.patchbay.security.realm.CredentialBinding;
+import io.patchbay.security.record.InvalidRecordException;
+import io.patchbay.security.record.JsonCursor;
+
+import java.util.Map;
+
+/**
+ * What is stored of a ticket: nothing by which anybody could come in.
+ *
+ * @param binding the account and roles of the issuing session
+ */
+record StoredTicket(Ticket ticket, CredentialBinding binding) {
+
+    static StoredTicket read(JsonCursor json) throws InvalidRecordException {
+        return new StoredTicket(Ticket.read(json), CredentialBinding.read(json));
+    }
+
+    Map<String, Object> toJson() {
+        Map<String, Object> json = ticket.claims();
+        binding.write(json);
+        return json;
+    }
+}

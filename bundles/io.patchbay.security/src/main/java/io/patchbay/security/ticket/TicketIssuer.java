@@ -1,0 +1,433 @@
+package io.patchbay.security.ticket;
+
+import io.patchbay.api.realm.JoinDecision;
+import io.patchbay.api.session.Authentication;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.store.Change;
+import io.patchbay.api.store.Store;
+import io.patchbay.security.key.SigningKey;
+import io.patchbay.security.login.TokenSubject;
+import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.operation.OperationRejectedException;
+import io.patchbay.security.operation.SigningKeys;
+import io.patchbay.security.realm.Account;
+import io.patchbay.security.realm.CredentialBinding;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.security.record.InvalidRecordException;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordTransaction;
+import io.patchbay.security.record.RecordView;
+import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.token.Jws;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * Issues, verifies and revokes the tickets of all realms. A ticket's claims are stored without its
+ * signature while it is valid, and a ticket that is not stored is invalid. Thread-safe and
+ * non-blocking.
+ */
+public final class TicketIssuer implements AutoCloseable {
+    /** The {@code authmethod} claim of tickets issued after a federated login. */
+    public static final String FEDERATED_AUTHMETHOD = "oidcrp";
+
+    private final StoredRealmDirectory directory;
+    private final OperationExecutor executor;
+    private final SecurityRepository repository;
+    private final SigningKeys keys;
+    private final InstantSource clock;
+    private final Store.ListenerRegistration storeRegistration;
+    private volatile TicketSettings settings;
+
+    public TicketIssuer(
+            StoredRealmDirectory directory,
+            OperationExecutor executor,
+            SecurityRepository repository,
+            SigningKeys keys,
+            TicketSettings settings,
+            InstantSource clock) {
+        this.directory = directory;
+        this.executor = executor;
+        this.repository = repository;
+        this.keys = keys;
+        this.settings = settings;
+        this.clock = clock;
+        this.storeRegistration = repository.listen(this::onCommit);
+        directory.addUserListener(this::dropOfDeletedSsoUser);
+    }
+
+    public void setSettings(TicketSettings newSettings) {
+        settings = newSettings;
+    }
+
+    /**
+     * A ticket with its signed form.
+     *
+     * @param token the signed token that a client presents; secret
+     */
+    public record IssuedTicket(Ticket ticket, String token) {
+        @Override
+        public String toString() {
+            return "Issued[" + ticket.id() + "]";
+        }
+    }
+
+    /** Returns whether sessions authenticated with the method may request tickets. */
+    public boolean allowsMethod(String authmethod) {
+        return settings.authmethods().contains(authmethod);
+    }
+
+    /**
+     * Determines the scope of a requested ticket.
+     *
+     * @throws OperationRejectedException if the user or request is invalid
+     */
+    public TicketScope resolveScope(Uri realm, Identity user, TicketRequest request) {
+        boolean isSso =
+                request.allowSso()
+                        && Account.CREDENTIAL_METHODS.contains(user.authmethod())
+                        && !authentication(user).realm().equals(realm);
+        return new TicketScope(
+                isSso ? null : realm,
+                resolveClientId(realm, user.authid(), request),
+                request.deviceId());
+    }
+
+    private static Authentication authentication(Identity user) {
+        Authentication verified = user.authentication();
+        if (verified == null) {
+            throw notAuthenticated(user);
+        }
+        return verified;
+    }
+
+    private static OperationRejectedException notAuthenticated(Identity user) {
+        return new OperationRejectedException(
+                OperationRejectedException.NO_SUCH_USERS,
+                "user '"
+                        + user.authid()
+                        + "' does not exist, is disabled or has changed since login");
+    }
+
+    /**
+     * Returns the client ID authenticated by the client ticket or, without one, the requested
+     * client ID.
+     */
+    private @Nullable String resolveClientId(Uri realm, String username, TicketRequest request) {
+        String clientTicket = request.clientTicket();
+        if (clientTicket == null) {
+            return request.clientId();
+        }
+        Ticket ticket =
+                verify(realm, clientTicket)
+                        .orElseThrow(
+                                () -> invalid("client_ticket", "a valid ticket for this realm"));
+        if (ticket.scope().clientId() != null) {
+            throw invalid("client_ticket", "a ticket without a client scope");
+        }
+        if (ticket.authid().equals(username)) {
+            throw invalid("client_ticket", "the ticket of another user");
+        }
+        if (request.clientId() != null && !ticket.authid().equals(request.clientId())) {
+            throw invalid("client_id", "the authid of 'client_ticket', or omitted");
+        }
+        return ticket.authid();
+    }
+
+    private static OperationRejectedException invalid(String argument, String expected) {
+        return new OperationRejectedException(
+                OperationRejectedException.INVALID_VALUE, "'" + argument + "' must be " + expected);
+    }
+
+    /**
+     * Issues a ticket, in the place of the one that the user has for the same.
+     *
+     * @param user the identity of the issuing session
+     * @param session its ID, or 0 if there is no open session
+     * @throws OperationRejectedException if the login of the session is no longer valid
+     */
+    public CompletionStage<IssuedTicket> issue(
+            Uri realm, Identity user, long session, TicketScope scope, long lifetimeS) {
+        CredentialBinding binding =
+                directory
+                        .find(realm)
+                        .flatMap(security -> security.bind(user, session))
+                        .orElseThrow(() -> notAuthenticated(user));
+        Uri authrealm = scope.realm() == null ? authentication(user).realm() : realm;
+        return keys.getOrCreate(authrealm)
+                .thenCompose(
+                        key -> {
+                            Ticket ticket = ticket(authrealm, user, scope, lifetimeS, key);
+
+                            return store(ticket, binding)
+                                    .thenApply(stored -> Jws.sign(key, ticket.claims()))
+                                    .thenApply(token -> new IssuedTicket(ticket, token));
+                        });
+    }
+
+    /**
+     * Issues a local ticket to a realm user that an external provider has just authenticated.
+     *
+     * @throws OperationRejectedException if there is no such enabled user
+     */
+    public CompletionStage<IssuedTicket> issueToFederatedUser(
+            Uri realm, String authid, TicketScope scope, long lifetimeS) {
+        Identity claimed = Identity.ofUser(authid, FEDERATED_AUTHMETHOD);
+        JoinDecision admission =
+                directory
+                        .find(realm)
+                        .map(security -> security.authorizeJoin(claimed, Dict.EMPTY))
+                        .orElse(JoinDecision.AUTHENTICATION_FAILED);
+        if (admission instanceof JoinDecision.Admitted admitted) {
+            return issue(realm, admitted.identity(), 0, scope, lifetimeS);
+        }
+        throw notAuthenticated(claimed);
+    }
+
+    private Ticket ticket(
+            Uri authrealm, Identity user, TicketScope scope, long lifetimeS, SigningKey key) {
+        long now = clock.instant().getEpochSecond();
+        long maxLifetimeS = settings.lifetimeS();
+        return new Ticket(
+                UUID.randomUUID().toString(),
+                authrealm,
+                user.authid(),
+                user.authmethod(),
+                user.authid(),
+                now,
+                Math.min(
+                        authentication(user).expiresAt(),
+                        now + (lifetimeS == 0 ? maxLifetimeS : Math.min(lifetimeS, maxLifetimeS))),
+                scope,
+                key.kid(),
+                List.of());
+    }
+
+    /**
+     * Issues a ticket to a federated user, who is not a user of the realm.
+     *
+     * @param roles the user's roles; at least one
+     * @param lifetimeS the lifetime in seconds; 0 for the maximum
+     */
+    public CompletionStage<IssuedTicket> issueFederated(
+            Uri realm, String authid, List<String> roles, long lifetimeS) {
+        long now = clock.instant().getEpochSecond();
+        long maxLifetimeS = settings.lifetimeS();
+        return keys.getOrCreate(realm)
+                .thenCompose(
+                        key -> {
+                            var ticket =
+                                    new Ticket(
+                                            UUID.randomUUID().toString(),
+                                            realm,
+                                            authid,
+                                            FEDERATED_AUTHMETHOD,
+                                            authid,
+                                            now,
+                                            now
+                                                    + (lifetimeS == 0
+                                                            ? maxLifetimeS
+                                                            : Math.min(lifetimeS, maxLifetimeS)),
+                                            new TicketScope(
+                                                    realm, null, UUID.randomUUID().toString()),
+                                            key.kid(),
+                                            List.copyOf(roles));
+                            return store(ticket, CredentialBinding.GUEST)
+                                    .thenApply(stored -> Jws.sign(key, ticket.claims()))
+                                    .thenApply(token -> new IssuedTicket(ticket, token));
+                        });
+    }
+
+    private CompletionStage<Void> store(Ticket ticket, CredentialBinding binding) {
+        return executor.execute(
+                (transaction, events) -> {
+                    transaction.put(ticket.recordId(), new StoredTicket(ticket, binding).toJson());
+                    evictTickets(transaction, ticket);
+                });
+    }
+
+    /**
+     * Removes the user's expired tickets and, above the per-user limit, those that expire first.
+     */
+    private void evictTickets(RecordTransaction transaction, Ticket added) {
+        long now = clock.instant().getEpochSecond();
+        List<StoredTicket> others = storedTickets(transaction, added.authrealm(), added.authid());
+        others.removeIf(other -> other.ticket().id().equals(added.id()));
+        others.sort(Comparator.comparingLong(other -> -other.ticket().expiresAt()));
+        for (int i = 0; i < others.size(); i++) {
+            Ticket other = others.get(i).ticket();
+            if (i >= settings.maxPerUser() - 1 || other.expiresAt() <= now) {
+                transaction.remove(other.recordId());
+            }
+        }
+    }
+
+    private static List<StoredTicket> storedTickets(RecordView view, Uri realm, String username) {
+        var stored = new ArrayList<StoredTicket>();
+        view.forEach(
+                RecordId.TICKETS,
+                RecordId.userPrefix(realm, username),
+                (id, value) ->
+                        RecordView.read(id, value, StoredTicket::read).ifPresent(stored::add));
+        return stored;
+    }
+
+    /**
+     * Verifies a ticket and returns its claims, or empty if it is not currently valid in the realm.
+     */
+    public Optional<Ticket> verify(Uri realm, String token) {
+        return Jws.parse(token)
+                .flatMap(this::verify)
+                .filter(ticket -> holder(realm, ticket).isPresent());
+    }
+
+    private Optional<Ticket> verify(Jws jws) {
+        Ticket ticket;
+        try {
+            ticket = Ticket.read(jws.claims());
+        } catch (InvalidRecordException e) {
+            return Optional.empty();
+        }
+        boolean isValid =
+                ticket.kid().equals(jws.kid())
+                        && clock.instant().getEpochSecond() < ticket.expiresAt()
+                        && keys.find(ticket.authrealm(), jws.kid())
+                                .filter(jws::isSignedBy)
+                                .isPresent();
+        return isValid ? Optional.of(ticket) : Optional.empty();
+    }
+
+    /** Returns the holder of a ticket; empty if the ticket is not valid in the realm. */
+    public Optional<TokenSubject> holder(Uri realm, String token) {
+        return Jws.parse(token).flatMap(this::verify).flatMap(ticket -> holder(realm, ticket));
+    }
+
+    private Optional<TokenSubject> holder(Uri realm, Ticket ticket) {
+        Optional<StoredTicket> stored =
+                repository
+                        .bytes(ticket.recordId())
+                        .flatMap(
+                                value ->
+                                        RecordView.read(
+                                                ticket.recordId(), value, StoredTicket::read));
+        if (stored.isEmpty() || !stored.get().ticket().equals(ticket)) {
+            return Optional.empty();
+        }
+        if (!ticket.roles().isEmpty()) {
+            return ticket.authrealm().equals(realm)
+                    ? Optional.of(new TokenSubject(ticket.authid(), ticket.roles(), null))
+                    : Optional.empty();
+        }
+        CredentialBinding binding = stored.get().binding();
+        return directory
+                .find(realm)
+                .flatMap(security -> security.exactAccount(ticket.authid()))
+                .filter(
+                        account ->
+                                isValidIn(realm, ticket, account)
+                                        && binding.matches(realm, account))
+                .map(
+                        account ->
+                                binding.authentication(
+                                        realm, account, ticket.authrealm(), ticket.expiresAt()))
+                .map(verified -> TokenSubject.ofUser(ticket.authid(), verified));
+    }
+
+    /** Checks the scope. Earlier versions stored SSO tickets for any method; those are rejected. */
+    private static boolean isValidIn(Uri realm, Ticket ticket, Account account) {
+        return ticket.scope().realm() == null
+                ? Objects.equals(ticket.authrealm(), account.user().ssoRealmUri())
+                        && Account.CREDENTIAL_METHODS.contains(ticket.authmethod())
+                : ticket.authrealm().equals(realm);
+    }
+
+    /** Revokes a ticket. */
+    public CompletionStage<Void> revoke(Ticket ticket) {
+        return executor.execute(
+                (transaction, events) -> {
+                    if (transaction.bytes(ticket.recordId()).isPresent()) {
+                        transaction.remove(ticket.recordId());
+                    }
+                });
+    }
+
+    /** Revokes all of a user's tickets in the realm and its SSO realm. */
+    public CompletionStage<Void> revokeAll(Uri realm, String username) {
+        Optional<Account> account =
+                directory.find(realm).flatMap(security -> security.account(username));
+        String name = account.map(Account::username).orElse(username);
+        Uri sso = account.map(found -> found.user().ssoRealmUri()).orElse(null);
+        return executor.execute(
+                (transaction, events) -> {
+                    removeAll(transaction, realm, name, stored -> true);
+                    if (sso != null) {
+                        removeAll(transaction, sso, name, stored -> true);
+                    }
+                });
+    }
+
+    private static void removeAll(
+            RecordTransaction transaction,
+            Uri realm,
+            String username,
+            Predicate<StoredTicket> condition) {
+        storedTickets(transaction, realm, username).stream()
+                .filter(condition)
+                .forEach(stored -> transaction.remove(stored.ticket().recordId()));
+    }
+
+    /** Removes the tickets of users who were deleted or whose credentials changed. */
+    private void onCommit(List<Change> changes) {
+        for (Change change : changes) {
+            RecordId id = RecordId.of(change);
+            if (id.map().equals(RecordId.USERS)
+                    && !storedTickets(repository, id.realm(), id.name()).isEmpty()) {
+                dropObsolete(id.realm(), id.name());
+            }
+        }
+    }
+
+    private void dropOfDeletedSsoUser(StoredRealmSecurity security, Uri realm, String username) {
+        if (!security.uri().equals(realm)
+                && !repository.hasUser(realm, username)
+                && !storedTickets(repository, security.uri(), username).isEmpty()) {
+            dropObsolete(security.uri(), username);
+        }
+    }
+
+    private void dropObsolete(Uri realm, String username) {
+        executor.execute(
+                (transaction, events) -> {
+                    Optional<UserRecord> user = transaction.findUser(realm, username);
+                    Uri sso = user.map(UserRecord::ssoRealmUri).orElse(null);
+                    Optional<UserRecord> credentialOwner =
+                            sso == null ? user : transaction.findUser(sso, username);
+                    String currentDigest =
+                            credentialOwner.map(UserRecord::credentialsDigest).orElse("");
+                    removeAll(
+                            transaction,
+                            realm,
+                            username,
+                            stored -> !stored.binding().credentials().equals(currentDigest));
+                });
+    }
+
+    @Override
+    public void close() {
+        storeRegistration.close();
+    }
+}

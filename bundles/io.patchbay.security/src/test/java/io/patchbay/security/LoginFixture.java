@@ -1,0 +1,54 @@
+package io.patchbay.security;
+
+import io.patchbay.security.dynamic.AuthProcedureClient;
+import io.patchbay.security.dynamic.DynamicAuthenticator;
+import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.login.LoginService;
+import io.patchbay.security.password.DummyPasswordRecords;
+import io.patchbay.security.password.PasswordHashExecutor;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A test fixture that provides a login service with a manually advanced clock. */
+public final class LoginFixture {
+    private final AtomicLong nanoTime = new AtomicLong();
+    private final PasswordHashExecutor hashExecutor =
+            new PasswordHashExecutor(new PasswordHashExecutor.Limits(1, 64));
+    private final AuthProcedureClient procedureClient =
+            new AuthProcedureClient(AuthProcedureClient.Limits.DEFAULT);
+    private final LoginService loginService;
+
+    public LoginFixture(LoginService.ThrottleSettings settings) {
+        this.loginService =
+                new LoginService(
+                        hashExecutor,
+                        new DynamicAuthenticator(procedureClient),
+                        (realm, kind, token) -> Optional.empty(),
+                        new DummyPasswordRecords(new byte[] {1, 2}),
+                        settings,
+                        nanoTime::get);
+    }
+
+    public LoginService loginService() {
+        return loginService;
+    }
+
+    public AuthProcedureClient procedureClient() {
+        return procedureClient;
+    }
+
+    public DynamicAuthorizer authorizer() {
+        return new DynamicAuthorizer(
+                procedureClient, DynamicAuthorizer.CacheSettings.DEFAULT, nanoTime::get);
+    }
+
+    public PasswordHashExecutor hashExecutor() {
+        return hashExecutor;
+    }
+
+    public void advance(Duration time) {
+        nanoTime.addAndGet(time.toNanos());
+    }
+}

@@ -1,0 +1,126 @@
+package io.patchbay.security;
+
+import io.patchbay.api.session.Identity;
+import io.patchbay.security.file.RealmFileWatcher;
+import io.patchbay.security.login.LoginService;
+import io.patchbay.security.login.RealmPasswordHasher;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.security.record.BlockingPasswordHasher;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.SecurityRepository;
+import io.patchbay.testkit.MemoryStore;
+import io.patchbay.wamp.Uri;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.UUID;
+
+/** A test fixture that loads realms from a temporary realm file. */
+public final class RealmFixture {
+    private final MemoryStore store;
+    private final SecurityRepository repository;
+    private final StoredRealmDirectory directory;
+    private final Path file;
+    private final RealmFileWatcher watcher;
+    private int writes;
+
+    public RealmFixture(String json) {
+        this(json, new MemoryStore());
+    }
+
+    public RealmFixture(String json, MemoryStore store) {
+        this(
+                json,
+                store,
+                new LoginFixture(LoginService.ThrottleSettings.DEFAULT),
+                RealmFixture::fakeHash);
+    }
+
+    public RealmFixture(String json, LoginFixture loginFixture) {
+        this(
+                json,
+                new MemoryStore(),
+                loginFixture,
+                new RealmPasswordHasher(loginFixture.hashExecutor()));
+    }
+
+    public RealmFixture(String json, MemoryStore store, BlockingPasswordHasher hasher) {
+        this(json, store, new LoginFixture(LoginService.ThrottleSettings.DEFAULT), hasher);
+    }
+
+    private RealmFixture(
+            String json,
+            MemoryStore store,
+            LoginFixture loginFixture,
+            BlockingPasswordHasher hasher) {
+        this.store = store;
+        this.repository = new SecurityRepository(store);
+        this.directory =
+                new StoredRealmDirectory(
+                        repository, loginFixture.loginService(), loginFixture.authorizer());
+        try {
+            Path tempDir = Files.createTempDirectory("patchbay");
+            tempDir.toFile().deleteOnExit();
+            file = tempDir.resolve("realms.json");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        file.toFile().deleteOnExit();
+        watcher = new RealmFileWatcher(file, repository, hasher);
+        loadRealms(json);
+    }
+
+    /** Overwrites the realm file and reloads it. */
+    public void loadRealms(String json) {
+        try {
+            // vary the size to force a reload
+            Files.writeString(file, json + " ".repeat(writes++));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        watcher.reloadIfChanged();
+    }
+
+    /**
+     * Stores a password in clear text for assertions, reusing the previous record if it matches.
+     */
+    private static Map<String, Object> fakeHash(
+            String username, String password, RealmRecord realm, Map<String, Object> previous) {
+        return password.equals(previous.get("kept"))
+                ? previous
+                : Map.of("kept", password, "salt", UUID.randomUUID().toString());
+    }
+
+    public MemoryStore store() {
+        return store;
+    }
+
+    public SecurityRepository repository() {
+        return repository;
+    }
+
+    public StoredRealmDirectory directory() {
+        return directory;
+    }
+
+    public StoredRealmSecurity security(String realm) {
+        return directory.find(Uri.of(realm)).orElseThrow();
+    }
+
+    /**
+     * Returns the identity of a password login; without an authentication record for an unknown
+     * user.
+     */
+    public Identity authenticated(Uri realm, String username) {
+        return Identity.ofUser(username, "password")
+                .withAuthentication(
+                        security(realm.toString())
+                                .account(username)
+                                .map(account -> account.authentication(realm, "password"))
+                                .orElse(null));
+    }
+}

@@ -1,0 +1,176 @@
+package io.patchbay.security.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.access.Action;
+import io.patchbay.api.session.Identity;
+import io.patchbay.security.RealmFixture;
+import io.patchbay.security.dynamic.AuthProcedureClient;
+import io.patchbay.security.dynamic.DynamicAuthorizer;
+import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.record.GroupRecord;
+import io.patchbay.security.record.JsonTree;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.UserRecord;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+
+class RealmFileDiffTest {
+    private static final Uri REALM = Uri.of("com.realm");
+    private static final Uri SSO = Uri.of("com.sso");
+    private static final String REALMS =
+            """
+            [{"uri": "com.realm", "sso_realm_uri": "com.sso",
+              "groups": [{"name": "ops"}],
+              "users": [{"username": "joe", "password": "correct horse", "groups": ["ops"],
+                  "aliases": ["josef"]},
+                {"username": "jane", "password": "battery staple", "sso_realm_uri": "com.sso"}],
+              "sources": [{"usernames": "all", "authmethod": "ticket", "cidr": "10.0.0.0/8"}],
+              "grants": [{"roles": "ops", "permissions": ["wamp.call"], "uri": "com.a"}]},
+             {"uri": "com.sso", "is_sso_realm": true}]
+            """;
+
+    private final RealmFixture fixture = new RealmFixture(REALMS);
+
+    private boolean mayCall(String username, String uri) {
+        var identity = new Identity(username, "default", "test", Identity.REALM_USER, Dict.EMPTY);
+        return fixture.security("com.realm")
+                .permissions(identity)
+                .isAllowed(Action.CALL, Uri.of(uri), MatchPolicy.EXACT);
+    }
+
+    private UserRecord user(Uri realm, String username) {
+        return fixture.repository().findUser(realm, username).orElseThrow();
+    }
+
+    @Test
+    void doesNotRewriteUnchangedRecords() {
+        int commits = fixture.store().commits();
+
+        fixture.loadRealms(REALMS);
+        new RealmFixture(REALMS, fixture.store());
+
+        assertThat(fixture.store().commits()).isEqualTo(commits);
+    }
+
+    @Test
+    void storesPasswordInCredentialRealm() {
+        assertThat(user(REALM, "joe").passwordHash()).containsEntry("kept", "correct horse");
+        assertThat(user(REALM, "jane").passwordHash()).isEmpty();
+        assertThat(user(SSO, "jane").passwordHash()).containsEntry("kept", "battery staple");
+        assertThat(fixture.security("com.realm").account("JANE").orElseThrow().credentialOwner())
+                .isEqualTo(user(SSO, "jane"));
+    }
+
+    @Test
+    void keepsPasswordOmittedFromFile() {
+        fixture.loadRealms(REALMS.replace("\"password\": \"correct horse\", ", ""));
+
+        assertThat(user(REALM, "joe").passwordHash()).containsEntry("kept", "correct horse");
+    }
+
+    @Test
+    void deletesRecordsRemovedFromFile() {
+        assertThat(mayCall("joe", "com.a")).isTrue();
+
+        fixture.loadRealms(REALMS.replaceFirst("\\{\"roles\": \"ops\".*\\}\\]\\},", "]},"));
+
+        assertThat(mayCall("joe", "com.a")).isFalse();
+        assertThat(fixture.security("com.realm").account("josef")).isPresent();
+        fixture.loadRealms(
+                REALMS.replace(", \n      \"aliases\": [\"josef\"]", "").replace("josef", "josy"));
+        assertThat(fixture.security("com.realm").account("josef")).isEmpty();
+        assertThat(fixture.security("com.realm").account("josy")).isPresent();
+    }
+
+    @Test
+    void keepsNonFileRecordsAcrossReloadAndRestart() {
+        Uri other = Uri.of("com.other");
+        var jim =
+                new UserRecord(
+                        "jim", true, List.of(), List.of(), List.of(), Map.of(), null, Map.of());
+        fixture.repository()
+                .commit(
+                        List.of(
+                                RecordId.realm(other)
+                                        .put(JsonTree.write(Map.of("uri", "com.other"))),
+                                RecordId.user(REALM, "jim").put(JsonTree.write(jim.toJson()))));
+
+        fixture.loadRealms(REALMS.replace("com.a", "com.b"));
+        var restarted = new RealmFixture(REALMS.replace("com.a", "com.c"), fixture.store());
+
+        assertThat(restarted.directory().find(other)).isPresent();
+        assertThat(restarted.security("com.realm").account("jim")).isPresent();
+        assertThat(mayCall("joe", "com.c")).isTrue();
+        assertThat(mayCall("joe", "com.b")).isFalse();
+    }
+
+    @Test
+    void deletesRealmAndContentsWhenRemovedFromFile() {
+        fixture.repository()
+                .commit(
+                        List.of(
+                                RecordId.group(REALM, "more")
+                                        .put(
+                                                JsonTree.write(
+                                                        new GroupRecord("more", List.of(), Map.of())
+                                                                .toJson()))));
+
+        fixture.loadRealms("[]");
+
+        assertThat(fixture.directory().realms()).isEmpty();
+        assertThat(fixture.repository().groups(REALM)).isEmpty();
+        assertThat(fixture.repository().fileRecordIds()).isEmpty();
+        for (String map : List.of(RecordId.USERS, RecordId.ALIASES, RecordId.GRANTS)) {
+            assertThat(fixture.store().map(map).size()).isZero();
+        }
+    }
+
+    @Test
+    void rejectsReferenceToUnknownOrRemovedGroup() {
+        String grant = "{\"roles\": \"more\", \"permissions\": [], \"uri\": \"x\"}";
+        String referring = REALMS.replace("\"grants\": [", "\"grants\": [" + grant + ", ");
+        fixture.loadRealms(referring);
+        assertThat(fixture.store().map(RecordId.GRANTS).size()).isOne();
+
+        fixture.loadRealms(
+                referring.replace(
+                        "{\"name\": \"ops\"}", "{\"name\": \"ops\"}, {\"name\": \"more\"}"));
+        assertThat(fixture.store().map(RecordId.GRANTS).size()).isEqualTo(2);
+
+        fixture.loadRealms(referring);
+        assertThat(fixture.store().map(RecordId.GRANTS).size()).isEqualTo(2);
+        assertThat(fixture.repository().groups(REALM)).containsKey("more");
+    }
+
+    @Test
+    void closesRealmWhileRecordIsUnreadable() {
+        RecordId id = RecordId.group(REALM, "ops");
+        byte[] intact = fixture.repository().bytes(id).orElseThrow();
+
+        fixture.repository().commit(List.of(id.put(new byte[] {'?'})));
+        assertThat(fixture.directory().find(REALM)).isEmpty();
+        assertThat(
+                        new StoredRealmDirectory(
+                                        fixture.repository(),
+                                        (security, authid, connection) -> {
+                                            throw new AssertionError();
+                                        },
+                                        new DynamicAuthorizer(
+                                                new AuthProcedureClient(
+                                                        AuthProcedureClient.Limits.DEFAULT),
+                                                DynamicAuthorizer.CacheSettings.DEFAULT,
+                                                System::nanoTime))
+                                .find(REALM))
+                .isEmpty();
+
+        fixture.repository().commit(List.of(id.put(intact)));
+        assertThat(fixture.directory().find(REALM)).isPresent();
+    }
+}

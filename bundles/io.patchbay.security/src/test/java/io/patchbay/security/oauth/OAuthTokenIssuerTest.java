@@ -1,0 +1,243 @@
+package io.patchbay.security.oauth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.auth.AccessTokens.Grant;
+import io.patchbay.api.auth.AccessTokens.TokenResponse;
+import io.patchbay.security.RealmFixture;
+import io.patchbay.security.login.TokenSubject;
+import io.patchbay.security.operation.OperationExecutor;
+import io.patchbay.security.operation.SigningKeys;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.security.token.Jws;
+import io.patchbay.wamp.Uri;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+class OAuthTokenIssuerTest {
+    private static final Uri REALM = Uri.of("com.realm");
+    private static final Uri OTHER = Uri.of("com.other");
+    private static final String REALMS =
+            """
+            [{"uri": "com.realm", "groups": [{"name": "ops"}, {"name": "staff"}],
+              "users": [{"username": "joe", "password": "secret", "groups": ["ops", "staff"],
+                  "meta": {"floor": 3}},
+                {"username": "tom", "password": "secret", "enabled": false}]},
+             {"uri": "com.other", "users": [{"username": "joe", "password": "secret"}]}]
+            """;
+
+    private final RealmFixture fixture = new RealmFixture(REALMS);
+    private final OperationExecutor executor = new OperationExecutor(fixture.repository());
+    private Instant now = Instant.ofEpochSecond(1_700_000_000);
+    private final OAuthTokenIssuer tokens =
+            new OAuthTokenIssuer(
+                    fixture.directory(),
+                    executor,
+                    fixture.repository(),
+                    new SigningKeys(fixture.directory(), executor),
+                    new OAuthSettings(900, 10_000, 3),
+                    () -> now);
+
+    @AfterEach
+    void close() {
+        executor.close();
+    }
+
+    private TokenResponse grant(String client, String device) {
+        return tokens.grant(
+                        REALM, new Grant(fixture.authenticated(REALM, "joe"), client, device, true))
+                .toCompletableFuture()
+                .join()
+                .orElseThrow();
+    }
+
+    private Optional<TokenResponse> refresh(String client, String token) {
+        return tokens.refresh(REALM, client, token).toCompletableFuture().join();
+    }
+
+    private static String refreshToken(TokenResponse response) {
+        return response.refreshToken().orElseThrow();
+    }
+
+    @Test
+    void accessTokenIsValidInItsRealmUntilExpiry() {
+        TokenResponse response = grant("app", "d1");
+
+        assertThat(tokens.verifyAccessToken(REALM, response.accessToken()))
+                .map(TokenSubject::authid)
+                .contains("joe");
+        assertThat(tokens.verifyAccessToken(OTHER, response.accessToken())).isEmpty();
+        assertThat(response.lifetimeS()).isEqualTo(900);
+        assertThat(response.scope()).isEqualTo("ops,staff");
+        now = now.plusSeconds(900);
+        assertThat(tokens.verifyAccessToken(REALM, response.accessToken())).isEmpty();
+    }
+
+    @Test
+    void accessTokenContainsExpectedClaims() throws Exception {
+        var claims = Jws.parse(grant("app", "d1").accessToken()).orElseThrow().claims();
+
+        assertThat(claims.get("exp").asLong()).isEqualTo(now.getEpochSecond() + 900);
+        assertThat(claims.get("iat").asLong()).isEqualTo(now.getEpochSecond());
+        assertThat(claims.get("aud").asString()).isEqualTo("com.realm");
+        assertThat(claims.get("sub").asString()).isEqualTo("joe");
+        assertThat(claims.get("iss").asString()).isEqualTo("app");
+        assertThat(claims.get("groups").value()).isEqualTo(List.of("ops", "staff"));
+        assertThat(claims.get("meta").get("floor").value()).isEqualTo(3);
+    }
+
+    @Test
+    void accessAndRefreshTokensAreNotInterchangeable() {
+        TokenResponse response = grant("app", "d1");
+
+        assertThat(tokens.verifyAccessToken(REALM, refreshToken(response))).isEmpty();
+        assertThat(refresh("app", response.accessToken())).isEmpty();
+    }
+
+    @Test
+    void rotatesRefreshTokenOnlyForItsClient() {
+        TokenResponse response = grant("app", "d1");
+        assertThat(refresh("other", refreshToken(response))).isEmpty();
+
+        TokenResponse next = refresh("app", refreshToken(response)).orElseThrow();
+
+        assertThat(tokens.verifyAccessToken(REALM, next.accessToken()))
+                .map(TokenSubject::authid)
+                .contains("joe");
+        assertThat(refresh("app", refreshToken(next))).isPresent();
+    }
+
+    @Test
+    void refreshTokenReuseRevokesGrant() {
+        TokenResponse response = grant("app", "d1");
+        TokenResponse next = refresh("app", refreshToken(response)).orElseThrow();
+
+        assertThat(refresh("app", refreshToken(response))).isEmpty();
+
+        assertThat(refresh("app", refreshToken(next))).isEmpty();
+        assertThat(tokens.verifyAccessToken(REALM, next.accessToken())).isEmpty();
+    }
+
+    @Test
+    void refreshTokenExpires() {
+        TokenResponse response = grant("app", "d1");
+
+        now = now.plusSeconds(10_000);
+
+        assertThat(refresh("app", refreshToken(response))).isEmpty();
+    }
+
+    @Test
+    void omitsRefreshTokenForNonRefreshableGrant() {
+        TokenResponse response =
+                tokens.grant(
+                                REALM,
+                                new Grant(fixture.authenticated(REALM, "joe"), "joe", "", false))
+                        .toCompletableFuture()
+                        .join()
+                        .orElseThrow();
+
+        assertThat(response.refreshToken()).isEmpty();
+        assertThat(tokens.verifyAccessToken(REALM, response.accessToken()))
+                .map(TokenSubject::authid)
+                .contains("joe");
+    }
+
+    @Test
+    void replacesGrantOfSameClientAndDevice() {
+        TokenResponse before = grant("app", "d1");
+        TokenResponse other = grant("app", "d2");
+
+        grant("app", "d1");
+
+        assertThat(tokens.verifyAccessToken(REALM, before.accessToken())).isEmpty();
+        assertThat(tokens.verifyAccessToken(REALM, other.accessToken()))
+                .map(TokenSubject::authid)
+                .contains("joe");
+    }
+
+    @Test
+    void evictsOldestGrantAbovePerUserLimit() {
+        TokenResponse first = grant("app", "d1");
+        for (String device : new String[] {"d2", "d3", "d4"}) {
+            now = now.plusSeconds(1);
+            grant("app", device);
+        }
+
+        assertThat(tokens.verifyAccessToken(REALM, first.accessToken())).isEmpty();
+        assertThat(fixture.store().map(RecordId.TOKENS).size()).isEqualTo(3);
+    }
+
+    @Test
+    void revocationInvalidatesBothTokens() {
+        TokenResponse response = grant("app", "d1");
+        tokens.revoke(REALM, "other", refreshToken(response)).toCompletableFuture().join();
+        assertThat(tokens.verifyAccessToken(REALM, response.accessToken()))
+                .map(TokenSubject::authid)
+                .contains("joe");
+
+        tokens.revoke(REALM, "app", refreshToken(response)).toCompletableFuture().join();
+
+        assertThat(tokens.verifyAccessToken(REALM, response.accessToken())).isEmpty();
+        assertThat(refresh("app", refreshToken(response))).isEmpty();
+    }
+
+    @Test
+    void revokesAllGrantsOfUserForClient() {
+        TokenResponse first = grant("app", "d1");
+        TokenResponse second = grant("app", "d2");
+        TokenResponse other = grant("web", "");
+
+        tokens.revokeAll(REALM, "app", "joe").toCompletableFuture().join();
+
+        assertThat(tokens.verifyAccessToken(REALM, first.accessToken())).isEmpty();
+        assertThat(tokens.verifyAccessToken(REALM, second.accessToken())).isEmpty();
+        assertThat(tokens.verifyAccessToken(REALM, other.accessToken()))
+                .map(TokenSubject::authid)
+                .contains("joe");
+    }
+
+    @Test
+    void passwordChangeInvalidatesTokens() {
+        TokenResponse response = grant("app", "d1");
+
+        fixture.loadRealms(REALMS.replace("\"secret\"", "\"another\""));
+
+        assertThat(tokens.verifyAccessToken(REALM, response.accessToken())).isEmpty();
+        assertThat(refresh("app", refreshToken(response))).isEmpty();
+    }
+
+    @Test
+    void issuesNoTokensToUnknownOrDisabledUser() {
+        for (String username : new String[] {"tom", "nobody"}) {
+            assertThat(
+                            tokens.grant(
+                                            REALM,
+                                            new Grant(
+                                                    fixture.authenticated(REALM, username),
+                                                    "app",
+                                                    "",
+                                                    true))
+                                    .toCompletableFuture()
+                                    .join())
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void grantViewContainsNoSecrets() {
+        TokenResponse response = grant("app", "d1");
+
+        assertThat(tokens.lookUp(REALM, "app", refreshToken(response)).orElseThrow())
+                .containsEntry("username", "joe")
+                .containsEntry("client", "app")
+                .doesNotContainKeys("credentials", "turn");
+        assertThat(tokens.lookUp(REALM, "other", refreshToken(response))).isEmpty();
+        assertThat(response.toString()).doesNotContain(response.accessToken());
+    }
+}

@@ -1,0 +1,623 @@
+package io.patchbay.security.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.patchbay.api.access.Action;
+import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.session.Identity;
+import io.patchbay.security.RealmFixture;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.security.record.RecordId;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Uri;
+
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+
+class OperationExecutorTest {
+    private static final Uri REALM = Uri.of("com.realm");
+    private static final String REALMS =
+            """
+            [{"uri": "com.realm", "sso_realm_uri": "com.sso", "groups": [{"name": "ops"}],
+              "users": [{"username": "joe", "groups": ["ops"], "password": "correct horse"}],
+              "grants": [{"roles": "ops", "permissions": ["wamp.call"], "uri": "com.a"}]},
+             {"uri": "com.sso", "is_sso_realm": true}]
+            """;
+    private static final AsyncPasswordHasher HASHER =
+            new AsyncPasswordHasher() {
+                @Override
+                public CompletionStage<Map<String, Object>> hash(
+                        String password, RealmRecord realm) {
+                    return CompletableFuture.completedStage(Map.of("kept", password));
+                }
+
+                @Override
+                public CompletionStage<Boolean> verify(
+                        Map<String, Object> passwordHash, String password) {
+                    return CompletableFuture.completedStage(
+                            password.equals(passwordHash.get("kept")));
+                }
+            };
+
+    private final RealmFixture fixture = new RealmFixture(REALMS);
+    private final OperationExecutor executor = new OperationExecutor(fixture.repository());
+    private final RealmOperations realms = new RealmOperations(executor, HASHER);
+    private final UserOperations users = new UserOperations(executor, HASHER);
+    private final GroupOperations groups = new GroupOperations(executor);
+    private final SourceOperations sources = new SourceOperations(executor);
+    private final GrantOperations grants = new GrantOperations(executor);
+    private final List<String> events = new CopyOnWriteArrayList<>();
+
+    OperationExecutorTest() {
+        executor.addListener(
+                event -> events.add(event.realm() + " " + event.topic() + " " + event.arguments()));
+    }
+
+    @AfterEach
+    void stop() {
+        executor.close();
+    }
+
+    private static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+
+    private static void assertRejected(ThrowingCallable call, String error, String message) {
+        assertThatThrownBy(call)
+                .satisfies(
+                        thrown -> {
+                            Throwable rejection =
+                                    thrown instanceof CompletionException
+                                            ? thrown.getCause()
+                                            : thrown;
+                            assertThat(rejection)
+                                    .isInstanceOf(OperationRejectedException.class)
+                                    .hasMessageContaining(message);
+                            assertThat(((OperationRejectedException) rejection).error())
+                                    .isEqualTo("bondy.error." + error);
+                        });
+    }
+
+    private SessionPermissions permissions(String username) {
+        return fixture.security("com.realm")
+                .permissions(
+                        new Identity(username, "default", "test", Identity.REALM_USER, Dict.EMPTY));
+    }
+
+    private boolean mayCall(String username, String uri) {
+        return permissions(username).isAllowed(Action.CALL, Uri.of(uri), MatchPolicy.EXACT);
+    }
+
+    @Test
+    void addsUser() {
+        Map<String, Object> jim =
+                join(
+                        users.add(
+                                REALM,
+                                Map.of(
+                                        "username",
+                                        "Jim",
+                                        "password",
+                                        "very secret",
+                                        "groups",
+                                        List.of("OPS"),
+                                        "aliases",
+                                        List.of("jimmy"))));
+
+        assertThat(jim)
+                .containsEntry("username", "jim")
+                .containsEntry("has_password", true)
+                .containsEntry("groups", List.of("ops"));
+        assertThat(jim.toString()).doesNotContain("very secret");
+        assertThat(users.get(REALM, "JIMMY")).isEqualTo(jim);
+        assertThat(mayCall("jim", "com.a")).isTrue();
+        assertThat(fixture.repository().findUser(REALM, "jim").orElseThrow().passwordHash())
+                .isEqualTo(Map.of("kept", "very secret"));
+        assertThat(events).containsExactly("com.realm bondy.user.added [jim]");
+    }
+
+    @Test
+    void rejectsInvalidUserWithSpecificError() {
+        assertRejected(() -> join(add("joe")), "already_exists", "'joe'");
+        assertRejected(() -> join(add("jo")), "invalid_data", "/username is \"jo\"");
+        assertRejected(() -> join(add("all")), "invalid_data", "reserved");
+        assertRejected(
+                () -> join(users.add(REALM, Map.of())), "missing_required_value", "/username");
+        assertRejected(
+                () -> join(users.add(Uri.of("com.none"), Map.of("username", "jim"))),
+                "not_found",
+                "'com.none'");
+        assertRejected(
+                () -> join(users.add(REALM, Map.of("username", "jim", "groups", List.of("x")))),
+                "no_such_groups",
+                "/groups/0 is \"x\"");
+        assertRejected(
+                () -> join(users.add(REALM, Map.of("username", "jim", "password", "short"))),
+                "invalid_data",
+                "/password is invalid");
+        assertRejected(
+                () -> join(users.add(REALM, Map.of("username", "jim", "nick", "x"))),
+                "invalid_data",
+                "/nick is invalid");
+        assertThat(fixture.repository().hasUser(REALM, "jim")).isFalse();
+    }
+
+    private CompletionStage<Map<String, Object>> add(String username) {
+        return users.add(REALM, Map.of("username", username));
+    }
+
+    @Test
+    void createsSsoUserInSsoRealm() {
+        var data =
+                Map.<String, Object>of(
+                        "username", "jane",
+                        "sso_realm_uri", "com.sso",
+                        "password", "battery staple");
+
+        Map<String, Object> jane = join(users.add(REALM, data));
+
+        assertThat(jane).containsEntry("has_password", true);
+        assertThat(fixture.repository().findUser(REALM, "jane").orElseThrow().passwordHash())
+                .isEmpty();
+        assertThat(
+                        fixture.repository()
+                                .findUser(Uri.of("com.sso"), "jane")
+                                .orElseThrow()
+                                .passwordHash())
+                .containsEntry("kept", "battery staple");
+
+        join(users.update(REALM, "jane", Map.of("password", "other secret", "meta", Map.of())));
+        assertThat(
+                        fixture.repository()
+                                .findUser(Uri.of("com.sso"), "jane")
+                                .orElseThrow()
+                                .passwordHash())
+                .containsEntry("kept", "other secret");
+    }
+
+    @Test
+    void updatePreservesOmittedFields() {
+        Map<String, Object> joe = join(users.update(REALM, "joe", Map.of("meta", Map.of("a", 1))));
+
+        assertThat(joe)
+                .containsEntry("groups", List.of("ops"))
+                .containsEntry("has_password", true)
+                .containsEntry("meta", Map.of("a", 1));
+        assertRejected(
+                () -> join(users.update(REALM, "joe", Map.of("username", "jim"))),
+                "invalid_data",
+                "/username is \"jim\", expected \"joe\"");
+        assertRejected(
+                () -> join(users.update(REALM, "nobody", Map.of())), "not_found", "'nobody'");
+    }
+
+    @Test
+    void disabledUserHasNoPermissionsUntilEnabled() {
+        SessionPermissions before = permissions("joe");
+
+        join(users.disable(REALM, "joe"));
+
+        assertThat(before.isCurrent()).isFalse();
+        assertThat(mayCall("joe", "com.a")).isFalse();
+        assertThat(users.isEnabled(REALM, "joe")).isFalse();
+        join(users.enable(REALM, "joe"));
+        assertThat(mayCall("joe", "com.a")).isTrue();
+    }
+
+    @Test
+    void changePasswordVerifiesOldPassword() {
+        assertRejected(
+                () -> join(users.changePassword(REALM, "joe", "new secret", "wrong")),
+                "bad_signature",
+                "old password");
+
+        join(users.changePassword(REALM, "joe", "new secret", "correct horse"));
+
+        assertThat(fixture.repository().findUser(REALM, "joe").orElseThrow().passwordHash())
+                .containsEntry("kept", "new secret");
+    }
+
+    @Test
+    void addsAndRemovesAliases() {
+        join(users.addAlias(REALM, "joe", "josef"));
+        assertThat(fixture.security("com.realm").account("Josef")).isPresent();
+        assertRejected(
+                () -> join(users.add(REALM, Map.of("username", "josef"))),
+                "already_exists",
+                "alias");
+
+        join(users.removeAlias(REALM, "joe", "josef"));
+        assertThat(fixture.security("com.realm").account("josef")).isEmpty();
+        join(add("josef"));
+        assertRejected(
+                () -> join(users.addAlias(REALM, "joe", "josef")), "already_exists", "josef");
+    }
+
+    @Test
+    void addsAndRemovesGroupMemberships() {
+        join(users.removeGroups(REALM, "joe", List.of("ops")));
+        assertThat(mayCall("joe", "com.a")).isFalse();
+
+        join(users.addGroups(REALM, "joe", List.of("ops")));
+        assertThat(mayCall("joe", "com.a")).isTrue();
+        assertRejected(
+                () -> join(users.addGroups(REALM, "joe", List.of("none"))),
+                "no_such_groups",
+                "none");
+    }
+
+    @Test
+    void deletingUserRemovesAliasesGrantsAndSources() {
+        join(users.addAlias(REALM, "joe", "josef"));
+        join(
+                grants.create(
+                        REALM,
+                        Map.of("roles", "joe", "permissions", List.of("wamp.call"), "uri", "b")));
+        join(
+                sources.add(
+                        REALM,
+                        Map.of("usernames", "joe", "authmethod", "x", "cidr", "10.0.0.0/8")));
+
+        join(users.remove(REALM, "josef"));
+
+        assertThat(users.list(REALM, "", 1)).isEmpty();
+        assertThat(grants.list(REALM, "user/joe")).isEmpty();
+        assertThat(sources.list(REALM)).isEmpty();
+        assertThat(fixture.store().map(RecordId.ALIASES).size()).isZero();
+    }
+
+    @Test
+    void supportsNestedGroups() {
+        join(groups.add(REALM, Map.of("name", "staff")));
+        join(
+                grants.create(
+                        REALM,
+                        Map.of(
+                                "roles",
+                                List.of("staff"),
+                                "permissions",
+                                List.of("wamp.call"),
+                                "uri",
+                                "com.b")));
+        assertThat(mayCall("joe", "com.b")).isFalse();
+
+        join(groups.addGroups(REALM, "ops", List.of("staff")));
+
+        assertThat(mayCall("joe", "com.b")).isTrue();
+        assertRejected(
+                () -> join(groups.addGroups(REALM, "staff", List.of("ops"))),
+                "invalid_data",
+                "/groups");
+        assertRejected(
+                () -> join(groups.add(REALM, Map.of("name", "staff"))), "already_exists", "staff");
+        join(groups.update(REALM, "staff", Map.of("meta", Map.of("a", 1))));
+        assertThat(groups.get(REALM, "STAFF")).containsEntry("meta", Map.of("a", 1));
+
+        join(groups.remove(REALM, "staff"));
+
+        assertThat(mayCall("joe", "com.b")).isFalse();
+        assertThat(groups.get(REALM, "ops")).containsEntry("groups", List.of());
+        assertThat(groups.list(REALM)).hasSize(1);
+        assertRejected(() -> groups.get(REALM, "staff"), "not_found", "staff");
+        assertThat(events)
+                .contains(
+                        "com.realm bondy.group.added [com.realm, staff]",
+                        "com.realm bondy.group.updated [com.realm, ops]",
+                        "com.realm bondy.group.deleted [com.realm, staff]");
+    }
+
+    @Test
+    void accumulatesGrantsAndRevokesPermissionsIndividually() {
+        var data =
+                Map.<String, Object>of(
+                        "roles", "ops",
+                        "permissions", List.of("wamp.call", "wamp.publish"),
+                        "uri", "com.a");
+        join(grants.create(REALM, data));
+
+        join(
+                grants.revoke(
+                        REALM,
+                        Map.of(
+                                "roles",
+                                "ops",
+                                "permissions",
+                                List.of("wamp.call"),
+                                "uri",
+                                "com.a")));
+
+        assertThat(mayCall("joe", "com.a")).isFalse();
+        assertThat(permissions("joe").isAllowed(Action.PUBLISH, Uri.of("com.a"), MatchPolicy.EXACT))
+                .isTrue();
+        join(grants.revoke(REALM, data));
+        assertThat(grants.list(REALM)).isEmpty();
+        join(grants.revoke(REALM, data));
+        assertRejected(
+                () ->
+                        join(
+                                grants.create(
+                                        REALM,
+                                        Map.of(
+                                                "roles",
+                                                "none",
+                                                "permissions",
+                                                List.of(),
+                                                "uri",
+                                                ""))),
+                "unknown_roles",
+                "/roles is \"none\"");
+    }
+
+    @Test
+    void denyGrantOverridesAllowUntilRevoked() {
+        var deny =
+                Map.<String, Object>of(
+                        "roles", "joe",
+                        "permissions", List.of("wamp.call"),
+                        "uri", "com.a",
+                        "effect", "deny");
+        join(grants.create(REALM, deny));
+        assertThat(mayCall("joe", "com.a")).isFalse();
+
+        join(grants.revoke(REALM, deny));
+
+        assertThat(mayCall("joe", "com.a")).isTrue();
+    }
+
+    @Test
+    void matchesMostSpecificSourceFirst() throws Exception {
+        for (String cidr : List.of("0.0.0.0/0", "10.0.0.0/8", "10.1.0.0/16", "::/0")) {
+            join(sources.add(REALM, Map.of("usernames", "all", "authmethod", "x", "cidr", cidr)));
+        }
+
+        assertThat(sources.match(REALM, "joe", InetAddress.getByName("10.1.2.3")))
+                .extracting(source -> source.get("cidr"))
+                .containsExactly("10.1.0.0/16", "10.0.0.0/8", "0.0.0.0/0");
+        join(sources.remove(REALM, List.of("all"), "10.9.9.9/8"));
+        assertThat(sources.list(REALM)).hasSize(3);
+        assertThat(sources.match(REALM, "anonymous", null)).isEmpty();
+        assertRejected(
+                () -> join(sources.remove(REALM, List.of("all"), "10.0.0.0/8")),
+                "not_found",
+                "10.0.0.0/8");
+        assertRejected(
+                () -> join(sources.remove(REALM, List.of("all"), "x")), "invalid_value", "cidr");
+        assertRejected(
+                () ->
+                        join(
+                                sources.add(
+                                        REALM,
+                                        Map.of(
+                                                "usernames",
+                                                List.of("all", "tom"),
+                                                "authmethod",
+                                                "x",
+                                                "cidr",
+                                                "::1"))),
+                "no_such_users",
+                "/usernames/1 is \"tom\"");
+    }
+
+    @Test
+    void updateWithUnchangedViewIsNoOp() {
+        Uri uri = Uri.of("com.round");
+        Map<String, Object> provider = Map.of("client_id", "a", "client_secret", "very secret");
+        join(realms.create(Map.of("uri", "com.round", "info", Map.of("acme", provider))));
+        Uri sso = Uri.of("com.sso");
+        join(
+                users.add(
+                        REALM,
+                        Map.of(
+                                "username", "jane",
+                                "password", "very secret",
+                                "sso_realm_uri", "com.sso")));
+        join(users.disable(sso, "jane"));
+        byte[] realm = stored(RecordId.realm(uri));
+        byte[] ssoUser = stored(RecordId.user(sso, "jane"));
+        byte[] jane = stored(RecordId.user(REALM, "jane"));
+
+        assertThat(join(realms.update(uri, realms.get(uri)))).isEqualTo(realms.get(uri));
+        join(users.update(REALM, "jane", users.get(REALM, "jane")));
+
+        assertThat(stored(RecordId.realm(uri))).isEqualTo(realm);
+        assertThat(stored(RecordId.user(REALM, "jane"))).isEqualTo(jane);
+        assertThat(stored(RecordId.user(sso, "jane"))).isEqualTo(ssoUser);
+        assertThat(users.get(REALM, "jane"))
+                .containsEntry("enabled", true)
+                .containsEntry("sso_enabled", false);
+        assertThat(realms.get(uri).toString()).doesNotContain("very secret");
+    }
+
+    private byte[] stored(RecordId id) {
+        return fixture.repository().bytes(id).orElseThrow();
+    }
+
+    @Test
+    void preservesSecretUntilReplacedOrParentIsRemoved() {
+        Uri uri = Uri.of("com.round");
+        Map<String, Object> provider = Map.of("client_id", "a", "client_secret", "first secret");
+        join(realms.create(Map.of("uri", "com.round", "info", Map.of("acme", provider))));
+
+        join(realms.update(uri, Map.of("info", Map.of("acme", Map.of("client_id", "b")))));
+        assertThat(storedJson(uri)).contains("first secret", "\"b\"");
+
+        Map<String, Object> other = Map.of("client_id", "b", "client_secret", "second secret");
+        join(realms.update(uri, Map.of("info", Map.of("acme", other))));
+        assertThat(storedJson(uri)).contains("second secret").doesNotContain("first secret");
+
+        join(realms.update(uri, Map.of("info", Map.of())));
+        assertThat(storedJson(uri)).doesNotContain("second secret");
+    }
+
+    private String storedJson(Uri realm) {
+        return new String(stored(RecordId.realm(realm)), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void rejectsChangesToDerivedFields() {
+        Uri uri = Uri.of("com.round");
+        join(realms.create(Map.of("uri", "com.round", "security_status", "enabled")));
+
+        assertRejected(
+                () -> join(realms.update(uri, Map.of("security_status", "disabled"))),
+                "invalid_data",
+                "/security_status");
+        assertRejected(
+                () -> join(realms.create(Map.of("uri", "com.two", "public_keys", List.of()))),
+                "invalid_data",
+                "/public_keys");
+        assertRejected(
+                () -> join(users.add(REALM, Map.of("username", "ann", "has_password", true))),
+                "invalid_data",
+                "/has_password");
+        assertThat(
+                        join(
+                                users.add(
+                                        REALM,
+                                        Map.of(
+                                                "username", "ann",
+                                                "password", "secret",
+                                                "has_password", true))))
+                .containsEntry("has_password", true);
+    }
+
+    @Test
+    void createsUpdatesAndDeletesRealmAtRuntime() {
+        Uri uri = Uri.of("com.new");
+        Map<String, Object> created =
+                join(
+                        realms.create(
+                                Map.of(
+                                        "uri",
+                                        "COM.New",
+                                        "users",
+                                        List.of(Map.of("username", "tom", "password", "secret")))));
+        assertThat(created)
+                .containsEntry("uri", "com.new")
+                .containsEntry("security_status", "enabled")
+                .doesNotContainKey("private_keys");
+        assertThat(fixture.directory().find(uri)).isPresent();
+        assertThat(realms.list()).hasSize(3);
+        assertRejected(
+                () -> join(realms.create(Map.of("uri", "com.new"))), "already_exists", "com.new");
+
+        join(realms.update(uri, Map.of("description", "x", "uri_rule", "strict")));
+        join(realms.setSecurityEnabled(uri, false));
+        assertThat(realms.get(uri))
+                .containsEntry("description", "x")
+                .containsEntry("uri_rule", "strict")
+                .containsEntry("security_status", "disabled");
+        assertRejected(
+                () -> join(realms.update(uri, Map.of("users", List.of()))),
+                "invalid_data",
+                "/users");
+        assertRejected(() -> join(realms.delete(uri, false)), "active_users", "com.new");
+
+        join(realms.delete(uri, true));
+
+        assertThat(fixture.directory().find(uri)).isEmpty();
+        assertThat(fixture.repository().hasUser(uri, "tom")).isFalse();
+        assertRejected(() -> join(realms.delete(uri, true)), "not_found", "com.new");
+        assertThat(events)
+                .contains(
+                        "com.leapsight.bondy bondy.realm.created [com.new]",
+                        "com.leapsight.bondy bondy.realm.updated [com.new]",
+                        "com.leapsight.bondy bondy.realm.deleted [com.new]");
+    }
+
+    @Test
+    void setsAndClearsTrustLevels() {
+        Uri uri = Uri.of("com.new");
+        join(realms.create(Map.of("uri", "com.new")));
+        Map<String, Object> rule = Map.of("uri", "com.shop.", "roles", "staff", "level", 3);
+
+        join(realms.update(uri, Map.of("trust_levels", List.of(rule))));
+        assertThat(realms.get(uri))
+                .containsEntry(
+                        "trust_levels",
+                        List.of(
+                                Map.of(
+                                        "uri",
+                                        "com.shop.",
+                                        "match",
+                                        "prefix",
+                                        "roles",
+                                        List.of("group/staff"),
+                                        "level",
+                                        3)));
+
+        join(realms.update(uri, Map.of("trust_levels", List.of())));
+        assertThat(realms.get(uri)).doesNotContainKey("trust_levels");
+        join(realms.delete(uri, true));
+    }
+
+    @Test
+    void rejectsDeletionOfReferencedRealm() {
+        assertRejected(
+                () -> join(realms.delete(Uri.of("com.sso"), true)),
+                "inconsistency_error",
+                "com.realm");
+    }
+
+    @Test
+    void rejectsClearingSsoFlag() {
+        assertRejected(
+                () -> join(realms.update(Uri.of("com.sso"), Map.of("is_sso_realm", false))),
+                "invalid_data",
+                "/is_sso_realm is false, expected true");
+    }
+
+    @Test
+    void losesNoConcurrentUpdates() {
+        var stages = new ArrayList<CompletionStage<?>>();
+        IntStream.range(0, 100)
+                .forEach(
+                        i -> {
+                            stages.add(groups.add(REALM, Map.of("name", "g" + i)));
+                            stages.add(users.addGroups(REALM, "joe", List.of("g" + i)));
+                        });
+        stages.forEach(OperationExecutorTest::join);
+
+        assertThat(fixture.repository().findUser(REALM, "joe").orElseThrow().groups()).hasSize(101);
+    }
+
+    /** The SSO user may be shared with other realms. */
+    @Test
+    void rejectsSsoCredentialChangeFromMemberRealm() {
+        Uri sso = Uri.of("com.sso");
+        join(users.add(sso, Map.of("username", "jane", "password", "correct horse")));
+        byte[] ssoUser = stored(RecordId.user(sso, "jane"));
+        UserOperations memberRealmUsers = users.forCaller(1, REALM);
+        Map<String, Object> jane = Map.of("username", "jane", "sso_realm_uri", "com.sso");
+        var withPassword = new HashMap<>(jane);
+        withPassword.put("password", "battery staple");
+
+        assertRejected(
+                () -> join(memberRealmUsers.add(REALM, withPassword)), "not_authorized", "com.sso");
+        join(memberRealmUsers.add(REALM, jane));
+        assertRejected(
+                () -> join(memberRealmUsers.changePassword(REALM, "jane", "battery staple", null)),
+                "not_authorized",
+                "com.sso");
+        assertThat(stored(RecordId.user(sso, "jane"))).isEqualTo(ssoUser);
+
+        join(memberRealmUsers.changePassword(REALM, "jane", "battery staple", "correct horse"));
+        join(users.forCaller(1, sso).changePassword(REALM, "jane", "another one", null));
+        assertThat(stored(RecordId.user(sso, "jane"))).isNotEqualTo(ssoUser);
+    }
+}

@@ -1,0 +1,9 @@
+package io.patchbay.store;
+
+import io.patchbay.api.store.StoreException;
+
+/** A task for the store's writer thread. */
+sealed interface StoreTask permits Commit, ExclusiveTask {
+    /** Fails the task. Has no effect if it has already completed. */
+    void reject(StoreException failure);
+}

@@ -1,0 +1,265 @@
+package io.patchbay.store.file;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * An open store directory: the data file and the {@link ManifestFile} that refers to it. Replacing
+ * the manifest switches to another data file atomically. Not thread-safe, and locked against other
+ * processes.
+ */
+public final class RecordDirectory implements AutoCloseable {
+    private final StoreDirectory directory;
+    private final IoStats ioStats;
+    private ManifestFile manifest;
+    private RecordFile file;
+    private long fileNumber;
+
+    private RecordDirectory(StoreDirectory directory, long fileNumber, RecordFile file)
+            throws IOException {
+        this.directory = directory;
+        this.ioStats = file.ioStats();
+        this.fileNumber = fileNumber;
+        this.file = file;
+        this.manifest = ManifestFile.open(directory.path(), fileNumber);
+        directory.deleteObsoleteFiles(fileNumber);
+    }
+
+    /**
+     * Opens or creates the store and visits all records, including those that are not {@link
+     * StoredRecord#isIntact()}.
+     *
+     * @throws CorruptStoreException if the corruption goes beyond individual values; nothing is
+     *     modified
+     * @throws IOException if I/O fails or the store is in use
+     */
+    public static RecordDirectory open(Path path, Consumer<StoredRecord> visitor)
+            throws IOException {
+        return open(path, "", visitor);
+    }
+
+    /**
+     * @param scheme an H2 file system prefix, used by tests to simulate a disk
+     */
+    public static RecordDirectory open(Path path, String scheme, Consumer<StoredRecord> visitor)
+            throws IOException {
+        StoreDirectory directory = StoreDirectory.acquire(path, scheme);
+        try {
+            return open(directory, visitor);
+        } catch (IOException | RuntimeException | Error e) {
+            directory.close();
+            throw e;
+        }
+    }
+
+    private static RecordDirectory open(StoreDirectory directory, Consumer<StoredRecord> visitor)
+            throws IOException {
+        Optional<ManifestFile.Position> position = readManifest(directory);
+        if (position.isEmpty()) {
+            return create(directory, StoreDirectory.randomId());
+        }
+        ManifestFile.Position last = position.get();
+        if (last.sequence() == 0) {
+            return recoverOrCreate(directory, last, visitor);
+        }
+        return last.cleanShutdown()
+                ? reopen(directory, last, visitor)
+                : recover(directory, last, visitor);
+    }
+
+    /**
+     * Handles a manifest with sequence 0: either the store's creation was interrupted, or an older
+     * version did not sync the first manifest update. Recovers the data file if possible; otherwise
+     * leaves it in place and creates a new one.
+     */
+    private static RecordDirectory recoverOrCreate(
+            StoreDirectory directory,
+            ManifestFile.Position position,
+            Consumer<StoredRecord> visitor)
+            throws IOException {
+        try {
+            return recover(directory, position, visitor);
+        } catch (CorruptStoreException unfinished) {
+            return create(directory, StoreDirectory.randomId());
+        }
+    }
+
+    /** Returns the manifest's position, or empty if the directory contains no store. */
+    static Optional<ManifestFile.Position> readManifest(StoreDirectory directory)
+            throws IOException {
+        try {
+            Optional<ManifestFile.Position> position = ManifestFile.read(directory.path());
+            if (position.isEmpty()) {
+                throw new CorruptStoreException(
+                        directory.path(), List.of(ManifestFile.FILE_NAME + " is corrupt"));
+            }
+            return position;
+        } catch (NoSuchFileException e) {
+            if (directory.fileNumbers().isEmpty()) {
+                return Optional.empty();
+            }
+            throw new CorruptStoreException(
+                    directory.path(),
+                    List.of(ManifestFile.FILE_NAME + " is missing, but data files exist"));
+        }
+    }
+
+    private static RecordDirectory create(StoreDirectory directory, long fileNumber)
+            throws IOException {
+        ManifestFile.replace(directory.path(), new ManifestFile.Position(fileNumber, 0, false));
+        var empty = new ScanResult(CommitRecord.initial(fileNumber), List.of(), List.of());
+        return new RecordDirectory(
+                directory, fileNumber, rewrite(directory, fileNumber, empty, new IoStats()));
+    }
+
+    private static RecordDirectory reopen(
+            StoreDirectory directory,
+            ManifestFile.Position position,
+            Consumer<StoredRecord> visitor)
+            throws IOException {
+        RecordFile file = RecordFile.open(directory, position.fileNumber());
+        try {
+            ScanResult scan = ScanResult.scan(file, position);
+            if (!scan.problems().isEmpty()) {
+                throw new CorruptStoreException(directory.path(), scan.problems());
+            }
+            scan.records().forEach(visitor);
+            ManifestFile.replace(directory.path(), position.reopened());
+            return new RecordDirectory(directory, position.fileNumber(), file);
+        } catch (IOException | RuntimeException | Error e) {
+            file.closeImmediately();
+            throw e;
+        }
+    }
+
+    /**
+     * Recovers after a crash by copying the verified records to a new file. The old file is only
+     * read, because MVStore's own recovery relies on metadata that may be stale.
+     */
+    private static RecordDirectory recover(
+            StoreDirectory directory,
+            ManifestFile.Position position,
+            Consumer<StoredRecord> visitor)
+            throws IOException {
+        ScanResult scan = CrashRecovery.read(directory, position);
+        long fileNumber = position.fileNumber() + 1;
+        RecordFile file = rewrite(directory, fileNumber, scan, new IoStats());
+        scan.records().forEach(visitor);
+        return new RecordDirectory(directory, fileNumber, file);
+    }
+
+    /** Writes the scanned records to a new data file and points the manifest at it. */
+    private static RecordFile rewrite(
+            StoreDirectory directory, long fileNumber, ScanResult scan, IoStats ioStats)
+            throws IOException {
+        Files.deleteIfExists(directory.file(fileNumber));
+        RecordFile file =
+                RecordFile.create(
+                        directory.mvStoreName(fileNumber),
+                        scan.commitRecord().withEmptyDigest(),
+                        ioStats);
+        try {
+            file.fill(scan.records());
+            Directories.force(directory.path());
+            var position =
+                    new ManifestFile.Position(fileNumber, file.commitRecord().sequence(), false);
+            ManifestFile.replace(directory.path(), position);
+            return file;
+        } catch (IOException | RuntimeException | Error e) {
+            file.closeImmediately();
+            throw e;
+        }
+    }
+
+    /** Commits the changes. They are durable when this method returns. */
+    public void commit(Map<String, byte @Nullable []> changes) throws IOException {
+        file.commit(changes);
+        manifest.advance(file.commitRecord().sequence());
+    }
+
+    /** Commits the changes like {@link #commit} and starts a new incarnation. */
+    public void commitWithNewIncarnation(Map<String, byte @Nullable []> changes)
+            throws IOException {
+        file.commit(changes, StoreDirectory.randomId());
+        manifest.advance(file.commitRecord().sequence());
+    }
+
+    /** Returns the ID of the store's current history, in hexadecimal. */
+    public String incarnation() {
+        return StoreDirectory.hex(file.commitRecord().incarnation());
+    }
+
+    public IoStats ioStats() {
+        return ioStats;
+    }
+
+    public long fileBytes() {
+        return file.fileBytes();
+    }
+
+    /** Returns the approximate size of the records, without file overhead. */
+    public long liveBytes() {
+        return file.liveBytes();
+    }
+
+    /**
+     * Copies the live records to a new data file and switches to it.
+     *
+     * @return empty on success, otherwise the reason why the old file remains in use
+     * @throws IOException if a failure leaves it uncertain which file is current
+     */
+    public Optional<String> compact() throws IOException {
+        ScanResult scan =
+                ScanResult.scan(
+                        file,
+                        new ManifestFile.Position(
+                                fileNumber, file.commitRecord().sequence(), false));
+        if (!scan.isIntact()) {
+            return Optional.of(
+                    "the data file is corrupt, but the records in memory are intact;"
+                            + " create a backup now and restore it while the router is stopped");
+        }
+        RecordFile compacted;
+        try {
+            compacted = rewrite(directory, fileNumber + 1, scan, ioStats);
+        } catch (IOException e) {
+            if (readManifest(directory).filter(last -> last.fileNumber() == fileNumber).isEmpty()) {
+                throw e;
+            }
+            Files.deleteIfExists(directory.file(fileNumber + 1));
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+        file.closeImmediately();
+        manifest.close();
+        file = compacted;
+        fileNumber++;
+        manifest = ManifestFile.open(directory.path(), fileNumber);
+        directory.deleteObsoleteFiles(fileNumber);
+        return Optional.empty();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (directory;
+                ManifestFile currentManifest = manifest) {
+            file.close();
+            currentManifest.markCleanShutdown(file.commitRecord().sequence());
+        }
+    }
+
+    /** Closes the store after a failure, without writing anything. */
+    public void closeImmediately() throws IOException {
+        try (directory) {
+            file.closeImmediately();
+            manifest.close();
+        }
+    }
+}

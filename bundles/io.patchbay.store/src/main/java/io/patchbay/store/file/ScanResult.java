@@ -1,0 +1,55 @@
+package io.patchbay.store.file;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The result of scanning a data file.
+ *
+ * @param commitRecord the commit record against which the records were verified
+ * @param records all readable records
+ * @param problems corruption that goes beyond individual values
+ */
+record ScanResult(CommitRecord commitRecord, List<StoredRecord> records, List<String> problems) {
+    /**
+     * Opens, scans and closes the file that the position refers to.
+     *
+     * @throws CorruptStoreException if the file cannot be opened
+     */
+    static ScanResult scan(StoreDirectory directory, ManifestFile.Position position)
+            throws IOException {
+        RecordFile file = RecordFile.open(directory, position.fileNumber());
+        try {
+            return scan(file, position);
+        } finally {
+            file.closeImmediately();
+        }
+    }
+
+    static ScanResult scan(RecordFile file, ManifestFile.Position position) {
+        var records = new ArrayList<StoredRecord>();
+        List<String> problems = new ArrayList<>(file.read(records::add));
+        CommitRecord commitRecord = file.commitRecord();
+        if (commitRecord.format() > CommitRecord.FORMAT) {
+            problems.clear();
+            problems.add(
+                    "unsupported store format %d; this version supports formats up to %d"
+                            .formatted(commitRecord.format(), CommitRecord.FORMAT));
+        }
+        if (commitRecord.sequence() < position.sequence()) {
+            problems.add(
+                    "the last %d acknowledged commits are missing"
+                            .formatted(position.sequence() - commitRecord.sequence()));
+        }
+        return new ScanResult(commitRecord, records, problems);
+    }
+
+    boolean isIntact() {
+        return problems.isEmpty() && records.stream().allMatch(StoredRecord::isIntact);
+    }
+
+    boolean isBehind(ManifestFile.Position position) {
+        return commitRecord.sequence() < position.sequence();
+    }
+}

@@ -1,0 +1,74 @@
+package io.patchbay.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.RecordHandler;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A handler that collects the records consumed by a connector, and acknowledges them immediately or
+ * under the test's control. Thread-safe.
+ */
+public final class RecordingRecordHandler implements RecordHandler {
+    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /**
+     * The accepted records. Their acknowledgement futures are in {@link #acks}, in the same order.
+     */
+    public final List<BridgeRecord> records = new CopyOnWriteArrayList<>();
+
+    public final List<CompletableFuture<Void>> acks = new CopyOnWriteArrayList<>();
+
+    /** The causes reported for unreadable records. */
+    public final List<String> deadLetterCauses = new CopyOnWriteArrayList<>();
+
+    private final boolean autoAck;
+
+    /**
+     * @param autoAck whether to acknowledge each record immediately
+     */
+    public RecordingRecordHandler(boolean autoAck) {
+        this.autoAck = autoAck;
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> accept(BridgeRecord record) {
+        var ack = new CompletableFuture<Void>();
+        if (autoAck) {
+            ack.complete(null);
+        }
+        acks.add(ack);
+        records.add(record);
+        notifyAll();
+        return ack;
+    }
+
+    @Override
+    public CompletionStage<Void> deadLetter(BridgeRecord record, String cause) {
+        deadLetterCauses.add(cause);
+        return CompletableFuture.completedStage(null);
+    }
+
+    /** Returns the payloads as UTF-8 strings. */
+    public List<String> payloads() {
+        return records.stream().map(record -> new String(record.payload(), UTF_8)).toList();
+    }
+
+    /** Waits until at least {@code count} records have arrived, and fails after one minute. */
+    public synchronized RecordingRecordHandler awaitRecords(int count) throws InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        while (records.size() < count && System.nanoTime() - deadline < 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
+        assertThat(records).hasSizeGreaterThanOrEqualTo(count);
+        return this;
+    }
+}

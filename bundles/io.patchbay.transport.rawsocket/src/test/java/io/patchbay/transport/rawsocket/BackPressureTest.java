@@ -1,0 +1,183 @@
+package io.patchbay.transport.rawsocket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.testkit.OpaqueSerializer;
+import io.patchbay.testkit.RecordingConnectionHandler;
+import io.patchbay.testkit.RecordingRouter;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.net.SocketException;
+
+/** Tests back-pressure and timeouts with slow or unresponsive peers. */
+@Timeout(120)
+class BackPressureTest {
+    private static final int PING = 1 << 24;
+    private static final int PONG = 2 << 24;
+
+    private final RecordingRouter router = new RecordingRouter(OpaqueSerializer.MSGPACK);
+    private RawSocketTestServer server = new RawSocketTestServer(router);
+
+    @AfterEach
+    void close() {
+        server.close();
+    }
+
+    @Test
+    void pausesReadingWhenPongsAreNotRead() throws Exception {
+        byte[] ping = RawClient.frame(PING | 60_000, new byte[60_000]);
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            Thread flood = Thread.startVirtualThread(() -> flood(client, ping, 1_000));
+
+            await().until(() -> peer.onLoop(Connection::pendingBytes) > 0);
+            for (int i = 0; i < 1_000; i++) {
+                assertThat(peer.onLoop(Connection::pendingBytes)).isLessThan(400_000);
+            }
+            for (int i = 0; i < 1_000; i++) {
+                assertThat(client.readInt()).isEqualTo(PONG | 60_000);
+                client.readBytes(60_000);
+            }
+            flood.join();
+        }
+    }
+
+    @Test
+    void appliesTcpBackPressureWhileReadingIsPaused() throws Exception {
+        router.onMessage((peer, message) -> peer.connection().setReading(false));
+        byte[] frame = RawClient.frame(1_000, new byte[1_000]);
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            Thread flood = Thread.startVirtualThread(() -> flood(client, frame, 50_000));
+            peer.nextMessage();
+            peer.onLoop(Connection::pendingBytes);
+            assertThat(flood.isAlive()).isTrue();
+
+            int received = 1;
+            while (received < 50_000) {
+                peer.onLoop(
+                        connection -> {
+                            connection.setReading(true);
+                            return true;
+                        });
+                peer.nextMessage();
+                received++;
+            }
+            flood.join();
+            assertThat(peer.queuedMessages()).isZero();
+        }
+    }
+
+    @Test
+    void suspendsFrameTimeoutWhileReadingIsPaused() throws Exception {
+        restart("frame.timeout.ms", "1000"); // long enough to pause first on a busy machine
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            client.write(0, 0, 0);
+            peer.onLoop(
+                    connection -> {
+                        connection.setReading(false);
+                        return true;
+                    });
+            try (RawClient other = RawClient.connectAndHandshake(server.address())) {
+                other.write(0);
+                other.assertClosed(); // the first client's timeout would also have expired
+            }
+            client.write(2, 1, 2);
+            peer.onLoop(
+                    connection -> {
+                        connection.setReading(true);
+                        return true;
+                    });
+
+            assertThat(peer.nextMessage()).containsExactly(1, 2);
+        }
+    }
+
+    @Test
+    void drainsInputWhileClosingToDeliverFinalMessage() throws Exception {
+        router.onMessage(
+                (peer, message) -> {
+                    peer.connection().send(message, message.length, message, 0, 0);
+                    peer.connection().close(CloseReason.PROTOCOL_VIOLATION);
+                });
+        byte[] frame = RawClient.frame(50_000, new byte[50_000]);
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            for (int i = 0; i < 20; i++) {
+                client.write(frame);
+            }
+
+            assertThat(client.receive()).hasSize(50_000);
+            client.assertClosed();
+        }
+    }
+
+    @Test
+    void closesConnectionOnPingTimeout() throws Exception {
+        restart("ping.interval.ms", "50", "ping.timeout.ms", "50");
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            RecordingConnectionHandler peer = router.nextHandler();
+
+            assertThat(client.readInt()).isEqualTo(PING);
+            client.assertClosed();
+            peer.awaitClosed();
+        }
+    }
+
+    @Test
+    void keepsConnectionWhilePeerSendsPongs() throws Exception {
+        restart("ping.interval.ms", "20", "ping.timeout.ms", "10000");
+        try (RawClient client = RawClient.connectAndHandshake(server.address())) {
+            RecordingConnectionHandler peer = router.nextHandler();
+            for (int i = 0; i < 10; i++) {
+                assertThat(client.readInt()).isEqualTo(PING);
+                client.write(2, 0, 0, 0);
+            }
+
+            assertThat(peer.isClosed()).isFalse();
+        }
+    }
+
+    @Test
+    void handlerExceptionClosesOnlyItsConnection() throws Exception {
+        router.onMessage(
+                (peer, message) -> {
+                    if (message[0] == 0) {
+                        throw new IllegalStateException("thrown by the test");
+                    }
+                    peer.connection().send(message, message.length, message, 0, 0);
+                });
+        try (RawClient bad = RawClient.connectAndHandshake(server.address());
+                RawClient good = RawClient.connectAndHandshake(server.address())) {
+            bad.send(new byte[] {0});
+            bad.assertClosed();
+
+            good.send(new byte[] {1});
+            assertThat(good.receive()).containsExactly(1);
+        }
+    }
+
+    private void restart(String... settings) {
+        server.close();
+        server = new RawSocketTestServer(router, settings);
+    }
+
+    private static void flood(RawClient client, byte[] frame, int times) {
+        try {
+            for (int i = 0; i < times; i++) {
+                client.write(frame);
+            }
+        } catch (SocketException closed) {
+            // The test is over.
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+}

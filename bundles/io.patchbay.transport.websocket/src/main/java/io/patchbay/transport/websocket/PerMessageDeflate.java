@@ -1,0 +1,65 @@
+package io.patchbay.transport.websocket;
+
+import java.util.zip.DataFormatException;
+
+/**
+ * The negotiated permessage-deflate state of a connection. Confined to the event loop.
+ *
+ * @param thresholdBytes the minimum size of a message to compress
+ * @param contextTakeover whether the connection owns the deflater and inflater and preserves their
+ *     context between messages
+ */
+record PerMessageDeflate(
+        MessageDeflater deflater,
+        MessageInflater inflater,
+        int thresholdBytes,
+        boolean contextTakeover)
+        implements AutoCloseable {
+
+    /**
+     * Compresses a message given as a head and a tail.
+     *
+     * @return the compressed length, or -1 to send the message uncompressed
+     */
+    int deflate(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
+        int length = headLength + tailLength;
+        if (length < thresholdBytes) {
+            return -1;
+        }
+        int deflated = deflater.deflate(head, headLength, tail, tailOffset, tailLength);
+        if (contextTakeover) {
+            // Later messages may refer to this one, so it must be sent compressed even if it grew.
+            return deflated;
+        }
+        deflater.reset();
+        return deflated < length ? deflated : -1;
+    }
+
+    byte[] deflated() {
+        return deflater.output();
+    }
+
+    /** Decompresses a message and returns its length, or {@link MessageInflater#TOO_BIG}. */
+    int inflate(byte[] data, int offset, int length, int limit) throws DataFormatException {
+        try {
+            return inflater.inflate(data, offset, length, limit);
+        } finally {
+            if (!contextTakeover) {
+                inflater.reset();
+            }
+        }
+    }
+
+    byte[] inflated() {
+        return inflater.output();
+    }
+
+    /** Releases the deflater and inflater unless they are shared. */
+    @Override
+    public void close() {
+        if (contextTakeover) {
+            deflater.close();
+            inflater.close();
+        }
+    }
+}

@@ -1,0 +1,305 @@
+package io.patchbay.itests.storm;
+
+import io.patchbay.itests.client.Caller;
+import io.patchbay.itests.client.Format;
+import io.patchbay.itests.client.RawSocketClientConnection;
+import io.patchbay.itests.distribution.RouterProcess;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+
+/**
+ * A cluster with one router per virtual host, into which node and network faults are injected. Not
+ * thread-safe.
+ */
+final class ChaosCluster implements AutoCloseable {
+    private static final int RAW_SOCKET_PORT = 18_082;
+    private static final int CLUSTER_PORT = 18_086;
+    private static final String REALMS =
+            """
+            [{"uri": "realm1", "authmethods": ["anonymous", "trust"], "users": [{"username": "boss"}],
+              "sources": [
+                {"usernames": ["anonymous"], "authmethod": "anonymous", "cidr": "0.0.0.0/0"},
+                {"usernames": "all", "authmethod": "trust", "cidr": "0.0.0.0/0"}],
+              "grants": [{"roles": ["anonymous", "boss"], "uri": "", "match": "prefix",
+                "permissions": ["wamp.register", "wamp.call", "wamp.subscribe", "wamp.publish"]}]}]
+            """;
+
+    private final VirtualHosts hosts;
+    private final Random random;
+    private final List<RouterProcess> routers = new ArrayList<>();
+    private final Executor executor = task -> Thread.ofVirtual().start(task);
+
+    /** The latest fault of each router. A router has at most one fault in progress. */
+    private final List<CompletableFuture<Void>> activeFaults = new ArrayList<>();
+
+    /**
+     * Starts the routers.
+     *
+     * @param initialBuild the distribution that each router runs until it is upgraded
+     */
+    ChaosCluster(VirtualHosts hosts, int count, Path folder, Path initialBuild, Random random)
+            throws Exception {
+        this.hosts = hosts;
+        this.random = random;
+        Path certificates = certificates(folder.resolve("authority"));
+        for (int i = 0; i < count; i++) {
+            routers.add(router(i, initialBuild, folder.resolve("n" + i), certificates));
+        }
+        for (RouterProcess router : routers) {
+            activeFaults.add(CompletableFuture.runAsync(() -> start(router), executor));
+        }
+        try {
+            activeFaults.forEach(CompletableFuture::join);
+        } catch (CompletionException e) {
+            close(); // the caller has no handle with which to stop the started routers
+            throw e;
+        }
+    }
+
+    private static Path certificates(Path folder) throws Exception {
+        try (RouterProcess tool = RouterProcess.in(folder)) {
+            for (String[] command : new String[][] {{"ca"}, {"cert", "*"}}) {
+                ProcessBuilder builder = tool.script("cluster");
+                builder.command().addAll(List.of(command));
+                builder.redirectOutput(folder.resolve("output.txt").toFile());
+                if (builder.start().waitFor() != 0) {
+                    throw new AssertionError(Files.readString(folder.resolve("output.txt")));
+                }
+            }
+            return tool.etc("tls");
+        }
+    }
+
+    private RouterProcess router(int index, Path build, Path folder, Path certificates)
+            throws IOException {
+        RouterProcess router =
+                RouterProcess.of(build, folder)
+                        .withCommandPrefix(hosts.commandPrefix(index))
+                        .withEnv("PATCHBAY_NODE_NAME", "n" + index)
+                        .withEnv("PATCHBAY_ADMIN_PASSWORD", "correct horse")
+                        .withEnv("PATCHBAY_CLUSTER_ADDRESS", hosts.ip(index))
+                        .withEnv("PATCHBAY_CLUSTER_SEEDS", hosts.ip(0) + ", " + hosts.ip(1))
+                        .withEnv("PATCHBAY_CLUSTER_HOST", "0.0.0.0")
+                        .withEnv("PATCHBAY_CLUSTER_PORT", Integer.toString(CLUSTER_PORT))
+                        .withEnv("PATCHBAY_RAWSOCKET_HOST", "0.0.0.0")
+                        .withEnv("PATCHBAY_RAWSOCKET_PORT", Integer.toString(RAW_SOCKET_PORT));
+        Files.writeString(router.etc("realms.json"), REALMS);
+        Files.writeString(
+                router.etc("io.patchbay.cluster.cfg"),
+                """
+
+                tls.certificate.file = %1$s/any-node.crt
+                tls.key.file = %1$s/any-node.key
+                tls.client.ca.file = %1$s/cluster-ca.crt
+                """
+                        .formatted(certificates),
+                StandardOpenOption.APPEND);
+        return router;
+    }
+
+    private static void start(RouterProcess router) {
+        try {
+            router.start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the RawSocket addresses of the nodes. */
+    List<InetSocketAddress> addresses() {
+        return IntStream.range(0, routers.size())
+                .mapToObj(index -> hosts.address(index, RAW_SOCKET_PORT))
+                .toList();
+    }
+
+    /** Injects random faults for the given duration. */
+    void injectFaults(Duration duration) throws InterruptedException {
+        long deadline = System.nanoTime() + duration.toNanos();
+        while (System.nanoTime() - deadline < 0) {
+            injectRandomFault(random.nextInt(routers.size()));
+            Thread.sleep(1000 + random.nextInt(3000));
+            if (random.nextInt(3) == 0) {
+                log("Network healed");
+                hosts.heal();
+            }
+        }
+    }
+
+    private void injectRandomFault(int index) {
+        switch (random.nextInt(6)) {
+            case 0 -> restart(index, "killed", RouterProcess::kill);
+            case 1 -> restart(index, "replaced", ChaosCluster::stopAndUpgrade);
+            case 2 -> freeze(index, 1000 + random.nextInt(8000));
+            case 3 -> partition();
+            case 4 -> {
+                int other = random.nextInt(routers.size());
+                log("Dropping traffic from n%d to n%d", index, other);
+                hosts.dropTraffic(index, other);
+            }
+            default -> {
+                log("Throttling n%d", index);
+                hosts.throttle(index);
+            }
+        }
+    }
+
+    private interface Shutdown {
+        void apply(RouterProcess router) throws Exception;
+    }
+
+    private void restart(int index, String description, Shutdown shutdown) {
+        RouterProcess router = routers.get(index);
+        injectAsync(
+                index,
+                description,
+                () -> {
+                    shutdown.apply(router);
+                    log("n%d stopped", index);
+                    start(router);
+                    log("n%d restarted", index);
+                });
+    }
+
+    /** Stops the router gracefully and upgrades it, as in a rolling upgrade. */
+    private static void stopAndUpgrade(RouterProcess router) throws Exception {
+        router.terminate();
+        router.exitCode();
+        router.upgrade();
+    }
+
+    private void freeze(int index, int millis) {
+        injectAsync(
+                index,
+                "frozen for " + millis + " ms",
+                () -> {
+                    signal(index, "STOP");
+                    Thread.sleep(millis);
+                    signal(index, "CONT");
+                });
+    }
+
+    private void signal(int index, String signal) throws Exception {
+        String pid = Long.toString(routers.get(index).handle().pid());
+        new ProcessBuilder("kill", "-" + signal, pid).start().waitFor();
+    }
+
+    private interface Fault {
+        void inject() throws Exception;
+    }
+
+    private void injectAsync(int index, String description, Fault fault) {
+        boolean isLastHealthy = activeFaults.stream().filter(CompletableFuture::isDone).count() < 2;
+        if (isLastHealthy || !activeFaults.get(index).isDone()) {
+            return;
+        }
+        log("n%d is %s", index, description);
+        activeFaults.set(
+                index,
+                CompletableFuture.runAsync(
+                        () -> {
+                            try {
+                                fault.inject();
+                            } catch (Exception e) {
+                                throw new IllegalStateException(e);
+                            }
+                        },
+                        executor));
+    }
+
+    private void partition() {
+        List<Integer> left = new ArrayList<>();
+        List<Integer> right = new ArrayList<>();
+        for (int i = 0; i < routers.size(); i++) {
+            (random.nextBoolean() ? left : right).add(i);
+        }
+        log("Partitioning %s from %s", left, right);
+        for (int leftNode : left) {
+            for (int rightNode : right) {
+                hosts.dropTraffic(leftNode, rightNode);
+                hosts.dropTraffic(rightNode, leftNode);
+            }
+        }
+    }
+
+    /**
+     * Heals the network and waits until all routers are running. The cluster may not have converged
+     * yet.
+     */
+    void heal() {
+        hosts.heal();
+        log("Fault injection finished; network healed");
+        activeFaults.forEach(CompletableFuture::join);
+        log("All routers are running");
+    }
+
+    /**
+     * Describes the first inconsistency visible to clients of any node, or returns an empty string.
+     */
+    String findInconsistency(List<RoutingWorkload> workloads, GrantWorkload grants) {
+        for (InetSocketAddress node : addresses()) {
+            try {
+                String difference = grants.differenceAt(node);
+                if (!difference.isEmpty()) {
+                    return difference;
+                }
+                try (Caller caller =
+                        Caller.join(
+                                RawSocketClientConnection.connect(node, Format.JSON),
+                                "realm1",
+                                "anonymous")) {
+                    for (RoutingWorkload workload : workloads) {
+                        String inconsistency = findInconsistency(caller, workload);
+                        if (!inconsistency.isEmpty()) {
+                            return node + ": " + inconsistency;
+                        }
+                    }
+                    Object shared =
+                            caller.result(
+                                    "wamp.registration.match", RoutingWorkload.SHARED_PROCEDURE);
+                    Object callees = caller.result("wamp.registration.count_callees", shared);
+                    if (!callees.equals((long) workloads.size())) {
+                        return node + ": " + callees + " callees, expected " + workloads.size();
+                    }
+                }
+            } catch (IOException | AssertionError | RuntimeException e) {
+                return node + ": " + e;
+            }
+        }
+        return "";
+    }
+
+    private static String findInconsistency(Caller caller, RoutingWorkload workload)
+            throws IOException {
+        Caller.Response response = caller.call(workload.procedure(), System.nanoTime(), 1L);
+        if (response.error() != null || !response.args().get(2).equals(workload.session())) {
+            return "%s of session %d returned %s"
+                    .formatted(workload.procedure(), workload.session(), response);
+        }
+        return workload.pendingCalls() == 0
+                ? ""
+                : "%d calls from the client of %s are still pending"
+                        .formatted(workload.pendingCalls(), workload.procedure());
+    }
+
+    private static void log(String format, Object... args) {
+        System.out.printf("%tT.%<tL %s%n", System.currentTimeMillis(), format.formatted(args));
+    }
+
+    @Override
+    public void close() {
+        routers.forEach(RouterProcess::close);
+    }
+}

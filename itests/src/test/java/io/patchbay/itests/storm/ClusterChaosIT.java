@@ -1,0 +1,92 @@
+package io.patchbay.itests.storm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.patchbay.itests.brokers.Prerequisite;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.opentest4j.TestAbortedException;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/**
+ * Verifies that under node and network faults no client receives duplicated or reordered messages,
+ * every call gets exactly one response, and the cluster converges afterwards. The build runs a
+ * short version; {@code docs/clustering.md} describes longer runs.
+ */
+class ClusterChaosIT {
+    private static final int NODES = Integer.getInteger("storm.nodes", 3);
+    private static final Duration DURATION = Duration.ofSeconds(Long.getLong("storm.seconds", 12));
+
+    /** The default seed produces every kind of fault within the default duration. */
+    private static final long SEED = Long.getLong("storm.seed", 1986);
+
+    private static final Path INITIAL_BUILD =
+            Path.of(
+                    System.getProperty(
+                            "storm.previous", System.getProperty("patchbay.distribution")));
+
+    /** Generous because the routers share two CPUs with other tests during the build. */
+    private static final Duration RECOVERY_TIMEOUT =
+            Duration.ofSeconds(Long.getLong("storm.recovery.seconds", 60));
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path folder;
+
+    @Test
+    void preservesDeliveryGuaranteesAndConvergesUnderFaults() throws Exception {
+        var violations = new Violations();
+        List<RoutingWorkload> workloads = new ArrayList<>();
+        try (VirtualHosts hosts = hosts();
+                ChaosCluster cluster =
+                        new ChaosCluster(hosts, NODES, folder, INITIAL_BUILD, new Random(SEED));
+                GrantWorkload grants = new GrantWorkload(cluster.addresses())) {
+            List<String> procedures =
+                    IntStream.range(0, 2 * NODES).mapToObj(i -> "com.storm.of" + i).toList();
+            List<String> targets = new ArrayList<>(procedures);
+            targets.add(RoutingWorkload.SHARED_PROCEDURE);
+            for (int i = 0; i < procedures.size(); i++) {
+                var node = cluster.addresses().get(i % NODES);
+                workloads.add(new RoutingWorkload(node, procedures.get(i), targets, violations));
+            }
+
+            cluster.injectFaults(DURATION);
+            cluster.heal();
+
+            long healedAt = System.nanoTime();
+            grants.stop();
+            workloads.forEach(RoutingWorkload::stopSending);
+            await().atMost(RECOVERY_TIMEOUT)
+                    .pollInterval(Duration.ofMillis(200))
+                    .untilAsserted(
+                            () ->
+                                    assertThat(cluster.findInconsistency(workloads, grants))
+                                            .isEmpty());
+            System.out.printf(
+                    "Converged after %d ms; %d grants verified%n",
+                    Duration.ofNanos(System.nanoTime() - healedAt).toMillis(), grants.size());
+            assertThat(grants.size()).isPositive();
+            assertThat(violations.all()).isEmpty();
+        } finally {
+            workloads.forEach(RoutingWorkload::close);
+        }
+    }
+
+    private static VirtualHosts hosts() {
+        try {
+            return VirtualHosts.create(NODES);
+        } catch (IOException e) {
+            System.err.println("Cannot create network namespaces: " + e.getMessage());
+            throw new TestAbortedException(Prerequisite.NETWORK_NAMESPACES.reportMissing(), e);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.patchbay.itests.storm;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * Simulated hosts, implemented as Linux network namespaces on a bridge that the test process can
+ * also reach. Traffic between hosts can be dropped silently or throttled.
+ */
+final class VirtualHosts implements AutoCloseable {
+    /** A MAC address that no host has, used to blackhole traffic. */
+    private static final String UNUSED_MAC = "02:00:00:00:00:01";
+
+    private static final String DEVICE = "eth0";
+
+    private final long pid = ProcessHandle.current().pid();
+    private final String name = "pb" + pid % 100_000;
+    private final String network = "10.213." + pid % 250 + ".";
+    private final int count;
+
+    private VirtualHosts(int count) {
+        this.count = count;
+    }
+
+    /**
+     * Creates the bridge and the namespaces.
+     *
+     * @throws IOException if the process lacks the privileges or {@code ip} is not installed
+     */
+    static VirtualHosts create(int count) throws IOException {
+        var hosts = new VirtualHosts(count);
+        try {
+            hosts.run("ip link add %s type bridge", hosts.name);
+            hosts.run("ip addr add %s254/24 dev %s", hosts.network, hosts.name);
+            hosts.run("ip link set %s up", hosts.name);
+            for (int i = 0; i < count; i++) {
+                hosts.add(i);
+            }
+            return hosts;
+        } catch (IOException e) {
+            hosts.close();
+            throw e;
+        }
+    }
+
+    private void add(int host) throws IOException {
+        String namespace = namespace(host);
+        String veth = name + "v" + host;
+        run("ip netns add %s", namespace);
+        run("ip link add %s type veth peer name %s netns %s", veth, DEVICE, namespace);
+        run("ip link set %s master %s up", veth, name);
+        run("ip -n %s addr add %s/24 dev %s", namespace, ip(host), DEVICE);
+        run("ip -n %s link set %s up", namespace, DEVICE);
+        run("ip -n %s link set lo up", namespace);
+    }
+
+    private String namespace(int host) {
+        return name + "-" + host;
+    }
+
+    String ip(int host) {
+        return network + (host + 1);
+    }
+
+    InetSocketAddress address(int host, int port) {
+        return new InetSocketAddress(ip(host), port);
+    }
+
+    /** Returns the prefix that runs a command on the given host. */
+    String[] commandPrefix(int host) {
+        return new String[] {"ip", "netns", "exec", namespace(host)};
+    }
+
+    /** Drops all packets from one host to another, in that direction only. */
+    void dropTraffic(int from, int to) {
+        runIgnoringFailure(
+                "ip -n %s neigh replace %s lladdr %s dev %s",
+                namespace(from), ip(to), UNUSED_MAC, DEVICE);
+    }
+
+    /** Removes all partitions and throttling. */
+    void heal() {
+        for (int from = 0; from < count; from++) {
+            runIgnoringFailure(
+                    "ip -n %s neigh flush nud permanent dev %s", namespace(from), DEVICE);
+            runIgnoringFailure("tc -n %s qdisc del dev %s root", namespace(from), DEVICE);
+        }
+    }
+
+    /**
+     * Limits the host's outbound rate. Packets are queued for up to 50 ms and dropped beyond that.
+     */
+    void throttle(int host) {
+        runIgnoringFailure(
+                "tc -n %s qdisc replace dev %s root tbf rate 2mbit burst 4kb latency 50ms",
+                namespace(host), DEVICE);
+    }
+
+    @Override
+    public void close() {
+        for (int host = 0; host < count; host++) {
+            runIgnoringFailure("ip netns del %s", namespace(host));
+        }
+        runIgnoringFailure("ip link del %s", name);
+    }
+
+    /** Runs a command that may fail because its effect is already in place. */
+    private void runIgnoringFailure(String command, Object... args) {
+        try {
+            run(command, args);
+        } catch (IOException e) {
+            // There was nothing to undo.
+        }
+    }
+
+    private void run(String command, Object... args) throws IOException {
+        List<String> commandLine = List.of(command.formatted(args).split(" "));
+        Process process = new ProcessBuilder(commandLine).redirectErrorStream(true).start();
+        String output =
+                new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        try {
+            if (process.waitFor() != 0) {
+                throw new IOException(String.join(" ", commandLine) + ": " + output);
+            }
+        } catch (InterruptedException e) {
+            throw new UncheckedIOException(new IOException(e));
+        }
+    }
+}
