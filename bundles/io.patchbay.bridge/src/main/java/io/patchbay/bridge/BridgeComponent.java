@@ -20,10 +20,20 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.bridge.config.BridgeFileWatcher;
+import io.patchbay.bridge.config.BridgeSettings;
+import io.patchbay.bridge.config.BridgeSpecRepository;
+import io.patchbay.bridge.config.FileSecretProvider;
+import io.patchbay.bridge.config.LinkSecretResolver;
+import io.patchbay.bridge.convert.ConversionException;
+import io.patchbay.bridge.mapping.BridgeContext;
+import io.patchbay.bridge.mapping.Mapping;
+import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.spec.SpecNames;
+import io.patchbay.bridge.support.BlockingIoLoop;
 import io.patchbay.bridge.takeover.QueueReplicator;
 
 import org.jspecify.annotations.Nullable;
@@ -38,9 +48,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +69,7 @@ import java.util.concurrent.TimeUnit;
  * without waiting for the store, so that events are queued as soon as realms exist.
  */
 @Component(
-        name = BridgeComponent.PID,
+        name = BridgeSettings.PID,
         immediate = true,
         service = {
             ManagementProcedures.class,
@@ -72,7 +80,7 @@ import java.util.concurrent.TimeUnit;
             Runnable.class
         },
         property = "patchbay.shutdown=sources")
-@Designate(ocd = BridgeComponent.Config.class)
+@Designate(ocd = BridgeSettings.Config.class)
 public final class BridgeComponent
         implements ManagementProcedures,
                 MetricSource,
@@ -81,28 +89,6 @@ public final class BridgeComponent
                 NodeRemovalListener,
                 Runnable,
                 BridgeProcedures.Control {
-    static final String PID = "io.patchbay.bridge";
-
-    /** The settings in {@code etc/io.patchbay.bridge.cfg}. */
-    @ObjectClassDefinition(name = "Patchbay bridges")
-    @interface Config {
-        @AttributeDefinition(
-                description =
-                        "JSON file that defines links and mappings, relative to the base directory")
-        String file() default "etc/bridges.json";
-
-        @AttributeDefinition(
-                description = "Directory for the queues, relative to the base directory")
-        String folder() default "data/bridge";
-
-        @AttributeDefinition(
-                description =
-                        "Milliseconds that a node must be unreachable before another"
-                                + " node sends its queued events; 0 disables failover and queue"
-                                + " replication")
-        int takeover_timeout_ms() default 5_000;
-    }
-
     private static final Logger LOG = LoggerFactory.getLogger(BridgeComponent.class);
     private static final long READY_POLL_MILLIS = 50;
 
@@ -257,7 +243,7 @@ public final class BridgeComponent
             LOG.warn(
                     "{}: changes to the queue directory or failover timeout take"
                             + " effect after a restart",
-                    PID);
+                    BridgeSettings.PID);
         }
         if (!changed.file().equals(settings.file())) {
             file = new BridgeFileWatcher(changed.file());

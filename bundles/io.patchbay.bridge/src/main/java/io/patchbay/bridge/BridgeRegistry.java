@@ -1,8 +1,17 @@
 package io.patchbay.bridge;
 
 import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.bridge.convert.TemplateContext;
+import io.patchbay.bridge.inbound.InboundMapping;
+import io.patchbay.bridge.mapping.BridgeContext;
+import io.patchbay.bridge.mapping.ConnectionSupervisor;
+import io.patchbay.bridge.mapping.Mapping;
+import io.patchbay.bridge.mapping.RealmSessionTracker;
+import io.patchbay.bridge.outbound.MappingSubscription;
+import io.patchbay.bridge.outbound.OutboundMapping;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.MappingStats;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -238,7 +247,9 @@ final class BridgeRegistry implements AutoCloseable {
             return null;
         }
         Optional<MappingSubscription> transferred =
-                running == null ? Optional.empty() : running.transferSubscription(match);
+                running instanceof OutboundMapping outbound
+                        ? outbound.transferSubscription(match)
+                        : Optional.empty();
         return transferred.orElseGet(
                 () -> new MappingSubscription(spec.name(), match, context.taps(), stats));
     }

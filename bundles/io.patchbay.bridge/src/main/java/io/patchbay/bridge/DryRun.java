@@ -4,10 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.bridge.convert.ConversionException;
+import io.patchbay.bridge.convert.InboundConverter;
+import io.patchbay.bridge.convert.LoopDetector;
+import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.convert.PayloadEncoding;
+import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Payload;

@@ -2,6 +2,7 @@ package io.patchbay.bridge;
 
 import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.bridge.mapping.Mapping;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 

@@ -2,6 +2,8 @@ package io.patchbay.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.bridge.mapping.Mapping;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;

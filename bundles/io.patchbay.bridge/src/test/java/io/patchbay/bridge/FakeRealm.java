@@ -27,17 +27,17 @@ import java.util.concurrent.LinkedBlockingQueue;
  * A fake router with one realm that supports publish taps and records the bridge's publications.
  * Thread-safe.
  */
-final class FakeRealm implements LocalSessions, EventTaps {
-    static final String NAME = "realm1";
+public final class FakeRealm implements LocalSessions, EventTaps {
+    public static final String NAME = "realm1";
 
     private final Collection<InstalledTap> taps = new CopyOnWriteArrayList<>();
 
     /** The bridge's publications. The test completes their results. */
-    final BlockingQueue<Publication> publications = new LinkedBlockingQueue<>();
+    public final BlockingQueue<Publication> publications = new LinkedBlockingQueue<>();
 
     volatile Runnable afterTapClosed = () -> {};
 
-    record Publication(Payload payload, CompletableFuture<Long> result) {}
+    public record Publication(Payload payload, CompletableFuture<Long> result) {}
 
     private record InstalledTap(String topic, boolean isPrefix, LocalSession.TapHandler handler) {
         boolean matches(String published) {

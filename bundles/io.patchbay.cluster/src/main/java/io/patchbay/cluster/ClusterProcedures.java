@@ -9,6 +9,8 @@ import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.cluster.config.Addresses;
+import io.patchbay.cluster.link.Link;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 

@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.ClusterIdentity.State;
-import io.patchbay.cluster.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.config.Seeds;
+import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.link.SeedTracker;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

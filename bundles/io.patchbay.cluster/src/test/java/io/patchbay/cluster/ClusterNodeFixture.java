@@ -7,7 +7,7 @@ import io.patchbay.api.cluster.ClusterIdentity;
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.cluster.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.transport.netty.EventLoops;
 
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
+import io.patchbay.cluster.membership.ClusterSettings;
 
 import org.junit.jupiter.api.Test;
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.cluster.Node;
 import io.patchbay.cluster.RecordingProtocol.RecordedChannel;
+import io.patchbay.cluster.link.Link;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,11 @@ package io.patchbay.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.patchbay.cluster.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.RecordingProtocol.RecordedChannel;
+import io.patchbay.cluster.handshake.HandshakeRejectedException;
+import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.pki.CertificateTool;
+import io.patchbay.cluster.wire.HandshakeAttributes;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

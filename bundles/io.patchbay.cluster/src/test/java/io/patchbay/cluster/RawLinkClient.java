@@ -2,6 +2,9 @@ package io.patchbay.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.cluster.config.Addresses;
+import io.patchbay.cluster.wire.HandshakeAttributes;
+
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -2,6 +2,9 @@ package io.patchbay.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.cluster.config.Addresses;
+import io.patchbay.cluster.config.Seeds;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

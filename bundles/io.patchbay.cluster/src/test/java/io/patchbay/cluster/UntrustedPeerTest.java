@@ -11,7 +11,10 @@ import ch.qos.logback.core.read.ListAppender;
 
 import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.Node;
-import io.patchbay.cluster.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.handshake.HandshakeRequest;
+import io.patchbay.cluster.handshake.RejectionReporter;
+import io.patchbay.cluster.wire.HandshakeAttributes;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,15 +1,15 @@
 package io.patchbay.core;
 
-import io.patchbay.api.access.Action;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.realm.Retention;
-import io.patchbay.api.realm.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Dict;

@@ -11,7 +11,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.codec.Codecs;
-import io.patchbay.wamp.codec.Format;
+import io.patchbay.wamp.format.Format;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -2,11 +2,11 @@ package io.patchbay.gateway;
 
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.json.Json;
-import io.patchbay.wamp.codec.DecodeBudget;
-import io.patchbay.wamp.codec.DecodeLimitException;
-import io.patchbay.wamp.codec.MalformedDocumentException;
-import io.patchbay.wamp.codec.ValueReader;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.jspecify.annotations.Nullable;
 

@@ -18,7 +18,7 @@ import io.patchbay.gateway.action.StaticAction;
 import io.patchbay.gateway.action.WampCallAction;
 import io.patchbay.gateway.action.WampPublishAction;
 import io.patchbay.gateway.traffic.CircuitBreakers;
-import io.patchbay.http.HttpClient;
+import io.patchbay.http.client.HttpClient;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

@@ -17,8 +17,8 @@ import io.patchbay.gateway.traffic.CircuitBreakers;
 import io.patchbay.gateway.traffic.RateLimiter;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.DecodeBudget;
-import io.patchbay.wamp.codec.DecodeLimitException;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -3,7 +3,7 @@ package io.patchbay.gateway;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.gateway.spec.SecurityScheme;
-import io.patchbay.http.Credentials;
+import io.patchbay.http.spi.Credentials;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 

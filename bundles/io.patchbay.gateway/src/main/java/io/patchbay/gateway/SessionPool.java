@@ -1,11 +1,11 @@
 package io.patchbay.gateway;
 
-import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.http.Credentials;
+import io.patchbay.http.spi.Credentials;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.patchbay.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
@@ -11,7 +11,7 @@ import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.http.Credentials;
+import io.patchbay.http.spi.Credentials;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 

@@ -1,9 +1,9 @@
 package io.patchbay.management;
 
-import io.patchbay.api.access.Action;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.session.WampException;

@@ -1,7 +1,7 @@
 package io.patchbay.management;
 
-import io.patchbay.api.access.Action;
-import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;

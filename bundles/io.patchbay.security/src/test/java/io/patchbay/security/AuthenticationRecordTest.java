@@ -3,9 +3,9 @@ package io.patchbay.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.access.Action;
 import io.patchbay.api.auth.AccessTokens.Grant;
 import io.patchbay.api.auth.AccessTokens.TokenResponse;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.session.Identity;

@@ -1,8 +1,8 @@
 package io.patchbay.testkit;
 
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.wamp.codec.ValueReader;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 /**
  * A stub serializer without a reader or writer, for testing transports, which never decode

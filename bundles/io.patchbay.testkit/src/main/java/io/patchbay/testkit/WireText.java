@@ -54,7 +54,7 @@ public final class WireText {
         }
     }
 
-    /** Formats a value as returned by {@link io.patchbay.wamp.codec.ValueReader#read}. */
+    /** Formats a value as returned by {@link io.patchbay.wamp.format.ValueReader#read}. */
     public static String of(@Nullable Object value) {
         return switch (value) {
             case null -> "null";

@@ -1,8 +1,8 @@
 package io.patchbay.wamp;
 
-import io.patchbay.wamp.codec.Format;
-import io.patchbay.wamp.codec.ValueReader;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.jspecify.annotations.Nullable;
 
@@ -145,7 +145,7 @@ public final class Payload {
     /**
      * The same payload held as values.
      *
-     * @throws io.patchbay.wamp.codec.DecodeLimitException if the values would need too much memory
+     * @throws io.patchbay.wamp.format.DecodeLimitException if the values would need too much memory
      */
     public Payload decoded() {
         if (format == null) {

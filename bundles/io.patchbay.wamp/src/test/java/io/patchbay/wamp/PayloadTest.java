@@ -2,9 +2,9 @@ package io.patchbay.wamp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.wamp.codec.Format;
 import io.patchbay.wamp.codec.PlainFormat;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.junit.jupiter.api.Test;
 

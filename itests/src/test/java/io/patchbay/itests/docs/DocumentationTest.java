@@ -31,10 +31,10 @@ class DocumentationTest {
                 "io.patchbay.transport.websocket.WebSocketTransport$Config",
                 "io.patchbay.transport.longpoll.LongPollTransport$Config",
                 "io.patchbay.transport.sse.SseTransport$Config",
-                "io.patchbay.http.HttpListener$Config",
+                "io.patchbay.http.server.HttpListener$Config",
                 "io.patchbay.store.StoreComponent$Config",
                 "io.patchbay.cluster.ClusterComponent$Config",
-                "io.patchbay.bridge.BridgeComponent$Config",
+                "io.patchbay.bridge.config.BridgeSettings$Config",
                 "io.patchbay.gateway.Gateway$Config"
             })
     void everySettingIsDocumented(String definition) throws Exception {

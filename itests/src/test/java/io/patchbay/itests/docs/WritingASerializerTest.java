@@ -42,6 +42,7 @@ class WritingASerializerTest {
             import io.patchbay.api.serializer.Serializer;
             import io.patchbay.testkit.SerializerContract;
             import io.patchbay.wamp.codec.*;
+            import io.patchbay.wamp.format.*;
             """;
 
     @TempDir private Path folder;

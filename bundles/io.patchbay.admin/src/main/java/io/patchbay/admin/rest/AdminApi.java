@@ -8,7 +8,7 @@ import io.patchbay.api.http.PercentEncoding;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
-import io.patchbay.http.Credentials;
+import io.patchbay.http.spi.Credentials;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;

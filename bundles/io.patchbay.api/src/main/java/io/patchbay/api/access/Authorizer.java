@@ -1,5 +1,6 @@
 package io.patchbay.api.access;
 
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Session;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;

@@ -1,5 +1,6 @@
 package io.patchbay.api.realm;
 
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Uri;

@@ -1,7 +1,7 @@
 package io.patchbay.api.serializer;
 
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.MalformedDocumentException;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.MalformedDocumentException;
 
 /**
  * A cursor over a batch of messages, for use by transports. Text messages end with a record

@@ -1,6 +1,6 @@
 package io.patchbay.api.serializer;
 
-import io.patchbay.wamp.codec.Bytes;
+import io.patchbay.wamp.format.Bytes;
 
 import java.util.Arrays;
 

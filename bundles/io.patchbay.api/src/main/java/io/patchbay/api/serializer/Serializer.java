@@ -1,8 +1,8 @@
 package io.patchbay.api.serializer;
 
 import io.patchbay.wamp.codec.Codecs;
-import io.patchbay.wamp.codec.Format;
 import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.format.Format;
 
 import org.osgi.annotation.versioning.ConsumerType;
 

@@ -1,6 +1,6 @@
 package io.patchbay.api.session;
 
-import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Uri;
 

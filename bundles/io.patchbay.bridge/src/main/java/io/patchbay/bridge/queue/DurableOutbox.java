@@ -1,6 +1,6 @@
 package io.patchbay.bridge.queue;
 
-import io.patchbay.wamp.codec.ByteSink;
+import io.patchbay.wamp.format.ByteSink;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

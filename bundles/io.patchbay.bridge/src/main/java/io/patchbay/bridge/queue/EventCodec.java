@@ -6,8 +6,8 @@ import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.codec.ByteSink;
-import io.patchbay.wamp.codec.Format;
+import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

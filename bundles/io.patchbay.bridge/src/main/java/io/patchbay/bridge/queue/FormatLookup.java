@@ -1,6 +1,6 @@
 package io.patchbay.bridge.queue;
 
-import io.patchbay.wamp.codec.Format;
+import io.patchbay.wamp.format.Format;
 
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.patchbay.bridge.queue;
 
-import io.patchbay.wamp.codec.ByteSink;
-import io.patchbay.wamp.codec.Bytes;
+import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.Bytes;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

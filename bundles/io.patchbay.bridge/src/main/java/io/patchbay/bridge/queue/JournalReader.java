@@ -1,6 +1,6 @@
 package io.patchbay.bridge.queue;
 
-import io.patchbay.wamp.codec.Bytes;
+import io.patchbay.wamp.format.Bytes;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.patchbay.bridge.takeover;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.bridge.queue.JournalRecord;
-import io.patchbay.wamp.codec.ByteSink;
+import io.patchbay.wamp.format.ByteSink;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

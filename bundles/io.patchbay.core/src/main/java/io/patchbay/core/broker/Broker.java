@@ -1,6 +1,6 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.HistoryRule;

@@ -1,8 +1,8 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.wamp.Message.Event;
-import io.patchbay.wamp.codec.Format;
 import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,9 +7,9 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.Codecs;
-import io.patchbay.wamp.codec.Format;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
+import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -9,10 +9,10 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.Format;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -7,9 +7,9 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.WithPayload;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.ByteSink;
-import io.patchbay.wamp.codec.Format;
 import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 

@@ -14,7 +14,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.Format;
+import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

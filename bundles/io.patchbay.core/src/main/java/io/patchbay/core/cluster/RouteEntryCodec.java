@@ -3,8 +3,8 @@ package io.patchbay.core.cluster;
 import io.patchbay.core.dealer.InvocationPolicy;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.ByteSink;
-import io.patchbay.wamp.codec.Bytes;
+import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.Bytes;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

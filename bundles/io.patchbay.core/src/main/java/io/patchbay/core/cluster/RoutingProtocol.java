@@ -11,7 +11,7 @@ import io.patchbay.core.session.Limits;
 import io.patchbay.core.session.LoopState;
 import io.patchbay.core.session.SessionContext;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.Format;
+import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 

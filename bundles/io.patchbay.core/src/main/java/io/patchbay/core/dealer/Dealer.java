@@ -1,7 +1,7 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.api.access.Action;
 import io.patchbay.api.access.Decision;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.cluster.RemoteRealm;

@@ -1,6 +1,6 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.cluster.RemoteRealm;
 import io.patchbay.core.cluster.RouteEntry;

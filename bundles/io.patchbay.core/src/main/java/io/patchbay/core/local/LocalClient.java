@@ -1,6 +1,6 @@
 package io.patchbay.core.local;
 
-import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;

@@ -1,6 +1,6 @@
 package io.patchbay.core.meta;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
 import io.patchbay.core.broker.EventPosition;
 import io.patchbay.core.broker.History;
 import io.patchbay.core.broker.HistoryEvent;
@@ -16,8 +16,8 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.DecodeBudget;
-import io.patchbay.wamp.codec.DecodeLimitException;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import java.util.ArrayList;
 import java.util.HashMap;

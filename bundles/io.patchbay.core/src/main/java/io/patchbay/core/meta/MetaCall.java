@@ -1,6 +1,6 @@
 package io.patchbay.core.meta;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
@@ -10,7 +10,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.DecodeLimitException;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.patchbay.core.meta;
 
-import io.patchbay.api.access.Action;
-import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;

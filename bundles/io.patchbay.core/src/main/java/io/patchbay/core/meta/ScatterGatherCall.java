@@ -8,7 +8,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.DecodeLimitException;
+import io.patchbay.wamp.format.DecodeLimitException;
 
 import org.jspecify.annotations.Nullable;
 

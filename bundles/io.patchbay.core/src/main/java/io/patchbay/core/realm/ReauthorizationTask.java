@@ -1,6 +1,6 @@
 package io.patchbay.core.realm;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.broker.Subscriber;
 import io.patchbay.core.broker.Subscription;

@@ -1,8 +1,8 @@
 package io.patchbay.core.session;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.Feature;
-import io.patchbay.api.realm.SessionPermissions;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.dealer.Dealer;
 import io.patchbay.core.dealer.PendingCall;

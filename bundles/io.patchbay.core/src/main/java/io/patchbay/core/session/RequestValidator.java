@@ -1,6 +1,6 @@
 package io.patchbay.core.session;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;

@@ -1,10 +1,10 @@
 package io.patchbay.core.session;
 
-import io.patchbay.api.access.Action;
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.access.Decision;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.Feature;
-import io.patchbay.api.realm.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;

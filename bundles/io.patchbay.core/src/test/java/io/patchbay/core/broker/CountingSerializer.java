@@ -1,8 +1,8 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.wamp.codec.ValueReader;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

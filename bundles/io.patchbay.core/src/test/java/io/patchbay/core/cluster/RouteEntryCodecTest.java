@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.core.dealer.InvocationPolicy;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.ByteSink;
+import io.patchbay.wamp.format.ByteSink;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,9 +3,9 @@ package io.patchbay.core.session;
 import io.patchbay.serializer.cbor.CborSerializer;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.codec.Format;
-import io.patchbay.wamp.codec.ValueReader;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;

@@ -6,7 +6,7 @@ import io.patchbay.api.gateway.ActionType;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
-import io.patchbay.http.ClientRequest;
+import io.patchbay.http.client.ClientRequest;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 

@@ -6,7 +6,7 @@ import dev.harrel.jsonschema.SchemaNotFoundException;
 import dev.harrel.jsonschema.Validator;
 import dev.harrel.jsonschema.ValidatorFactory;
 
-import io.patchbay.wamp.codec.DecodeBudget;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +97,7 @@ public final class BodySchema {
      * Charges the memory needed to validate a body. The validator creates a JSON pointer for each
      * value, which repeats the keys of all enclosing objects.
      *
-     * @throws io.patchbay.wamp.codec.DecodeLimitException if the budget is exceeded
+     * @throws io.patchbay.wamp.format.DecodeLimitException if the budget is exceeded
      */
     public static void chargeValidation(@Nullable Object body, DecodeBudget budget) {
         chargeValidation(body, 0, budget);

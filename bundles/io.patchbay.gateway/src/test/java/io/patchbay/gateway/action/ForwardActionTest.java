@@ -10,7 +10,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.TargetUri;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.http.ClientRequest;
+import io.patchbay.http.client.ClientRequest;
 import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.patchbay.http.wamp;
 
 import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
-import io.patchbay.http.AllowedOrigins;
+import io.patchbay.http.spi.AllowedOrigins;
 
 import java.time.Duration;
 

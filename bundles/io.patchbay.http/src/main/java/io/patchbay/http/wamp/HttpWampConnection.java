@@ -10,13 +10,13 @@ import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.http.Deadline;
+import io.patchbay.http.stream.Deadline;
 import io.patchbay.transport.netty.MemoryBudget;
 import io.patchbay.transport.netty.NettyLoop;
 import io.patchbay.transport.netty.TrafficCounters;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.DecodeBudget;
-import io.patchbay.wamp.codec.MalformedDocumentException;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.MalformedDocumentException;
 
 import org.jspecify.annotations.Nullable;
 

@@ -40,7 +40,7 @@ final class SendRequest {
     /**
      * Delivers the next message and returns its length.
      *
-     * @throws io.patchbay.wamp.codec.MalformedDocumentException if the rest of the batch is
+     * @throws io.patchbay.wamp.format.MalformedDocumentException if the rest of the batch is
      *     malformed
      */
     int deliverNext(ConnectionHandler handler) {

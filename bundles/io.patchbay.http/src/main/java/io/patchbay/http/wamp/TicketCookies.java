@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.http.RouterCookies;
+import io.patchbay.http.spi.RouterCookies;
 
 import java.security.MessageDigest;
 import java.util.Map;

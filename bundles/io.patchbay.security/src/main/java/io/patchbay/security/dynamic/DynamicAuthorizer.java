@@ -1,6 +1,6 @@
 package io.patchbay.security.dynamic;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;

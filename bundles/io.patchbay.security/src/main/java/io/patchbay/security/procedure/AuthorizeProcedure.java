@@ -3,10 +3,10 @@ package io.patchbay.security.procedure;
 import static io.patchbay.security.procedure.AccessProcedures.invalid;
 import static io.patchbay.security.procedure.AccessProcedures.notFound;
 
-import io.patchbay.api.access.Action;
 import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.JoinDecision;
-import io.patchbay.api.realm.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.StoredRealmSecurity;

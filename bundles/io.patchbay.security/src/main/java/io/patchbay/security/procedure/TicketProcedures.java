@@ -3,10 +3,10 @@ package io.patchbay.security.procedure;
 import static io.patchbay.api.management.ManagementProcedure.inRealm;
 import static io.patchbay.api.management.ManagementProcedure.ofSession;
 
-import io.patchbay.api.access.Action;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.security.ticket.Ticket;

@@ -1,6 +1,6 @@
 package io.patchbay.security.realm;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * A grant that allows or denies permissions on a URI pattern.
  *
- * @param actions a bit mask indexed by {@link io.patchbay.api.access.Action#ordinal}
+ * @param actions a bit mask indexed by {@link io.patchbay.api.permission.Action#ordinal}
  * @param customPermissions the permissions that do not correspond to an action
  */
 record CompiledGrant(

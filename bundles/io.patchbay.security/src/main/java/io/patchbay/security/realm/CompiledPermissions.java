@@ -1,6 +1,6 @@
 package io.patchbay.security.realm;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -77,7 +77,7 @@ final class CompiledPermissions {
                         : allowsPattern(bit, uri, match));
     }
 
-    /** See {@link io.patchbay.api.realm.SessionPermissions#trustLevel}. */
+    /** See {@link io.patchbay.api.permission.SessionPermissions#trustLevel}. */
     int trustLevel(Uri uri) {
         return trust.levelFor(uri);
     }

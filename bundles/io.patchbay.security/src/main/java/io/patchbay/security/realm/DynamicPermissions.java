@@ -1,8 +1,8 @@
 package io.patchbay.security.realm;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.RealmSecurity;
-import io.patchbay.api.realm.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.wamp.MatchPolicy;

@@ -60,7 +60,7 @@ final class GrantIndex {
 
     /**
      * Returns the allowed actions as a bit mask indexed by {@link
-     * io.patchbay.api.access.Action#ordinal}.
+     * io.patchbay.api.permission.Action#ordinal}.
      */
     int allowedActions(Uri uri) {
         int effects = exact.getOrDefault(uri, 0);

@@ -1,11 +1,11 @@
 package io.patchbay.security.realm;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.realm.RealmSecurity;
-import io.patchbay.api.realm.SessionPermissions;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;

@@ -1,6 +1,6 @@
 package io.patchbay.security.realm;
 
-import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.security.record.Role;
 import io.patchbay.security.record.TrustRule;
 import io.patchbay.wamp.Uri;

@@ -1,6 +1,6 @@
 package io.patchbay.security.record;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;

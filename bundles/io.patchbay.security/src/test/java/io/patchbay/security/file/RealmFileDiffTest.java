@@ -2,7 +2,7 @@ package io.patchbay.security.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.dynamic.AuthProcedureClient;

@@ -3,8 +3,8 @@ package io.patchbay.security.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.access.Action;
-import io.patchbay.api.realm.SessionPermissions;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.record.RealmRecord;

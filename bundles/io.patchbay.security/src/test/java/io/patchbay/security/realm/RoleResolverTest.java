@@ -2,7 +2,7 @@ package io.patchbay.security.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;

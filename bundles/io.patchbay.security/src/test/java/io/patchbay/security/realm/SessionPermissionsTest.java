@@ -2,9 +2,9 @@ package io.patchbay.security.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.access.Action;
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.RealmRules;
-import io.patchbay.api.realm.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;

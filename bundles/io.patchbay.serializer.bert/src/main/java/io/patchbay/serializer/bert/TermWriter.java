@@ -1,9 +1,9 @@
 package io.patchbay.serializer.bert;
 
-import io.patchbay.wamp.codec.BinaryWriter;
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.Utf8;
-import io.patchbay.wamp.codec.ValueReader;
+import io.patchbay.wamp.format.BinaryWriter;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.Utf8;
+import io.patchbay.wamp.format.ValueReader;
 
 import java.math.BigInteger;
 

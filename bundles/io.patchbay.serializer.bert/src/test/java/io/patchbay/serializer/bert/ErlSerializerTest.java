@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.testkit.SerializerContract;
 import io.patchbay.testkit.WireText;
-import io.patchbay.wamp.codec.MalformedDocumentException;
+import io.patchbay.wamp.format.MalformedDocumentException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,7 +1,7 @@
 package io.patchbay.serializer.cbor;
 
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.MalformedDocumentException;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.MalformedDocumentException;
 
 /**
  * Decodes the head of a CBOR data item (RFC 8949, section 3): three bits of major type and five

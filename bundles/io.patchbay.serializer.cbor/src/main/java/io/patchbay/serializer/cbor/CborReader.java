@@ -1,9 +1,9 @@
 package io.patchbay.serializer.cbor;
 
-import io.patchbay.wamp.codec.BinaryReader;
-import io.patchbay.wamp.codec.ByteSink;
-import io.patchbay.wamp.codec.MalformedDocumentException;
-import io.patchbay.wamp.codec.ValueKind;
+import io.patchbay.wamp.format.BinaryReader;
+import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.ValueKind;
 
 import java.math.BigInteger;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.patchbay.serializer.cbor;
 
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.wamp.codec.ValueReader;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.osgi.service.component.annotations.Component;
 

@@ -1,8 +1,8 @@
 package io.patchbay.serializer.cbor;
 
-import io.patchbay.wamp.codec.MalformedDocumentException;
-import io.patchbay.wamp.codec.Utf8;
-import io.patchbay.wamp.codec.ValueReader;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.Utf8;
+import io.patchbay.wamp.format.ValueReader;
 
 /**
  * Validates CBOR values without decoding them. Each method takes the start index of a value and

@@ -1,8 +1,8 @@
 package io.patchbay.serializer.cbor;
 
-import io.patchbay.wamp.codec.BinaryWriter;
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.SizeBackpatcher;
+import io.patchbay.wamp.format.BinaryWriter;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.SizeBackpatcher;
 
 import java.math.BigInteger;
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.testkit.WireText;
-import io.patchbay.wamp.codec.InternTable;
-import io.patchbay.wamp.codec.MalformedDocumentException;
-import io.patchbay.wamp.codec.ValueKind;
-import io.patchbay.wamp.codec.ValueReader;
+import io.patchbay.wamp.format.InternTable;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.ValueKind;
+import io.patchbay.wamp.format.ValueReader;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

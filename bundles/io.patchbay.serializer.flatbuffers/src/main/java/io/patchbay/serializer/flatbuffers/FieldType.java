@@ -2,8 +2,8 @@ package io.patchbay.serializer.flatbuffers;
 
 import static io.patchbay.serializer.flatbuffers.TableReader.ABSENT;
 
-import io.patchbay.wamp.codec.MalformedDocumentException;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.jspecify.annotations.Nullable;
 

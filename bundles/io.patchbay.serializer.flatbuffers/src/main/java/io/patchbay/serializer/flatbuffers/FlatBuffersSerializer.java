@@ -3,8 +3,8 @@ package io.patchbay.serializer.flatbuffers;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.wamp.codec.Codecs;
 import io.patchbay.wamp.codec.MessageCodec;
-import io.patchbay.wamp.codec.ValueReader;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

@@ -5,13 +5,13 @@ import static io.patchbay.serializer.flatbuffers.TableReader.ABSENT;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.codec.Codecs;
-import io.patchbay.wamp.codec.DecodeLimitException;
-import io.patchbay.wamp.codec.Format;
-import io.patchbay.wamp.codec.MalformedDocumentException;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
-import io.patchbay.wamp.codec.ValueReader;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.DecodeLimitException;
+import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 import java.util.Arrays;
 import java.util.HashMap;

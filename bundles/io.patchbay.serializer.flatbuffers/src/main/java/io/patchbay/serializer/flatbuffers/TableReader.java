@@ -1,9 +1,9 @@
 package io.patchbay.serializer.flatbuffers;
 
-import io.patchbay.wamp.codec.MalformedDocumentException;
 import io.patchbay.wamp.codec.MessageCodec;
-import io.patchbay.wamp.codec.Utf8;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.Utf8;
+import io.patchbay.wamp.format.ValueWriter;
 
 /**
  * Reads FlatBuffers tables in place. Every access is bounds-checked and reports an out-of-range

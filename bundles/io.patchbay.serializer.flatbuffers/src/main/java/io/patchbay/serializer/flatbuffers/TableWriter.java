@@ -1,6 +1,6 @@
 package io.patchbay.serializer.flatbuffers;
 
-import io.patchbay.wamp.codec.ByteSink;
+import io.patchbay.wamp.format.ByteSink;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

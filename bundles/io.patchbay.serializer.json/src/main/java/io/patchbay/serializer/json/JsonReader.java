@@ -1,11 +1,11 @@
 package io.patchbay.serializer.json;
 
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.InternTable;
-import io.patchbay.wamp.codec.MalformedDocumentException;
-import io.patchbay.wamp.codec.ValueKind;
-import io.patchbay.wamp.codec.ValueReader;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.InternTable;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.ValueKind;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;

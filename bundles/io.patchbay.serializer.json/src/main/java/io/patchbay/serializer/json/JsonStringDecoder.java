@@ -1,8 +1,8 @@
 package io.patchbay.serializer.json;
 
-import io.patchbay.wamp.codec.ByteSink;
-import io.patchbay.wamp.codec.InternTable;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.InternTable;
+import io.patchbay.wamp.format.ValueWriter;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.patchbay.serializer.json;
 
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.MalformedDocumentException;
-import io.patchbay.wamp.codec.Utf8;
-import io.patchbay.wamp.codec.ValueReader;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.Utf8;
+import io.patchbay.wamp.format.ValueReader;
 
 /**
  * Validates JSON values (RFC 8259) without decoding them. Each scanning method takes the start

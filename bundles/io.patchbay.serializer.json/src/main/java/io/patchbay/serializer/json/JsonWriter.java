@@ -1,9 +1,9 @@
 package io.patchbay.serializer.json;
 
-import io.patchbay.wamp.codec.ByteSink;
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.ValueReader;
-import io.patchbay.wamp.codec.ValueWriter;
+import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 import java.math.BigInteger;
 import java.nio.ByteBuffer;

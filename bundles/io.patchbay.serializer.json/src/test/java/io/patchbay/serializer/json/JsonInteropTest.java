@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import io.patchbay.testkit.SampleValues;
 import io.patchbay.testkit.WireText;
-import io.patchbay.wamp.codec.MalformedDocumentException;
+import io.patchbay.wamp.format.MalformedDocumentException;
 
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;

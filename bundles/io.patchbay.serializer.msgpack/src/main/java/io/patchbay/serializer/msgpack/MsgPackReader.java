@@ -36,10 +36,10 @@ import static io.patchbay.serializer.msgpack.MsgPack.UINT32;
 import static io.patchbay.serializer.msgpack.MsgPack.UINT64;
 import static io.patchbay.serializer.msgpack.MsgPack.UINT8;
 
-import io.patchbay.wamp.codec.BinaryReader;
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.MalformedDocumentException;
-import io.patchbay.wamp.codec.ValueKind;
+import io.patchbay.wamp.format.BinaryReader;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.ValueKind;
 
 import java.math.BigInteger;
 

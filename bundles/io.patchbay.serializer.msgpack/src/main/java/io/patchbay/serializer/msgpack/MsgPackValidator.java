@@ -36,10 +36,10 @@ import static io.patchbay.serializer.msgpack.MsgPack.UINT32;
 import static io.patchbay.serializer.msgpack.MsgPack.UINT64;
 import static io.patchbay.serializer.msgpack.MsgPack.UINT8;
 
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.MalformedDocumentException;
-import io.patchbay.wamp.codec.Utf8;
-import io.patchbay.wamp.codec.ValueReader;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.Utf8;
+import io.patchbay.wamp.format.ValueReader;
 
 /**
  * Validates MessagePack values without decoding them. Each method takes the start index of a value

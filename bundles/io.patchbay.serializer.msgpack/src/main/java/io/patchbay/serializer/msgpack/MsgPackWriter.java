@@ -20,9 +20,9 @@ import static io.patchbay.serializer.msgpack.MsgPack.UINT32;
 import static io.patchbay.serializer.msgpack.MsgPack.UINT64;
 import static io.patchbay.serializer.msgpack.MsgPack.UINT8;
 
-import io.patchbay.wamp.codec.BinaryWriter;
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.SizeBackpatcher;
+import io.patchbay.wamp.format.BinaryWriter;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.SizeBackpatcher;
 
 import java.math.BigInteger;
 

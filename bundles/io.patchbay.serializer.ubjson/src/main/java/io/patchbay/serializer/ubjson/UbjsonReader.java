@@ -21,11 +21,11 @@ import static io.patchbay.serializer.ubjson.Ubjson.TRUE;
 import static io.patchbay.serializer.ubjson.Ubjson.TYPE;
 import static io.patchbay.serializer.ubjson.Ubjson.UINT8;
 
-import io.patchbay.wamp.codec.BinaryReader;
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.MalformedDocumentException;
-import io.patchbay.wamp.codec.Utf8;
-import io.patchbay.wamp.codec.ValueKind;
+import io.patchbay.wamp.format.BinaryReader;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.Utf8;
+import io.patchbay.wamp.format.ValueKind;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;

@@ -19,9 +19,9 @@ import static io.patchbay.serializer.ubjson.Ubjson.TRUE;
 import static io.patchbay.serializer.ubjson.Ubjson.TYPE;
 import static io.patchbay.serializer.ubjson.Ubjson.UINT8;
 
-import io.patchbay.wamp.codec.BinaryWriter;
-import io.patchbay.wamp.codec.Bytes;
-import io.patchbay.wamp.codec.ValueReader;
+import io.patchbay.wamp.format.BinaryWriter;
+import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ValueReader;
 
 import java.math.BigInteger;
 

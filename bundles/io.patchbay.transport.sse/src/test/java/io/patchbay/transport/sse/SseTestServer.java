@@ -2,7 +2,7 @@ package io.patchbay.transport.sse;
 
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.transport.ConnectionAcceptor;
-import io.patchbay.http.HttpListener;
+import io.patchbay.http.server.HttpListener;
 import io.patchbay.http.wamp.HttpTransport;
 import io.patchbay.transport.netty.EventLoops;
 

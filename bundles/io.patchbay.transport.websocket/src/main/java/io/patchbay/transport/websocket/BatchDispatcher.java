@@ -2,7 +2,7 @@ package io.patchbay.transport.websocket;
 
 import io.patchbay.api.serializer.BatchReader;
 import io.patchbay.api.transport.ConnectionHandler;
-import io.patchbay.wamp.codec.MalformedDocumentException;
+import io.patchbay.wamp.format.MalformedDocumentException;
 
 import org.jspecify.annotations.Nullable;
 

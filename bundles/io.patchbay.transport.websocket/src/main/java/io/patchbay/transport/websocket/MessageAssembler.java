@@ -1,6 +1,6 @@
 package io.patchbay.transport.websocket;
 
-import io.patchbay.wamp.codec.Utf8;
+import io.patchbay.wamp.format.Utf8;
 
 import org.jspecify.annotations.Nullable;
 

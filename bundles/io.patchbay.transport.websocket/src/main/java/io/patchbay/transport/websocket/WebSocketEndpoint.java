@@ -6,14 +6,14 @@ import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.http.HttpUpgrade;
-import io.patchbay.http.RouterCookies;
+import io.patchbay.http.spi.HttpUpgrade;
+import io.patchbay.http.spi.RouterCookies;
 import io.patchbay.transport.netty.ChannelTracker;
 import io.patchbay.transport.netty.EventLoops;
 import io.patchbay.transport.netty.NettyLoop;
 import io.patchbay.transport.netty.TransportCounters;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.DecodeBudget;
+import io.patchbay.wamp.format.DecodeBudget;
 
 import java.time.Duration;
 import java.util.Map;

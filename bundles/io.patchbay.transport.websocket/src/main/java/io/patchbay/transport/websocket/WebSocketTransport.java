@@ -5,7 +5,7 @@ import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionAcceptor;
-import io.patchbay.http.HttpUpgrade;
+import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.transport.netty.EventLoops;
 
 import org.jspecify.annotations.Nullable;

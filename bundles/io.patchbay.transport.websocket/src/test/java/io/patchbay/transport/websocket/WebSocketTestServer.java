@@ -3,8 +3,8 @@ package io.patchbay.transport.websocket;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.Transport;
-import io.patchbay.http.HttpListener;
-import io.patchbay.http.HttpUpgrade;
+import io.patchbay.http.server.HttpListener;
+import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.transport.netty.EventLoops;
 
 import org.osgi.framework.BundleContext;

@@ -1,5 +1,8 @@
 package io.patchbay.wamp.codec;
 
+import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.ValueReader;
+
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,12 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.WithPayload;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.InternTable;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.ValueKind;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,7 @@ package io.patchbay.wamp.codec;
 
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.Format;
 
 import java.util.Arrays;
 

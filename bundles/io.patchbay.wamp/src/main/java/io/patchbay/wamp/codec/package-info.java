@@ -1,7 +1,7 @@
 /**
  * Message encoding and decoding. {@link io.patchbay.wamp.codec.MessageCodec} implements the WAMP
- * message structure independently of the format; {@link io.patchbay.wamp.codec.Format} implements a
- * serialization format independently of WAMP.
+ * message structure independently of the format; {@link io.patchbay.wamp.format.Format} implements
+ * a serialization format independently of WAMP.
  */
 @NullMarked
 @Export

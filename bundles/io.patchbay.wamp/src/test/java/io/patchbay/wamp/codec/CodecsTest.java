@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.Format;
 
 import org.junit.jupiter.api.Test;
 

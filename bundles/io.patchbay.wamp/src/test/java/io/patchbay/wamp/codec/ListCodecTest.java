@@ -8,6 +8,8 @@ import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;

@@ -1,5 +1,13 @@
 package io.patchbay.wamp.codec;
 
+import io.patchbay.wamp.format.ByteSink;
+import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.InternTable;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.ValueKind;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
+
 import org.jspecify.annotations.Nullable;
 
 import java.math.BigInteger;

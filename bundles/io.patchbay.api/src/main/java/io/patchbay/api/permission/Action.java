@@ -1,0 +1,35 @@
+package io.patchbay.api.permission;
+
+/** An action that a session performs on a URI, subject to authorization. */
+public enum Action {
+    REGISTER("wamp.register"),
+    UNREGISTER("wamp.unregister"),
+    CALL("wamp.call"),
+    CANCEL("wamp.cancel"),
+    SUBSCRIBE("wamp.subscribe"),
+    UNSUBSCRIBE("wamp.unsubscribe"),
+    PUBLISH("wamp.publish"),
+    /** A caller discloses its identity, or a callee requests the identity of all its callers. */
+    DISCLOSE_CALLER("wamp.disclose_caller"),
+    /** A publisher discloses its identity. */
+    DISCLOSE_PUBLISHER("wamp.disclose_publisher"),
+    /** A callee requests the full session details of its callers. */
+    DISCLOSE_SESSION_INFO("wamp.disclose_session_info"),
+    /** A callee replaces the existing registration of a procedure. */
+    FORCE_REREGISTER("wamp.force_reregister"),
+    /** A user requests tickets of a given kind. */
+    ISSUE("bondy.issue"),
+    /** A user revokes tickets of a given kind that were issued to other users. */
+    REVOKE("bondy.revoke");
+
+    private final String permission;
+
+    Action(String permission) {
+        this.permission = permission;
+    }
+
+    /** Returns the permission name used in realm files, for example {@code wamp.call}. */
+    public String permission() {
+        return permission;
+    }
+}

@@ -1,0 +1,5 @@
+/** Bridge settings, secret resolution, and storage of link and mapping specifications. */
+@NullMarked
+package io.patchbay.bridge.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,185 @@
+package io.patchbay.bridge.convert;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.bridge.spec.InvalidSpecException;
+import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.expression.EvaluationException;
+import io.patchbay.expression.ExpressionCompiler;
+import io.patchbay.expression.InvalidExpressionException;
+import io.patchbay.expression.Template;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Converts broker records to WAMP publications or calls according to a mapping. Not thread-safe.
+ */
+public final class InboundConverter {
+    private static final String RECORD = "record";
+    private static final String CALL = "wamp_call";
+
+    private final LoopDetector loopDetector;
+    private final MappingStats stats;
+    private final PayloadEncoding encoding;
+    private final boolean isCall;
+    private final String realm;
+    private final @Nullable Template filter;
+    private final TemplateContext templateContext;
+    private final @Nullable Template target;
+
+    /**
+     * Whether the procedure is fixed by the mapping instead of derived from the record. Only then
+     * may it be a reserved URI.
+     */
+    private final boolean isConstantProcedure;
+
+    private final Template args;
+    private final Template kwargs;
+    private final Template options;
+
+    /** The publication or call produced from a record. */
+    public record Request(boolean isCall, Uri target, Dict options, Payload payload) {
+        /** Sends the request. The stage fails if the router returns an error. */
+        public CompletionStage<?> send(LocalSession session) {
+            return isCall
+                    ? session.call(target, options, payload)
+                    : session.publish(target, options, payload);
+        }
+    }
+
+    public InboundConverter(
+            MappingSpec spec,
+            String encoding,
+            TemplateContext templateContext,
+            LoopDetector loopDetector,
+            FormatLookup formats,
+            MappingStats stats)
+            throws InvalidSpecException {
+        this.templateContext = templateContext;
+        this.loopDetector = loopDetector;
+        this.stats = stats;
+        this.encoding = PayloadEncoding.forName(encoding, formats);
+        ConfigReader action = ConfigReader.of(spec.action());
+        var expressions = new ExpressionCompiler(templateContext.variables(), Set.of(RECORD));
+        try {
+            isCall = action.getChoice("type", "wamp_publish", CALL).equals(CALL);
+            realm = action.getString("realm");
+            String targetKey = isCall ? "procedure" : "topic";
+            target =
+                    isCall || action.has(targetKey)
+                            ? expressions.compile(
+                                    action.getString(targetKey), "/action/" + targetKey)
+                            : null;
+            isConstantProcedure = isCall && target != null && target.isConstant();
+            if (!isCall
+                    && action.has(targetKey)
+                    && Uri.of(action.getString(targetKey)).isReserved()) {
+                throw new InvalidSpecException("'" + action.getString(targetKey) + "' is reserved");
+            }
+            Object positional = action.value("args");
+            args =
+                    expressions.compile(
+                            positional == null ? List.of("{{record.value}}") : positional,
+                            "/action/args");
+            kwargs = expressions.compile(action.getSection("kwargs").asMap(), "/action/kwargs");
+            options = expressions.compile(action.getSection("options").asMap(), "/action/options");
+            filter = spec.filter() == null ? null : expressions.compile(spec.filter(), "/filter");
+        } catch (InvalidExpressionException e) {
+            throw new InvalidSpecException(String.valueOf(e.getMessage()));
+        }
+        if (!action.unusedKeys().isEmpty()) {
+            throw new InvalidSpecException(
+                    "unknown action options: " + String.join(", ", action.unusedKeys()));
+        }
+    }
+
+    public String realm() {
+        return realm;
+    }
+
+    /** Converts a record, or returns {@code null} if the filter or loop detection discards it. */
+    public @Nullable Request convert(BridgeRecord record) throws ConversionException {
+        if (loopDetector.isLoop(record.headers(), record.topic())) {
+            stats.looped.increment();
+            return null;
+        }
+        try {
+            Map<String, Object> context = Map.of(RECORD, templateFields(record));
+            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(context))) {
+                stats.filtered.increment();
+                return null;
+            }
+            Uri uri =
+                    target == null
+                            ? templateContext.topicToUri().apply(record.topic())
+                            : Uri.of(PayloadEncoding.Text.stringify(target.evaluate(context)));
+            if (uri.isReserved() && !isConstantProcedure) {
+                throw new ConversionException("'" + uri + "' is reserved");
+            }
+            Dict configuredOptions = Dict.of(toStringMap(options.evaluate(context)));
+            Dict requestOptions =
+                    isCall
+                            ? configuredOptions
+                            : configuredOptions.with(
+                                    LoopDetector.DETAIL,
+                                    loopDetector.inboundPath(record.headers(), record.topic()));
+            Object positional = args.evaluate(context);
+            return new Request(
+                    isCall,
+                    uri,
+                    requestOptions,
+                    Payload.of(
+                            positional instanceof List<?> list ? toList(list) : toList(List.of("")),
+                            toStringMap(kwargs.evaluate(context))));
+        } catch (EvaluationException e) {
+            throw new ConversionException(e.pointer() + ": " + e.getMessage());
+        } catch (RuntimeException e) {
+            throw new ConversionException(
+                    "failed to decode the record: " + ErrorMessages.describe(e));
+        }
+    }
+
+    /** Returns the value of the {@code record} template variable. */
+    private Map<String, Object> templateFields(BridgeRecord record) {
+        var fields = LinkedHashMap.<String, Object>newLinkedHashMap(7);
+        fields.put("id", record.id());
+        fields.put("topic", record.topic());
+        put(fields, "key", record.key());
+        fields.put("headers", record.headers());
+        put(fields, "value", encoding.read(record.payload()));
+        fields.put("timestamp", record.timestamp());
+        fields.put("details", record.options().asMap());
+        return fields;
+    }
+
+    @SuppressWarnings("NullAway") // document values may be null
+    private static void put(Map<String, Object> map, String name, @Nullable Object value) {
+        map.put(name, value);
+    }
+
+    @SuppressWarnings("unchecked") // every element is an Object
+    private static List<Object> toList(List<?> values) {
+        return (List<Object>) values;
+    }
+
+    private static Map<String, Object> toStringMap(@Nullable Object value) {
+        var object = new LinkedHashMap<String, Object>();
+        if (value instanceof Map<?, ?> map) {
+            map.forEach((name, item) -> object.put(String.valueOf(name), item));
+        }
+        return object;
+    }
+}

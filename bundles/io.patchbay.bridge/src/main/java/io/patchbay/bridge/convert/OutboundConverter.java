@@ -1,0 +1,220 @@
+package io.patchbay.bridge.convert;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.bridge.spec.InvalidSpecException;
+import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.expression.EvaluationException;
+import io.patchbay.expression.ExpressionCompiler;
+import io.patchbay.expression.InvalidExpressionException;
+import io.patchbay.expression.Template;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.ValueReader;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Converts WAMP events to broker records according to a mapping. Not thread-safe. */
+public final class OutboundConverter {
+    private static final String EVENT = "event";
+    private static final String OPTIONS = "options";
+    private static final String ENCODING = "encoding";
+
+    private final String realm;
+    private final LoopDetector loopDetector;
+    private final MappingStats stats;
+    private final PayloadEncoding encoding;
+    private final @Nullable Template filter;
+    private final TemplateContext templateContext;
+    private final @Nullable Template topic;
+    private final Template key;
+    private final Template value;
+    private final Template headers;
+    private final Template dynamicOptions;
+    private final Map<String, Object> constantOptions = new LinkedHashMap<>();
+    private @Nullable Format format;
+    private @Nullable ValueReader reader;
+
+    /**
+     * Compiles the mapping's templates.
+     *
+     * @throws InvalidSpecException if the mapping is invalid
+     * @throws IllegalStateException if its serializer is currently unavailable
+     */
+    public OutboundConverter(
+            MappingSpec spec,
+            TemplateContext templateContext,
+            LoopDetector loopDetector,
+            FormatLookup formats,
+            MappingStats stats)
+            throws InvalidSpecException {
+        this.realm = spec.match() == null ? "" : spec.match().realm();
+        this.templateContext = templateContext;
+        this.loopDetector = loopDetector;
+        this.stats = stats;
+        ConfigReader action = ConfigReader.of(spec.action());
+        action.value("type");
+        var expressions = new ExpressionCompiler(templateContext.variables(), Set.of(EVENT));
+        try {
+            filter = spec.filter() == null ? null : expressions.compile(spec.filter(), "/filter");
+            topic =
+                    action.has("topic")
+                            ? expressions.compile(action.getString("topic"), "/action/topic")
+                            : null;
+            key = expressions.compile(action.value("key"), "/action/key");
+            value =
+                    expressions.compile(
+                            action.has("value") ? action.value("value") : "{{event}}",
+                            "/action/value");
+            headers = expressions.compile(action.getSection("headers").asMap(), "/action/headers");
+            ConfigReader options = action.getSection(OPTIONS);
+            encoding =
+                    PayloadEncoding.forName(
+                            options.getChoice(ENCODING, PayloadEncoding.NAMES), formats);
+            dynamicOptions = splitOptions(options.asMap(), expressions);
+        } catch (InvalidExpressionException e) {
+            throw new InvalidSpecException(String.valueOf(e.getMessage()));
+        }
+        if (!action.unusedKeys().isEmpty()) {
+            throw new InvalidSpecException(
+                    "unknown action options: " + String.join(", ", action.unusedKeys()));
+        }
+    }
+
+    /**
+     * Evaluates the constant options once and returns a template for those that depend on the
+     * event.
+     */
+    private Template splitOptions(Map<String, Object> options, ExpressionCompiler expressions)
+            throws InvalidExpressionException {
+        var dynamic = new LinkedHashMap<String, Object>();
+        for (Map.Entry<String, Object> option : options.entrySet()) {
+            String name = option.getKey();
+            Template template = expressions.compile(option.getValue(), "/action/options/" + name);
+            if (template.isConstant()) {
+                constantOptions.put(name, template.evaluate(Map.of()));
+            } else {
+                dynamic.put(name, option.getValue());
+            }
+        }
+        constantOptions.remove(ENCODING);
+        return expressions.compile(dynamic, "/action/options");
+    }
+
+    /** Returns the options that do not depend on the event. */
+    public ConfigReader constantOptions() {
+        return ConfigReader.of(constantOptions);
+    }
+
+    /** Converts an event, or returns {@code null} if the filter or loop detection discards it. */
+    public @Nullable BridgeRecord convert(Outbox.Entry entry) throws ConversionException {
+        return convert(entry.id(), entry.event());
+    }
+
+    public @Nullable BridgeRecord convert(String id, QueuedEvent event) throws ConversionException {
+        Map<String, Object> context = Map.of(EVENT, templateFields(event));
+        try {
+            if (filter != null && !PayloadEncoding.isTruthy(filter.evaluate(context))) {
+                stats.filtered.increment();
+                return null;
+            }
+            String targetTopic =
+                    topic == null
+                            ? templateContext.uriToTopic().apply(Uri.of(event.topic()))
+                            : PayloadEncoding.Text.stringify(topic.evaluate(context));
+            if (loopDetector.isLoop(event.details(), targetTopic)) {
+                stats.looped.increment();
+                return null;
+            }
+            Object keyValue = key.evaluate(context);
+            return new BridgeRecord(
+                    id,
+                    targetTopic,
+                    keyValue == null ? null : PayloadEncoding.Text.stringify(keyValue),
+                    loopDetector.outboundHeaders(
+                            event.details(), toHeaders(headers.evaluate(context)), targetTopic),
+                    encoding.write(value.evaluate(context)),
+                    encoding.contentType(),
+                    event.timestamp(),
+                    toDict(dynamicOptions.evaluate(context)));
+        } catch (EvaluationException e) {
+            throw new ConversionException(e.pointer() + ": " + e.getMessage());
+        } catch (RuntimeException e) {
+            throw new ConversionException(
+                    "failed to encode the event: " + ErrorMessages.describe(e));
+        }
+    }
+
+    private static Map<String, String> toHeaders(@Nullable Object headers) {
+        if (!(headers instanceof Map<?, ?> map) || map.isEmpty()) {
+            return Map.of();
+        }
+        var result = new LinkedHashMap<String, String>();
+        map.forEach(
+                (name, text) ->
+                        result.put(String.valueOf(name), PayloadEncoding.Text.stringify(text)));
+        return result;
+    }
+
+    private static Dict toDict(@Nullable Object dynamicOptions) {
+        if (!(dynamicOptions instanceof Map<?, ?> map) || map.isEmpty()) {
+            return Dict.EMPTY;
+        }
+        var options = new LinkedHashMap<String, Object>();
+        map.forEach((name, item) -> options.put(String.valueOf(name), item));
+        return Dict.of(options);
+    }
+
+    /** Returns the value of the {@code event} template variable. */
+    private Map<String, Object> templateFields(QueuedEvent event) {
+        var fields = LinkedHashMap.<String, Object>newLinkedHashMap(7);
+        fields.put("realm", realm);
+        fields.put("topic", event.topic());
+        fields.put("publication_id", event.publication());
+        fields.put("details", event.details().asMap());
+        decode(event.payload(), fields);
+        fields.put("ingestion_timestamp", event.timestamp());
+        return fields;
+    }
+
+    private void decode(Payload payload, Map<String, Object> fields) {
+        List<Object> args = List.of();
+        Map<String, Object> kwargs = Map.of();
+        if (payload.format() == null) {
+            args = payload.args();
+            kwargs = payload.kwargs();
+        } else {
+            ValueReader source = reader(payload.format());
+            source.resetToTail(
+                    payload.bytes(), payload.offset(), payload.length(), payload.count());
+            if (source.hasNext()) {
+                args = source.readList();
+            }
+            if (source.hasNext()) {
+                kwargs = source.readMap();
+            }
+        }
+        fields.put("args", args);
+        fields.put("kwargs", kwargs);
+    }
+
+    private ValueReader reader(Format payloadFormat) {
+        if (reader == null || format != payloadFormat) {
+            format = payloadFormat;
+            reader = payloadFormat.newReader();
+        }
+        return reader;
+    }
+}

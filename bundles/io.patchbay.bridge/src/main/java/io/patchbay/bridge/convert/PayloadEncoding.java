@@ -1,0 +1,156 @@
+package io.patchbay.bridge.convert;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.json.Json;
+import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
+
+/** Encodes and decodes the payloads of broker records. Not thread-safe. */
+public interface PayloadEncoding {
+    /** The valid values of the {@code encoding} option. */
+    String[] NAMES = {"json", "msgpack", "cbor", "string", "raw"};
+
+    String contentType();
+
+    byte[] write(@Nullable Object value) throws ConversionException;
+
+    /**
+     * Decodes a payload.
+     *
+     * @throws RuntimeException if the payload is malformed
+     */
+    @Nullable Object read(byte[] bytes);
+
+    /**
+     * Returns the encoding with the given name.
+     *
+     * @throws IllegalStateException if its serializer is currently unavailable
+     */
+    static PayloadEncoding forName(String name, FormatLookup formats) {
+        return switch (name) {
+            case "string" -> new Text();
+            case "raw" -> new Raw();
+            default ->
+                    new Document(
+                            formats.find(name)
+                                    .orElseThrow(
+                                            () ->
+                                                    new IllegalStateException(
+                                                            "serializer "
+                                                                    + name
+                                                                    + " is unavailable")));
+        };
+    }
+
+    /**
+     * Interprets a filter result: all values except {@code null}, {@code false}, {@code ""} and
+     * {@code "false"} are true.
+     */
+    static boolean isTruthy(@Nullable Object value) {
+        return value != null && !"".equals(value) && !"false".equals(value.toString());
+    }
+
+    /** Encodes a value as one document of a serialization format. */
+    final class Document implements PayloadEncoding {
+        private final String contentType;
+        private final ValueWriter writer;
+        private final ValueReader reader;
+
+        Document(Format format) {
+            this.contentType = "application/" + format.name();
+            this.writer = format.newWriter();
+            this.reader = format.newReader();
+        }
+
+        @Override
+        public String contentType() {
+            return contentType;
+        }
+
+        @Override
+        public byte[] write(@Nullable Object value) {
+            writer.reset();
+            writer.write(value);
+            return Arrays.copyOf(writer.buffer(), writer.length());
+        }
+
+        @Override
+        public @Nullable Object read(byte[] bytes) {
+            if (bytes.length == 0) {
+                return null; // an empty payload is a tombstone
+            }
+            reader.reset(bytes, 0, bytes.length);
+            Object value = reader.read();
+            reader.end();
+            return value;
+        }
+    }
+
+    /** Encodes scalars as UTF-8 text, and maps and collections as JSON. */
+    final class Text implements PayloadEncoding {
+        @Override
+        public String contentType() {
+            return "text/plain; charset=utf-8";
+        }
+
+        @Override
+        public byte[] write(@Nullable Object value) {
+            return stringify(value).getBytes(UTF_8);
+        }
+
+        static String stringify(@Nullable Object value) {
+            return switch (value) {
+                case null -> "";
+                case byte[] bytes -> new String(bytes, UTF_8);
+                case Map<?, ?> map -> new String(Json.write(map), UTF_8);
+                case Collection<?> list -> new String(Json.write(list), UTF_8);
+                default -> value.toString();
+            };
+        }
+
+        @Override
+        public Object read(byte[] bytes) {
+            try {
+                return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            } catch (CharacterCodingException e) {
+                throw new IllegalArgumentException("the payload is not valid UTF-8", e);
+            }
+        }
+    }
+
+    /** Passes bytes through unchanged. */
+    final class Raw implements PayloadEncoding {
+        @Override
+        public String contentType() {
+            return "application/octet-stream";
+        }
+
+        @Override
+        public byte[] write(@Nullable Object value) throws ConversionException {
+            return switch (value) {
+                case null -> new byte[0];
+                case byte[] bytes -> bytes;
+                case String text -> text.getBytes(UTF_8);
+                default ->
+                        throw new ConversionException(
+                                "raw encoding requires a binary or string value");
+            };
+        }
+
+        @Override
+        public Object read(byte[] bytes) {
+            return bytes;
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.patchbay.bridge.convert;
+
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The variables and topic conversions available to a mapping's templates.
+ *
+ * @param variables the variables other than the event or record
+ * @param uriToTopic converts a WAMP topic URI to a broker topic
+ * @param topicToUri converts a broker topic to a WAMP topic URI
+ */
+public record TemplateContext(
+        Map<String, Object> variables,
+        Function<Uri, String> uriToTopic,
+        Function<String, Uri> topicToUri) {
+    /** A context without variables that leaves topic names unchanged. */
+    public static final TemplateContext EMPTY =
+            new TemplateContext(Map.of(), Uri::toString, Uri::of);
+
+    /**
+     * Creates the context for a link.
+     *
+     * @param connection the connection, or {@code null} if it is not open
+     */
+    public static TemplateContext of(
+            @Nullable BrokerConnection connection, Map<String, Object> broker) {
+        var variables = new HashMap<>(connection == null ? Map.of() : connection.context());
+        variables.put("broker", broker);
+        return connection == null
+                ? new TemplateContext(variables, EMPTY.uriToTopic, EMPTY.topicToUri)
+                : new TemplateContext(variables, connection::topicOf, connection::uriOf);
+    }
+}

@@ -1,0 +1,246 @@
+package io.patchbay.bridge.inbound;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.bridge.Source;
+import io.patchbay.bridge.convert.BridgeRecordCodec;
+import io.patchbay.bridge.convert.InboundConverter;
+import io.patchbay.bridge.convert.LoopDetector;
+import io.patchbay.bridge.convert.PayloadEncoding;
+import io.patchbay.bridge.convert.TemplateContext;
+import io.patchbay.bridge.mapping.BridgeContext;
+import io.patchbay.bridge.mapping.ConnectionSupervisor;
+import io.patchbay.bridge.mapping.Mapping;
+import io.patchbay.bridge.mapping.RealmSessionTracker;
+import io.patchbay.bridge.queue.DeadLetter;
+import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.bridge.support.MappingStats;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+
+/** A mapping that publishes broker records to a realm, for the shards assigned to this node. */
+public final class InboundMapping extends Mapping {
+    private static final Logger LOG = LoggerFactory.getLogger(InboundMapping.class);
+    private static final String ENCODING = "encoding";
+    private static final long CLOSE_POLL_NANOS = 100_000_000;
+
+    private final Runnable assignmentListener = this::onAssignmentChanged;
+    private volatile List<Integer> activeShards = List.of();
+    private volatile List<InboundPublisher> activePublishers = List.of();
+    private volatile boolean hasRevokedShards;
+    private volatile boolean isStopping;
+    private volatile List<Source> activeSources = List.of();
+
+    public InboundMapping(
+            MappingSpec spec, ConnectionSupervisor link, BridgeContext context, MappingStats stats)
+            throws IOException {
+        super(spec, link, context, stats);
+        context.shardAssignment().addListener(assignmentListener);
+    }
+
+    @Override
+    public void beforeStop() {
+        context.shardAssignment().removeListener(assignmentListener);
+        isStopping = true;
+        closeImporters();
+    }
+
+    @Override
+    protected boolean shouldStop() {
+        return isStopping;
+    }
+
+    /** Stops accepting records from the current sources, which the mapping's thread then closes. */
+    public void closeImporters() {
+        activePublishers.forEach(InboundPublisher::close);
+        hasRevokedShards = true;
+        wake();
+    }
+
+    /** Waits until the closed importers have stopped publishing. Does not wait for the broker. */
+    public void awaitSettled() {
+        activePublishers.forEach(InboundPublisher::awaitSettled);
+    }
+
+    @Override
+    protected void process() throws InterruptedException {
+        runConnectionLoop();
+        while (!isClosed()) {
+            link.awaitSignal(CLOSE_POLL_NANOS); // stopped ahead of the sinks
+        }
+    }
+
+    /**
+     * Stops accepting records if a shard was reassigned, so that the broker delivers them to the
+     * new owner.
+     */
+    private void onAssignmentChanged() {
+        if (!assignedShards().containsAll(activeShards)) {
+            closeImporters();
+        }
+        wake();
+    }
+
+    /** Returns the shards assigned to this node. */
+    private List<Integer> assignedShards() {
+        var assigned = new ArrayList<Integer>();
+        for (int shard = 0; shard < spec().shards(); shard++) {
+            if (context.shardAssignment().isLocalOwner(spec().name(), shard)) {
+                assigned.add(shard);
+            }
+        }
+        return assigned;
+    }
+
+    @Override
+    protected void processConnection(BrokerConnection connection) throws Exception {
+        var sourceOptions = new LinkedHashMap<>(Objects.requireNonNull(spec().from()));
+        String encoding = ConfigReader.of(sourceOptions).getChoice(ENCODING, PayloadEncoding.NAMES);
+        sourceOptions.remove(ENCODING);
+        var templateContext = TemplateContext.of(connection, context.broker());
+        var loopDetector = new LoopDetector(context.origin(), spec().link());
+        var converter =
+                new InboundConverter(
+                        spec(), encoding, templateContext, loopDetector, context.formats(), stats);
+        try (var sessionTracker = new RealmSessionTracker(context.sessions(), converter.realm())) {
+            while (canUseLink()) {
+                List<Integer> shards = assignedShards();
+                consume(connection, sourceOptions, converter, sessionTracker, shards);
+            }
+        }
+    }
+
+    /** Consumes the given shards until the assignment changes or the link closes. */
+    private void consume(
+            BrokerConnection connection,
+            Map<String, Object> sourceOptions,
+            InboundConverter converter,
+            RealmSessionTracker sessionTracker,
+            List<Integer> shards)
+            throws Exception {
+        hasRevokedShards = false;
+        activeShards = shards;
+        var publishers = new ArrayList<InboundPublisher>();
+        var sources = new ArrayList<Source>();
+        try {
+            for (Integer shard : shards) {
+                var publisher =
+                        new InboundPublisher(
+                                converter,
+                                sessionTracker,
+                                deliveryPolicy(),
+                                stats,
+                                deadLetters,
+                                context.isRoutingReady());
+                publishers.add(publisher);
+                activePublishers = List.copyOf(publishers);
+                if (!canUseLink()) {
+                    return; // a concurrent closeImporters() may have missed this importer
+                }
+                ConfigReader options = ConfigReader.of(sourceOptions);
+                Source source = connection.source(spec().name(), shard, options, publisher);
+                sources.add(source);
+                publisher.setSource(source);
+                LOG.debug("Mapping {}: consuming shard {}", spec().name(), shard);
+                if (!options.unusedKeys().isEmpty()) {
+                    LOG.warn(
+                            "Mapping {}: ignoring unknown source options {}",
+                            spec().name(),
+                            options.unusedKeys());
+                }
+            }
+            activeSources = List.copyOf(sources);
+            clearError();
+            while (canUseLink() && !hasRevokedShards && shards.equals(assignedShards())) {
+                link.awaitSignal(1_000_000_000);
+            }
+        } finally {
+            boolean wasInterrupted = Thread.interrupted(); // clear the flag for cleanup
+            LOG.debug(
+                    "Mapping {}: stopping sources (interrupted: {})",
+                    spec().name(),
+                    wasInterrupted);
+            activeSources = List.of();
+            publishers.forEach(InboundPublisher::close);
+            publishers.forEach(InboundPublisher::awaitSettled);
+            sources.forEach(Source::close);
+            activePublishers = List.of();
+        }
+    }
+
+    @Override
+    protected String inputError() {
+        if (!context.isRoutingReady().getAsBoolean()) {
+            return "waiting for the router to start";
+        }
+        return activeSources.stream()
+                .flatMap(source -> source.currentError().stream())
+                .findFirst()
+                .orElse("");
+    }
+
+    @Override
+    public QueueDepth queueDepth() {
+        return new QueueDepth(
+                activePublishers.stream().mapToInt(InboundPublisher::pendingCount).sum(), 0, 0);
+    }
+
+    @Override
+    public long lag() {
+        return activeSources.stream().mapToLong(Source::lag).sum();
+    }
+
+    @Override
+    public int replay(Collection<Long> ids) throws IOException {
+        List<InboundPublisher> publishers = activePublishers;
+        if (publishers.isEmpty()) {
+            throw new IOException("the mapping is not currently consuming on this node");
+        }
+        int replayed = 0;
+        Throwable failure = null;
+        var selectedIds = new HashSet<>(selectDeadLetterIds(ids));
+        for (DeadLetter deadLetter : deadLetters.list(-1, Integer.MAX_VALUE)) {
+            if (failure instanceof TimeoutException) {
+                break; // the remaining ones would time out too
+            }
+            if (selectedIds.contains(deadLetter.id())) {
+                try {
+                    BridgeRecord record = BridgeRecordCodec.read(deadLetter.content());
+                    publishers.getFirst().replay(record).toCompletableFuture().join();
+                    replayed += deadLetters.remove(List.of(deadLetter.id()));
+                } catch (CompletionException e) {
+                    failure = ErrorMessages.unwrap(e);
+                }
+            }
+        }
+        if (replayed == 0 && failure != null) {
+            throw new IOException(
+                    "failed to replay any dead letter: " + ErrorMessages.describe(failure),
+                    failure);
+        }
+        return replayed;
+    }
+
+    @Override
+    public Map<String, Object> describe(DeadLetter deadLetter) {
+        try {
+            return BridgeRecordCodec.toMap(deadLetter.content());
+        } catch (IOException e) {
+            return Map.of("unreadable", e.toString());
+        }
+    }
+}

@@ -1,0 +1,285 @@
+package io.patchbay.bridge.mapping;
+
+import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.bridge.spec.LinkSpec;
+import io.patchbay.bridge.support.Backoff;
+import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.wamp.InvalidOptionException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Keeps the broker connection of a link open while its specification and connector are available,
+ * and leases it to mappings. Runs on a dedicated thread, so the connector may block.
+ */
+public final class ConnectionSupervisor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionSupervisor.class);
+    private static final long CLOSE_TIMEOUT_MILLIS = 5000;
+
+    private final String name;
+    private final UnaryOperator<Map<String, Object>> secretResolver;
+    private final Thread thread;
+
+    /** The threads that use the connection, each with a callback that requests its release. */
+    private final Map<Thread, Runnable> leases = new HashMap<>();
+
+    private @Nullable LinkSpec spec;
+    private @Nullable BridgeConnector connector;
+
+    /**
+     * Incremented on every change of the specification or connector, to detect a stale connection.
+     */
+    private volatile int version;
+
+    private volatile int openedVersion;
+    private volatile @Nullable BrokerConnection connection;
+    private volatile String currentError = "not configured";
+    private volatile boolean isClosed;
+
+    /**
+     * Starts the supervisor thread.
+     *
+     * @param secretResolver resolves secret references in the link settings
+     */
+    public ConnectionSupervisor(String name, UnaryOperator<Map<String, Object>> secretResolver) {
+        this.name = name;
+        this.secretResolver = secretResolver;
+        this.thread = new Thread(this::run, "bridge-link-" + name);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    public synchronized @Nullable LinkSpec spec() {
+        return spec;
+    }
+
+    /**
+     * Sets the specification and connector. A change reopens the connection, or closes it if either
+     * is {@code null}.
+     */
+    public synchronized void update(
+            @Nullable LinkSpec newSpec, @Nullable BridgeConnector newConnector) {
+        if (newConnector != connector || (newSpec == null ? spec != null : !newSpec.equals(spec))) {
+            spec = newSpec;
+            connector = newConnector;
+            version = version + 1;
+            notifyAll();
+        }
+    }
+
+    /** Waits up to 15 seconds until a connection opened before the last update has closed. */
+    public synchronized void awaitStaleConnectionClosed() throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(3 * CLOSE_TIMEOUT_MILLIS);
+        while (connection != null && openedVersion != version && System.nanoTime() < deadline) {
+            wait(100);
+        }
+    }
+
+    private void run() {
+        int attempts = 0;
+        while (!isClosed) {
+            try {
+                attempts = runConnection() ? 0 : attempts + 1;
+                if (attempts > 0) {
+                    awaitSignal(Backoff.RECONNECT.delayNanos(attempts));
+                }
+            } catch (InterruptedException e) {
+                LOG.debug("Link {}: supervisor interrupted", name, e);
+            }
+        }
+    }
+
+    /**
+     * Opens the connection and closes it on the next update or shutdown. Returns {@code false} if
+     * opening failed.
+     */
+    private boolean runConnection() throws InterruptedException {
+        LinkSpec currentSpec;
+        BridgeConnector currentConnector;
+        int expectedVersion;
+        synchronized (this) {
+            while (!isClosed && (spec == null || connector == null)) {
+                currentError =
+                        spec == null
+                                ? "not configured"
+                                : "connector "
+                                        + spec.connector()
+                                        + " is not installed; copy its jar to deploy/";
+                wait();
+            }
+            currentSpec = spec;
+            currentConnector = connector;
+            expectedVersion = version;
+        }
+        if (isClosed || currentSpec == null || currentConnector == null) {
+            return true;
+        }
+        BrokerConnection current = open(currentSpec, currentConnector, expectedVersion);
+        if (current == null) {
+            return false;
+        }
+        synchronized (this) {
+            openedVersion = expectedVersion;
+            connection = current;
+            currentError = "";
+            notifyAll();
+            awaitVersionChange(expectedVersion);
+        }
+        closeConnection(current);
+        return true;
+    }
+
+    private @Nullable BrokerConnection open(
+            LinkSpec currentSpec, BridgeConnector currentConnector, int expectedVersion)
+            throws InterruptedException {
+        try {
+            ConfigReader settings = ConfigReader.of(secretResolver.apply(currentSpec.settings()));
+            BrokerConnection current = currentConnector.open(name, settings);
+            if (!settings.unusedKeys().isEmpty()) {
+                LOG.warn("Link {}: ignoring unknown settings {}", name, settings.unusedKeys());
+            }
+            LOG.info("Link {} is open", name);
+            return current;
+        } catch (InvalidOptionException e) {
+            recordOpenFailure(String.valueOf(e.getMessage()), e);
+            synchronized (this) {
+                awaitVersionChange(expectedVersion);
+            }
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception | LinkageError e) {
+            recordOpenFailure(ErrorMessages.describe(e), e);
+        }
+        return null;
+    }
+
+    private void recordOpenFailure(String cause, Throwable e) {
+        if (!cause.equals(currentError)) {
+            LOG.warn("Failed to open link {}: {}", name, cause);
+            LOG.debug("Failed to open link {}", name, e);
+        }
+        currentError = cause;
+    }
+
+    /** Waits for an update or shutdown. The caller must hold this object's lock. */
+    private void awaitVersionChange(int expectedVersion) throws InterruptedException {
+        while (!isClosed && version == expectedVersion) {
+            wait();
+        }
+    }
+
+    private void closeConnection(BrokerConnection current) {
+        synchronized (this) {
+            leases.values().forEach(Runnable::run);
+            awaitLeasesReleased();
+            leases.keySet().forEach(Thread::interrupt);
+            awaitLeasesReleased();
+        }
+        try {
+            current.close();
+        } catch (RuntimeException | LinkageError e) {
+            LOG.warn("Failed to close link {}", name, e);
+        }
+        LOG.info("Link {} is closed", name);
+        synchronized (this) {
+            connection = null;
+            notifyAll();
+        }
+    }
+
+    /**
+     * Waits up to five seconds for all leases to be released. The caller must hold this object's
+     * lock.
+     */
+    private void awaitLeasesReleased() {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_TIMEOUT_MILLIS);
+        while (!leases.isEmpty() && System.nanoTime() < deadline) {
+            try {
+                wait(100);
+            } catch (InterruptedException e) {
+                LOG.debug("Link {}: supervisor interrupted", name, e);
+            }
+        }
+    }
+
+    /**
+     * Waits for the connection and leases it to the calling thread, which must release it.
+     *
+     * @param onRevoke called on any thread when the lease must be released
+     * @return the connection, or {@code null} if the wait was cancelled
+     */
+    synchronized @Nullable BrokerConnection acquire(Runnable onRevoke, BooleanSupplier isCancelled)
+            throws InterruptedException {
+        while (!isCancelled.getAsBoolean()) {
+            BrokerConnection current = connection;
+            if (current != null && isOpen()) {
+                leases.put(Thread.currentThread(), onRevoke);
+                return current;
+            }
+            wait(1000);
+        }
+        return null;
+    }
+
+    synchronized void release() {
+        leases.remove(Thread.currentThread());
+        notifyAll();
+    }
+
+    /** Returns whether the connection is open and up to date, so that leases remain valid. */
+    public boolean isOpen() {
+        return connection != null && openedVersion == version && !isClosed;
+    }
+
+    /** Waits until the timeout elapses, the link changes or {@link #signal} is called. */
+    @SuppressWarnings("WaitNotInLoop") // callers recheck their condition
+    public synchronized void awaitSignal(long nanos) throws InterruptedException {
+        wait(TimeUnit.NANOSECONDS.toMillis(nanos) + 1);
+    }
+
+    /** Wakes all threads that wait on this supervisor. */
+    synchronized void signal() {
+        notifyAll();
+    }
+
+    /** Returns the connection without leasing it, or {@code null} if it is not open. */
+    public @Nullable BrokerConnection connection() {
+        return connection;
+    }
+
+    /** Returns the current error, or an empty string if the link is healthy. */
+    public String currentError() {
+        BrokerConnection current = connection;
+        if (current == null) {
+            return currentError;
+        }
+        try {
+            return current.currentError().orElse("");
+        } catch (RuntimeException e) {
+            return ErrorMessages.describe(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            isClosed = true;
+            notifyAll();
+        }
+        try {
+            thread.join(3 * CLOSE_TIMEOUT_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.patchbay.bridge.mapping;
+
+import io.patchbay.api.cluster.Cluster;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Assigns the shards of inbound mappings to cluster nodes. Thread-safe. */
+public final class ShardAssignment {
+    private final Collection<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private volatile @Nullable Cluster cluster;
+    private Cluster.@Nullable ListenerRegistration registration;
+
+    /** Whether this node left a cluster with other members, which now own its shards. */
+    private volatile boolean hasLeftCluster;
+
+    /**
+     * Sets the cluster.
+     *
+     * @param newCluster the cluster, or {@code null} if this router is not in one
+     */
+    public synchronized void connect(@Nullable Cluster newCluster) {
+        if (registration != null) {
+            registration.close();
+            registration = null;
+        }
+        hasLeftCluster =
+                newCluster == null && cluster != null && cluster.reachableNodes().size() > 1;
+        cluster = newCluster;
+        if (newCluster == null) {
+            notifyListeners();
+        } else {
+            registration = newCluster.watch(reachableNodes -> notifyListeners());
+        }
+    }
+
+    public synchronized void disconnect(Cluster removed) {
+        if (cluster == removed) {
+            connect(null);
+        }
+    }
+
+    private void notifyListeners() {
+        listeners.forEach(Runnable::run);
+    }
+
+    /** Adds a listener that runs whenever the assignment may have changed. */
+    public void addListener(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    public void removeListener(Runnable listener) {
+        listeners.remove(listener);
+    }
+
+    /** Returns whether this node owns the shard. A node owns no shards during cluster discovery. */
+    public boolean isLocalOwner(String mapping, int shard) {
+        Cluster current = cluster;
+        return current == null ? !hasLeftCluster : current.isLocalOwner(mapping + "#" + shard);
+    }
+
+    /** Returns whether this node is still discovering the other nodes. */
+    public boolean isSearching() {
+        Cluster current = cluster;
+        return current != null && current.isDiscovering();
+    }
+
+    /** Returns the name of this node, or an empty string if it is not in a cluster. */
+    public String localNodeName() {
+        Cluster current = cluster;
+        return current == null ? "" : current.self().name();
+    }
+}

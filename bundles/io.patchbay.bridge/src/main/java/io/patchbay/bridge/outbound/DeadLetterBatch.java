@@ -1,0 +1,44 @@
+package io.patchbay.bridge.outbound;
+
+import io.patchbay.bridge.queue.DeadLetter;
+import io.patchbay.bridge.queue.DeadLetterQueue;
+import io.patchbay.bridge.queue.EventCodec;
+import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.wamp.format.ByteSink;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** A batch of failed entries to move from the outbox to the dead-letter queue. Not thread-safe. */
+final class DeadLetterBatch {
+    private final Outbox outbox;
+    private final DeadLetterQueue deadLetters;
+    private final EventCodec codec;
+    private final List<Outbox.Entry> entries = new ArrayList<>();
+    private final List<DeadLetter> pending = new ArrayList<>();
+
+    DeadLetterBatch(Outbox outbox, DeadLetterQueue deadLetters, EventCodec codec) {
+        this.outbox = outbox;
+        this.deadLetters = deadLetters;
+        this.codec = codec;
+    }
+
+    void add(Outbox.Entry entry, String cause) {
+        ByteSink event = codec.write(entry.event());
+        byte[] content = Arrays.copyOf(event.array(), event.length());
+        entries.add(entry);
+        pending.add(new DeadLetter(0, System.currentTimeMillis(), cause, content));
+    }
+
+    /** Persists the dead letters and only then acknowledges their outbox entries. */
+    void commit() throws IOException {
+        if (!entries.isEmpty()) {
+            deadLetters.add(pending);
+            entries.forEach(outbox::acknowledge);
+            entries.clear();
+            pending.clear();
+        }
+    }
+}

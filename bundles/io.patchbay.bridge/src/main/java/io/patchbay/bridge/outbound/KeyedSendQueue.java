@@ -1,0 +1,114 @@
+package io.patchbay.bridge.outbound;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.bridge.queue.Outbox;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * The records of one topic and key, which must be sent in order. Confined to the dispatcher thread.
+ */
+public final class KeyedSendQueue {
+    /** The topic and key within which order is preserved. */
+    public record Key(String topic, @Nullable String key) {}
+
+    /** A record and its send state. */
+    static final class Item {
+        final Outbox.Entry entry;
+        final BridgeRecord record;
+        final KeyedSendQueue queue;
+        boolean isDone;
+
+        Item(Outbox.Entry entry, BridgeRecord record, KeyedSendQueue queue) {
+            this.entry = entry;
+            this.record = record;
+            this.queue = queue;
+        }
+    }
+
+    final Key key;
+    final Deque<Item> pending = new ArrayDeque<>(2);
+    private final Deque<Item> sent = new ArrayDeque<>(2);
+    private int inFlight;
+    private boolean isFailing;
+
+    /** The number of consecutive failed attempts. */
+    int attempts;
+
+    String lastError = "";
+
+    /** The {@link System#nanoTime} of the next retry. Valid while {@code isBackingOff} is set. */
+    long retryAtNanos;
+
+    boolean isBackingOff;
+
+    KeyedSendQueue(Key key) {
+        this.key = key;
+    }
+
+    boolean isEmpty() {
+        return pending.isEmpty() && sent.isEmpty();
+    }
+
+    /**
+     * Returns the next record to send, or {@code null} if none can be sent now.
+     *
+     * @param maxInFlight the maximum number of records in flight
+     */
+    @Nullable Item next(int maxInFlight) {
+        if (isBackingOff || isFailing || inFlight >= maxInFlight || pending.isEmpty()) {
+            return null;
+        }
+        Item item = pending.removeFirst();
+        sent.addLast(item);
+        inFlight++;
+        return item;
+    }
+
+    /** Marks an in-flight record as finished. */
+    void complete(Item item) {
+        item.isDone = true;
+        inFlight--;
+        while (!sent.isEmpty() && sent.getFirst().isDone) {
+            sent.removeFirst();
+        }
+    }
+
+    /** Resets the attempt count after a successful send, unless a retry is pending. */
+    void resetBackoff() {
+        if (!isFailing) {
+            attempts = 0;
+        }
+    }
+
+    /** Records a retriable failure of an in-flight record. */
+    void markForRetry(String cause) {
+        inFlight--;
+        attempts += isFailing ? 0 : 1;
+        isFailing = true;
+        lastError = cause;
+    }
+
+    /**
+     * Moves failed records to the head of the queue in their original order, once none are in
+     * flight.
+     *
+     * @return whether records were requeued
+     */
+    boolean requeueFailed() {
+        if (!isFailing || inFlight > 0) {
+            return false;
+        }
+        isFailing = false;
+        while (!sent.isEmpty()) {
+            Item item = sent.removeLast();
+            if (!item.isDone) {
+                pending.addFirst(item);
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,364 @@
+package io.patchbay.bridge.outbound;
+
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.bridge.convert.LoopDetector;
+import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.convert.TemplateContext;
+import io.patchbay.bridge.mapping.BridgeContext;
+import io.patchbay.bridge.mapping.ConnectionSupervisor;
+import io.patchbay.bridge.mapping.Mapping;
+import io.patchbay.bridge.queue.DeadLetter;
+import io.patchbay.bridge.queue.DurableOutbox;
+import io.patchbay.bridge.queue.EventCodec;
+import io.patchbay.bridge.queue.MemoryOutbox;
+import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.bridge.takeover.QueueReplicator;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/** A mapping that sends events published on this node to a broker. */
+public final class OutboundMapping extends Mapping {
+    private static final Logger LOG = LoggerFactory.getLogger(OutboundMapping.class);
+
+    private static final int REPLAY_BATCH_SIZE = 1000;
+
+    private static final long FOLLOWER_POLL_NANOS = 50_000_000;
+
+    private final MappingSubscription subscription;
+    private volatile boolean isSubscriptionTransferred;
+
+    /** Whether reading or checkpointing the queue has failed, so that it must be reopened. */
+    private volatile boolean hasFailed;
+
+    private volatile @Nullable Outbox outbox;
+    private volatile OutboxWriter.@Nullable Worker activeWorker;
+    private volatile @Nullable OutboxDispatcher activeDispatcher;
+    private volatile QueueReplicator.@Nullable ReplicationHandle activeReplication;
+
+    /**
+     * Creates a mapping without starting it.
+     *
+     * @param subscription the subscription, which is closed with the mapping unless it was
+     *     transferred
+     */
+    public OutboundMapping(
+            MappingSpec spec,
+            ConnectionSupervisor link,
+            BridgeContext context,
+            MappingStats stats,
+            MappingSubscription subscription)
+            throws IOException {
+        super(spec, link, context, stats);
+        this.subscription = subscription;
+    }
+
+    @Override
+    protected void process() throws IOException, InterruptedException {
+        try (Outbox currentOutbox = openOutbox(spec().delivery());
+                QueueReplicator.ReplicationHandle replication = startReplication(currentOutbox);
+                OutboxWriter.Worker worker =
+                        subscription
+                                .writer()
+                                .start(
+                                        currentOutbox,
+                                        queueLimits(),
+                                        () -> whenReplicated(replication),
+                                        this::wakeDispatcher)) {
+            outbox = currentOutbox;
+            hasFailed = false;
+            activeWorker = worker;
+            activeReplication = replication;
+            runConnectionLoop();
+        } finally {
+            if (outbox instanceof MemoryOutbox discarded && discarded.size() > 0) {
+                stats.droppedAtMostOnce.add(discarded.size());
+                LOG.warn(
+                        "Mapping {} stopped; dropping {} queued at-most-once events",
+                        spec().name(),
+                        discarded.size());
+            }
+            activeReplication = null;
+            activeWorker = null;
+            outbox = null;
+        }
+    }
+
+    private OutboxWriter.QueueLimits queueLimits() {
+        MappingSpec.DeliverySettings delivery = spec().delivery();
+        return new OutboxWriter.QueueLimits(
+                delivery.maxQueueBytes(), delivery.overflowPolicy(), deliveryPolicy());
+    }
+
+    /**
+     * Starts replicating a durable outbox. Returns {@code null} for an at-most-once outbox, which
+     * is not replicated.
+     */
+    private QueueReplicator.@Nullable ReplicationHandle startReplication(Outbox currentOutbox)
+            throws IOException {
+        return currentOutbox instanceof DurableOutbox durable
+                ? context.replicator()
+                        .replicate(spec().name(), durable, queueDirectory(), this::takeOver)
+                : null;
+    }
+
+    /** Returns the stage that delays acknowledgements if the mapping requires two copies. */
+    private CompletionStage<Void> whenReplicated(
+            QueueReplicator.@Nullable ReplicationHandle replication) {
+        return replication == null || spec().delivery().copies() == 1
+                ? CompletableFuture.completedFuture(null)
+                : replication.whenReplicated();
+    }
+
+    /**
+     * Enqueues events from a failed node, reserving half of the queue capacity for local
+     * publishers.
+     */
+    private CompletionStage<Void> takeOver(List<QueuedEvent> events) {
+        Outbox currentOutbox = outbox;
+        if (currentOutbox == null
+                || currentOutbox.bytes() > spec().delivery().maxQueueBytes() / 2) {
+            return CompletableFuture.failedFuture(
+                    new IOException("the queue is not open or is more than half full"));
+        }
+        return enqueue(events).thenRun(() -> stats.takenOver.add(events.size()));
+    }
+
+    private CompletableFuture<Void> enqueue(List<QueuedEvent> events) {
+        return CompletableFuture.allOf(
+                events.stream()
+                        .map(event -> subscription.writer().add(event).toCompletableFuture())
+                        .toArray(CompletableFuture[]::new));
+    }
+
+    /** Transfers the subscription to this mapping's replacement if it matches the same events. */
+    public Optional<MappingSubscription> transferSubscription(MappingSpec.Match match) {
+        isSubscriptionTransferred = subscription.hasMatch(match);
+        return isSubscriptionTransferred ? Optional.of(subscription) : Optional.empty();
+    }
+
+    /** Makes the router reject this mapping's events until the bundle has restarted. */
+    public void suspend() {
+        subscription.suspend();
+    }
+
+    @Override
+    public void beforeStop() {
+        if (!isSubscriptionTransferred) {
+            subscription.close();
+        }
+    }
+
+    @Override
+    protected void afterStop() {
+        OutboxWriter.Worker worker = activeWorker;
+        if (worker != null) {
+            // the mapping thread is stuck, and a replacement may now write to the queue
+            worker.close();
+        }
+        if (!isSubscriptionTransferred) {
+            subscription.writer().rejectPending();
+        }
+    }
+
+    private Outbox openOutbox(MappingSpec.DeliverySettings delivery) throws IOException {
+        return delivery.isAtLeastOnce()
+                ? new DurableOutbox(queueDirectory(), context.formats())
+                : new MemoryOutbox();
+    }
+
+    private Path queueDirectory() {
+        return directory().resolve("queue");
+    }
+
+    @Override
+    protected String inputError() {
+        return subscription.currentError();
+    }
+
+    /** Also returns {@code true} after a disk failure, so that the queue is reopened. */
+    @Override
+    protected boolean shouldStop() {
+        OutboxWriter.Worker worker = activeWorker;
+        return isClosed() || hasFailed || (worker != null && worker.hasFailed());
+    }
+
+    @Override
+    protected void processConnection(BrokerConnection connection) throws Exception {
+        awaitFollowerProgress();
+        Outbox currentOutbox = Objects.requireNonNull(outbox);
+        var converter = createConverter(connection);
+        ConfigReader options = converter.constantOptions();
+        Sink sink = connection.sink(sinkName(), options);
+        if (!options.unusedKeys().isEmpty()) {
+            LOG.warn(
+                    "Mapping {}: ignoring unknown sink options {}",
+                    spec().name(),
+                    options.unusedKeys());
+        }
+        clearError();
+        var deadLetterBatch =
+                new DeadLetterBatch(currentOutbox, deadLetters, new EventCodec(context.formats()));
+        var dispatcher =
+                new OutboxDispatcher(
+                        currentOutbox, converter, sink, deliveryPolicy(), stats, deadLetterBatch);
+        try {
+            dispatch(dispatcher, sink, currentOutbox);
+        } catch (IOException e) {
+            // reopening an in-memory outbox would lose its events
+            hasFailed = spec().delivery().isAtLeastOnce();
+            throw e;
+        }
+    }
+
+    private void dispatch(OutboxDispatcher dispatcher, Sink sink, Outbox currentOutbox)
+            throws IOException {
+        activeDispatcher = dispatcher;
+        try {
+            dispatcher.run(() -> !canUseLink());
+        } finally {
+            activeDispatcher = null;
+            boolean wasInterrupted = Thread.interrupted(); // clear the flag for cleanup
+            LOG.debug(
+                    "Mapping {}: stopping the sink (interrupted: {})",
+                    spec().name(),
+                    wasInterrupted);
+            try {
+                dispatcher.drain();
+            } finally {
+                sink.close();
+                stats.droppedAtMostOnce.add(currentOutbox.rewind());
+            }
+        }
+    }
+
+    /**
+     * Returns a name that is unique per node, because brokers disconnect a client when another
+     * connects with the same ID.
+     */
+    private String sinkName() {
+        String node = context.shardAssignment().localNodeName();
+        return node.isEmpty() ? spec().name() : spec().name() + "-" + node;
+    }
+
+    /**
+     * Waits for the previous follower's progress, to avoid resending events that it took over while
+     * this node was down.
+     */
+    private void awaitFollowerProgress() throws InterruptedException {
+        QueueReplicator.ReplicationHandle replication = activeReplication;
+        while (replication != null && replication.isAwaitingFollower() && canUseLink()) {
+            link.awaitSignal(FOLLOWER_POLL_NANOS);
+        }
+    }
+
+    private OutboundConverter createConverter(BrokerConnection connection) throws Exception {
+        var templateContext = TemplateContext.of(connection, context.broker());
+        var loopDetector = new LoopDetector(context.origin(), spec().link());
+        return new OutboundConverter(
+                spec(), templateContext, loopDetector, context.formats(), stats);
+    }
+
+    private void wakeDispatcher() {
+        OutboxDispatcher dispatcher = activeDispatcher;
+        if (dispatcher != null) {
+            dispatcher.wake();
+        }
+    }
+
+    @Override
+    protected void wake() {
+        super.wake();
+        wakeDispatcher();
+    }
+
+    @Override
+    public QueueDepth queueDepth() {
+        Outbox currentOutbox = outbox;
+        return currentOutbox == null
+                ? new QueueDepth(0, 0, 0)
+                : new QueueDepth(
+                        currentOutbox.size(),
+                        currentOutbox.bytes(),
+                        currentOutbox.oldestTimestamp());
+    }
+
+    @Override
+    public long remainingEvents() throws IOException {
+        try (var queue = new DurableOutbox(queueDirectory(), context.formats())) {
+            return super.remainingEvents() + queue.size();
+        }
+    }
+
+    @Override
+    public int replay(Collection<Long> ids) throws IOException {
+        int replayed = 0;
+        var selectedIds = new HashSet<>(selectDeadLetterIds(ids));
+        List<DeadLetter> batch = deadLetters.list(-1, REPLAY_BATCH_SIZE);
+        while (!batch.isEmpty()) {
+            replayed += replay(batch, selectedIds);
+            batch = deadLetters.list(batch.getLast().id(), REPLAY_BATCH_SIZE);
+        }
+        return replayed;
+    }
+
+    private int replay(List<DeadLetter> batch, Set<Long> selectedIds) throws IOException {
+        var codec = new EventCodec(context.formats());
+        var replayed = new ArrayList<Long>();
+        var events = new ArrayList<QueuedEvent>();
+        for (DeadLetter deadLetter : batch) {
+            Optional<QueuedEvent> event =
+                    selectedIds.contains(deadLetter.id())
+                            ? codec.read(deadLetter.content())
+                            : Optional.empty();
+            if (event.isPresent()) {
+                replayed.add(deadLetter.id());
+                events.add(event.get().withCurrentTimestamp());
+            }
+        }
+        try {
+            enqueue(events).join();
+        } catch (CompletionException e) {
+            throw new IOException("failed to enqueue the replayed events", e);
+        }
+        return deadLetters.remove(replayed);
+    }
+
+    @Override
+    public Map<String, Object> describe(DeadLetter deadLetter) {
+        var view = new LinkedHashMap<String, Object>();
+        try {
+            QueuedEvent event =
+                    new EventCodec(context.formats()).read(deadLetter.content()).orElseThrow();
+            view.put("topic", event.topic());
+            view.put("publication_id", event.publication());
+            view.put("timestamp", event.timestamp());
+            view.put("args", event.payload().args());
+            view.put("kwargs", event.payload().kwargs());
+        } catch (IOException | RuntimeException e) {
+            view.put("unreadable", e.toString());
+        }
+        return view;
+    }
+}

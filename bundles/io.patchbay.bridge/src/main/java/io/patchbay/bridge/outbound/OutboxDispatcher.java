@@ -1,0 +1,327 @@
+package io.patchbay.bridge.outbound;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.session.WampException;
+import io.patchbay.bridge.convert.ConversionException;
+import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.support.DeliveryPolicy;
+import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.wamp.InvalidOptionException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Sends outbox entries to a sink, in order per topic and key, and retries them according to the
+ * delivery policy. Confined to one thread, except for {@link #wake}.
+ */
+final class OutboxDispatcher {
+    /** Maximum number of records read from the outbox and not yet completed. */
+    private static final int MAX_BUFFERED_RECORDS = 10_000;
+
+    private static final long MAX_BUFFERED_BYTES = 32L << 20;
+
+    /**
+     * With this many records in flight, the dispatcher lingers to batch events and completions.
+     * Handling them individually costs about 20% more CPU because of lock contention in the broker
+     * client.
+     */
+    private static final int LINGER_THRESHOLD = 100;
+
+    private static final long LINGER_NANOS = 500_000;
+
+    private static final long IDLE_NANOS = 1_000_000_000;
+    private static final long DRAIN_TIMEOUT_NANOS = 3_000_000_000L;
+
+    private final Thread thread = Thread.currentThread();
+    private final Outbox outbox;
+    private final OutboundConverter converter;
+    private final Sink sink;
+    private final DeliveryPolicy policy;
+    private final MappingStats stats;
+    private final DeadLetterBatch deadLetterBatch;
+    private final int maxInFlightPerKey;
+    private final Map<KeyedSendQueue.Key, KeyedSendQueue> queues = new HashMap<>();
+    private final PriorityQueue<KeyedSendQueue> retrySchedule =
+            new PriorityQueue<>((a, b) -> Long.signum(a.retryAtNanos - b.retryAtNanos));
+    private final Queue<SendCompletion> completions = new ConcurrentLinkedQueue<>();
+    private volatile boolean isParked;
+    private volatile boolean isWakeupRequested;
+    private int bufferedRecords;
+    private long bufferedBytes;
+    private int inFlight;
+    private boolean needsFlush;
+    private boolean isDraining;
+
+    private record SendCompletion(
+            KeyedSendQueue.Item item, @Nullable SendResult result, @Nullable Throwable failure) {}
+
+    /** Must be called on the thread that will run the dispatcher. */
+    OutboxDispatcher(
+            Outbox outbox,
+            OutboundConverter converter,
+            Sink sink,
+            DeliveryPolicy policy,
+            MappingStats stats,
+            DeadLetterBatch deadLetterBatch) {
+        this.outbox = outbox;
+        this.converter = converter;
+        this.sink = sink;
+        this.policy = policy;
+        this.stats = stats;
+        this.deadLetterBatch = deadLetterBatch;
+        this.maxInFlightPerKey = sink.supportsPipelining() ? Integer.MAX_VALUE : 1;
+    }
+
+    /** Wakes the dispatcher thread to check for work. */
+    void wake() {
+        isWakeupRequested = true;
+        if (isParked) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    /** Runs the dispatch loop until the stop condition is true. */
+    void run(BooleanSupplier shouldStop) throws IOException {
+        while (!shouldStop.getAsBoolean()) {
+            isWakeupRequested = false;
+            boolean isBusy = processCompletions() | runDueRetries() | readOutbox();
+            if (needsFlush) {
+                needsFlush = false;
+                sink.flush();
+            }
+            deadLetterBatch.commit();
+            outbox.checkpoint();
+            if (!isBusy) {
+                awaitWork();
+            } else if (inFlight >= LINGER_THRESHOLD) {
+                LockSupport.parkNanos(this, LINGER_NANOS);
+            }
+        }
+    }
+
+    /** Stops sending and waits up to three seconds for in-flight records. */
+    void drain() throws IOException {
+        isDraining = true;
+        long deadline = System.nanoTime() + DRAIN_TIMEOUT_NANOS;
+        while (inFlight > 0 && System.nanoTime() < deadline) {
+            isWakeupRequested = false;
+            if (!processCompletions()) {
+                park(deadline - System.nanoTime());
+            }
+        }
+        processCompletions();
+        deadLetterBatch.commit();
+        outbox.checkpoint();
+    }
+
+    private void awaitWork() {
+        KeyedSendQueue next = retrySchedule.peek();
+        park(next == null ? IDLE_NANOS : next.retryAtNanos - System.nanoTime());
+    }
+
+    private void park(long nanos) {
+        isParked = true;
+        if (!isWakeupRequested && nanos > 0) {
+            LockSupport.parkNanos(this, Math.min(nanos, IDLE_NANOS));
+        }
+        isParked = false;
+    }
+
+    private boolean readOutbox() throws IOException {
+        boolean madeProgress = false;
+        while (bufferedRecords < MAX_BUFFERED_RECORDS
+                && bufferedBytes < MAX_BUFFERED_BYTES
+                && completions.isEmpty()) {
+            Outbox.Entry entry = outbox.next();
+            if (entry == null) {
+                break;
+            }
+            madeProgress = true;
+            enqueue(entry);
+        }
+        return madeProgress;
+    }
+
+    private void enqueue(Outbox.Entry entry) {
+        BridgeRecord record;
+        try {
+            record = converter.convert(entry);
+        } catch (ConversionException e) {
+            deadLetter(entry, String.valueOf(e.getMessage()));
+            return;
+        }
+        if (record == null) {
+            outbox.acknowledge(entry);
+            return;
+        }
+        KeyedSendQueue queue =
+                queues.computeIfAbsent(
+                        new KeyedSendQueue.Key(record.topic(), record.key()), KeyedSendQueue::new);
+        queue.pending.addLast(new KeyedSendQueue.Item(entry, record, queue));
+        bufferedRecords++;
+        bufferedBytes += record.payload().length;
+        sendReady(queue);
+    }
+
+    /** Sends as many records of the queue as its state and the in-flight limit allow. */
+    private void sendReady(KeyedSendQueue queue) {
+        if (isDraining) {
+            return;
+        }
+        for (KeyedSendQueue.Item item = queue.next(maxInFlightPerKey);
+                item != null;
+                item = queue.next(maxInFlightPerKey)) {
+            if (item.entry.isAcknowledged()) {
+                finish(item); // dropped from the outbox while waiting
+            } else if (policy.isExpired(item.record.timestamp())) {
+                stats.droppedExpired.increment();
+                acknowledge(item);
+            } else {
+                send(item);
+            }
+        }
+        if (queue.isEmpty()) {
+            queues.remove(queue.key);
+        }
+    }
+
+    private void send(KeyedSendQueue.Item item) {
+        needsFlush = true;
+        inFlight++;
+        CompletableFuture<SendResult> stage;
+        try {
+            stage = sink.send(item.record).toCompletableFuture();
+        } catch (RuntimeException e) {
+            completions.add(new SendCompletion(item, null, e));
+            return;
+        }
+        stage.whenComplete(
+                (result, failure) -> {
+                    completions.add(new SendCompletion(item, result, failure));
+                    wake();
+                });
+    }
+
+    private boolean processCompletions() {
+        boolean madeProgress = false;
+        for (SendCompletion completion = completions.poll();
+                completion != null;
+                completion = completions.poll()) {
+            madeProgress = true;
+            inFlight--;
+            processCompletion(completion);
+        }
+        return madeProgress;
+    }
+
+    private void processCompletion(SendCompletion completion) {
+        KeyedSendQueue.Item item = completion.item();
+        switch (resultOf(completion)) {
+            case SendResult.Accepted accepted -> {
+                stats.delivered.increment();
+                stats.clearOngoingError();
+                item.queue.resetBackoff();
+                acknowledge(item);
+            }
+            case SendResult.Rejected rejected -> {
+                stats.clearOngoingError();
+                deadLetter(item.entry, rejected.cause());
+                finish(item);
+            }
+            case SendResult.Retry retry -> handleRetriableFailure(item, retry.cause());
+        }
+        KeyedSendQueue queue = item.queue;
+        if (queue.requeueFailed()) {
+            retryOrDeadLetter(queue);
+        }
+        sendReady(queue);
+    }
+
+    private void retryOrDeadLetter(KeyedSendQueue queue) {
+        if (policy.retryLimit() > 0 && queue.attempts > policy.retryLimit()) {
+            KeyedSendQueue.Item exhausted = queue.pending.removeFirst();
+            deadLetter(
+                    exhausted.entry,
+                    "failed after " + queue.attempts + " attempts: " + queue.lastError);
+            release(exhausted);
+            queue.attempts = 0;
+        } else {
+            queue.isBackingOff = true;
+            queue.retryAtNanos = System.nanoTime() + policy.backoff().delayNanos(queue.attempts);
+            retrySchedule.add(queue);
+        }
+    }
+
+    private static SendResult resultOf(SendCompletion completion) {
+        if (completion.result() != null) {
+            return completion.result();
+        }
+        Throwable failure = completion.failure();
+        if (failure == null) {
+            return SendResult.retry("the connector returned no result");
+        }
+        return WampException.unwrap(failure) instanceof InvalidOptionException invalid
+                ? SendResult.rejected(String.valueOf(invalid.getMessage()))
+                : SendResult.retry(ErrorMessages.describe(failure));
+    }
+
+    private void handleRetriableFailure(KeyedSendQueue.Item item, String cause) {
+        if (policy.isAtLeastOnce()) {
+            stats.recordRetry(cause);
+            item.queue.markForRetry(cause);
+        } else {
+            stats.recordError(cause);
+            stats.droppedAtMostOnce.increment();
+            acknowledge(item);
+        }
+    }
+
+    private void acknowledge(KeyedSendQueue.Item item) {
+        finish(item);
+        outbox.acknowledge(item.entry);
+    }
+
+    private void finish(KeyedSendQueue.Item item) {
+        item.queue.complete(item);
+        release(item);
+    }
+
+    private void release(KeyedSendQueue.Item item) {
+        bufferedRecords--;
+        bufferedBytes -= item.record.payload().length;
+    }
+
+    private boolean runDueRetries() {
+        boolean madeProgress = false;
+        long now = System.nanoTime();
+        for (KeyedSendQueue queue = retrySchedule.peek();
+                queue != null && queue.retryAtNanos - now <= 0;
+                queue = retrySchedule.peek()) {
+            retrySchedule.remove();
+            queue.isBackingOff = false;
+            madeProgress = true;
+            sendReady(queue);
+        }
+        return madeProgress;
+    }
+
+    private void deadLetter(Outbox.Entry entry, String cause) {
+        stats.failed.increment();
+        stats.recordError(cause);
+        deadLetterBatch.add(entry, cause);
+    }
+}

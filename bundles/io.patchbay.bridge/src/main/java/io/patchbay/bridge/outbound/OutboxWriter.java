@@ -1,0 +1,279 @@
+package io.patchbay.bridge.outbound;
+
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
+import io.patchbay.bridge.support.DeliveryPolicy;
+import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Buffers published events and writes them to an outbox in batches (group commit). Events may
+ * arrive before the outbox is open, which delays their acknowledgement. Publishing threads only
+ * take a short lock and never wait for I/O.
+ */
+public final class OutboxWriter implements LocalSession.TapHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxWriter.class);
+
+    /**
+     * Maximum size of the unwritten batch. Back-pressure slows network publishers before this limit
+     * is reached.
+     */
+    private static final long MAX_PENDING_BYTES = 64L << 20;
+
+    private static final int EVENT_OVERHEAD_BYTES = 128;
+    private static final long CAPACITY_POLL_MILLIS = 5;
+
+    /**
+     * Minimum time between outbox writes. Without batching, the disk, sink and broker use more
+     * resources than all routing on the machine.
+     */
+    private static final long MIN_WRITE_INTERVAL_NANOS = 2_000_000;
+
+    private final String name;
+    private final String topic;
+    private final MappingStats stats;
+    private Batch pendingBatch = new Batch();
+    private boolean isClosed;
+
+    /** Events that are committed together. */
+    private static final class Batch {
+        final List<QueuedEvent> events = new ArrayList<>();
+        final CompletableFuture<Void> stored = new CompletableFuture<>();
+        long bytes;
+    }
+
+    /**
+     * The capacity limits of an outbox.
+     *
+     * @param overflowPolicy the overflow policy
+     * @param policy determines which events have expired and can be dropped
+     */
+    record QueueLimits(long maxBytes, OverflowPolicy overflowPolicy, DeliveryPolicy policy) {}
+
+    /**
+     * Creates a writer.
+     *
+     * @param topic the topic of events whose details do not specify one
+     */
+    OutboxWriter(String name, String topic, MappingStats stats) {
+        this.name = name;
+        this.topic = topic;
+        this.stats = stats;
+    }
+
+    @Override
+    public CompletionStage<Void> onPublish(long publication, Dict details, Payload payload) {
+        String eventTopic = details.isEmpty() ? topic : details.string("topic", topic);
+        Dict otherDetails = details.has("topic") ? details.without("topic") : details;
+        return add(
+                new QueuedEvent(
+                        eventTopic,
+                        publication,
+                        System.currentTimeMillis(),
+                        otherDetails,
+                        payload));
+    }
+
+    /** Buffers an event. The stage completes when the event is stored. */
+    synchronized CompletionStage<Void> add(QueuedEvent event) {
+        if (isClosed || pendingBatch.bytes > MAX_PENDING_BYTES) {
+            stats.droppedFull.increment();
+            return CompletableFuture.failedFuture(
+                    new IOException("the bridge is overloaded or has stopped"));
+        }
+        stats.received.increment();
+        pendingBatch.events.add(event);
+        pendingBatch.bytes += EVENT_OVERHEAD_BYTES + event.payload().length();
+        if (pendingBatch.events.size() == 1) {
+            notifyAll();
+        }
+        return pendingBatch.stored;
+    }
+
+    /**
+     * Starts a thread that writes events to the outbox until this writer or the returned worker is
+     * closed. Events that arrive after the worker stops are left for the next worker.
+     *
+     * @param whenReplicated supplies a stage that delays acknowledgements after a write, for
+     *     replication
+     * @param onWrite runs after each write, whether or not it succeeded
+     */
+    Worker start(
+            Outbox outbox,
+            QueueLimits limits,
+            Supplier<CompletionStage<Void>> whenReplicated,
+            Runnable onWrite) {
+        var worker = new Worker(outbox, limits, whenReplicated, onWrite);
+        worker.thread.start();
+        return worker;
+    }
+
+    /** Stops accepting events. */
+    public synchronized void close() {
+        isClosed = true;
+        notifyAll();
+    }
+
+    /** Fails the buffered events when no worker remains to write them. */
+    public synchronized void rejectPending() {
+        stats.droppedFull.add(pendingBatch.events.size());
+        pendingBatch.stored.completeExceptionally(new IOException("the bridge has stopped"));
+    }
+
+    /** The thread that writes to one outbox. */
+    final class Worker implements AutoCloseable {
+        private final Outbox outbox;
+        private final QueueLimits limits;
+        private final Supplier<CompletionStage<Void>> whenReplicated;
+        private final Runnable onWrite;
+        private final Thread thread;
+        private boolean isStopping;
+        private volatile boolean hasFailed;
+        private long nextWriteNanos = System.nanoTime();
+
+        private Worker(
+                Outbox outbox,
+                QueueLimits limits,
+                Supplier<CompletionStage<Void>> whenReplicated,
+                Runnable onWrite) {
+            this.outbox = outbox;
+            this.limits = limits;
+            this.whenReplicated = whenReplicated;
+            this.onWrite = onWrite;
+            this.thread = new Thread(this::run, "bridge-in-" + name);
+            thread.setDaemon(true);
+        }
+
+        /** Returns whether a write has failed, which stops this worker. */
+        boolean hasFailed() {
+            return hasFailed;
+        }
+
+        private void run() {
+            try {
+                boolean isLast = false;
+                while (!isLast && !hasFailed) {
+                    isLast = awaitEvents();
+                    Batch batch = takeBatch();
+                    if (!batch.events.isEmpty()) {
+                        write(batch);
+                    }
+                }
+            } catch (InterruptedException e) {
+                LOG.debug("Mapping {}: outbox writer interrupted", name, e);
+            }
+        }
+
+        /** Waits for events or shutdown, and returns whether the next batch is the last. */
+        private boolean awaitEvents() throws InterruptedException {
+            synchronized (OutboxWriter.this) {
+                while (pendingBatch.events.isEmpty() && !shouldStop()) {
+                    OutboxWriter.this.wait();
+                }
+                return shouldStop();
+            }
+        }
+
+        /** Removes the pending batch after the minimum write interval has elapsed. */
+        private Batch takeBatch() throws InterruptedException {
+            TimeUnit.NANOSECONDS.sleep(nextWriteNanos - System.nanoTime());
+            nextWriteNanos = System.nanoTime() + MIN_WRITE_INTERVAL_NANOS;
+            synchronized (OutboxWriter.this) {
+                Batch batch = pendingBatch;
+                pendingBatch = new Batch();
+                return batch;
+            }
+        }
+
+        private void write(Batch batch) throws InterruptedException {
+            try {
+                if (ensureCapacity(batch)) {
+                    outbox.add(batch.events);
+                    whenReplicated.get().thenRun(() -> batch.stored.complete(null));
+                } else {
+                    stats.droppedFull.add(batch.events.size());
+                    batch.stored.completeExceptionally(new IOException("the queue is full"));
+                }
+            } catch (IOException | RuntimeException e) {
+                hasFailed = true;
+                stats.droppedFull.add(batch.events.size());
+                stats.recordError("failed to write to the queue: " + e);
+                LOG.error(
+                        "Failed to write {} events to the queue of mapping {};"
+                                + " dropping them and reopening the queue",
+                        batch.events.size(),
+                        name,
+                        e);
+                batch.stored.completeExceptionally(e);
+            }
+            onWrite.run();
+        }
+
+        private boolean ensureCapacity(Batch batch) throws IOException, InterruptedException {
+            while (outbox.bytes() + batch.bytes > limits.maxBytes() && outbox.size() > 0) {
+                int expired =
+                        limits.policy().isExpired(outbox.oldestTimestamp())
+                                ? outbox.dropOldest(1)
+                                : 0;
+                if (expired > 0) {
+                    stats.droppedExpired.add(expired);
+                    continue;
+                }
+                switch (limits.overflowPolicy()) {
+                    case DROP_NEWEST -> {
+                        return false;
+                    }
+                    case DROP_OLDEST -> {
+                        long bytesBefore = outbox.bytes();
+                        stats.droppedFull.add(
+                                outbox.dropOldest(bytesBefore + batch.bytes - limits.maxBytes()));
+                        if (outbox.bytes() >= bytesBefore) {
+                            return false;
+                        }
+                    }
+                    case SLOW_PUBLISHER -> {
+                        if (shouldStop()) {
+                            return false;
+                        }
+                        Thread.sleep(CAPACITY_POLL_MILLIS);
+                    }
+                }
+            }
+            return true;
+        }
+
+        private boolean shouldStop() {
+            synchronized (OutboxWriter.this) {
+                return isClosed || isStopping;
+            }
+        }
+
+        /** Stops the worker and blocks until it has written or rejected its last batch. */
+        @Override
+        public void close() {
+            synchronized (OutboxWriter.this) {
+                isStopping = true;
+                OutboxWriter.this.notifyAll();
+            }
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

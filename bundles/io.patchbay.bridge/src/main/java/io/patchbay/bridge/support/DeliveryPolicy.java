@@ -1,0 +1,23 @@
+package io.patchbay.bridge.support;
+
+import java.time.Duration;
+
+/**
+ * The delivery guarantee and retry settings of a mapping.
+ *
+ * @param isAtLeastOnce whether failed deliveries are retried
+ * @param backoff the delay between retries
+ * @param retryLimit the number of retries before an event is dead-lettered; 0 for no limit
+ * @param maxAge the age at which an event is dropped; zero for no limit
+ */
+public record DeliveryPolicy(
+        boolean isAtLeastOnce, Backoff backoff, int retryLimit, Duration maxAge) {
+    /**
+     * Returns whether an event exceeds the maximum age.
+     *
+     * @param timestamp the publication time in milliseconds since the epoch
+     */
+    public boolean isExpired(long timestamp) {
+        return !maxAge.isZero() && System.currentTimeMillis() - timestamp > maxAge.toMillis();
+    }
+}

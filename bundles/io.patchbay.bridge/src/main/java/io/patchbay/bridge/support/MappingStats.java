@@ -1,0 +1,76 @@
+package io.patchbay.bridge.support;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.atomic.LongAdder;
+
+/** The counters and recent errors of a mapping. Thread-safe. */
+public final class MappingStats {
+    /** Events or records received by the mapping. */
+    public final LongAdder received = new LongAdder();
+
+    public final LongAdder delivered = new LongAdder();
+
+    /** Events taken over from the queues of other nodes. */
+    public final LongAdder takenOver = new LongAdder();
+
+    /** Delivery attempts that failed with a retriable error. */
+    public final LongAdder retried = new LongAdder();
+
+    /** Events or records sent to the dead-letter queue. */
+    public final LongAdder failed = new LongAdder();
+
+    /** Events or records excluded by the filter. */
+    public final LongAdder filtered = new LongAdder();
+
+    public final LongAdder looped = new LongAdder();
+
+    /** Drops by reason: full queue, expiry, or a failed at-most-once delivery. */
+    public final LongAdder droppedFull = new LongAdder();
+
+    public final LongAdder droppedExpired = new LongAdder();
+    public final LongAdder droppedAtMostOnce = new LongAdder();
+
+    private volatile @Nullable ErrorInfo lastError;
+
+    /** The first retriable error since the destination last accepted or rejected a record. */
+    private volatile @Nullable ErrorInfo ongoingError;
+
+    /**
+     * An error message and its time.
+     *
+     * @param time milliseconds since the epoch
+     */
+    public record ErrorInfo(String cause, long time) {}
+
+    public void recordError(String cause) {
+        lastError = new ErrorInfo(cause, System.currentTimeMillis());
+    }
+
+    /** Records a retriable failure. */
+    public void recordRetry(String cause) {
+        recordError(cause);
+        retried.increment();
+        if (ongoingError == null) {
+            ongoingError = lastError;
+        }
+    }
+
+    /** Clears the ongoing error when the destination responds again. */
+    public void clearOngoingError() {
+        if (ongoingError != null) {
+            ongoingError = null;
+        }
+    }
+
+    /**
+     * Returns the first error of the current series of retries, or {@code null} if there is none.
+     */
+    public @Nullable ErrorInfo ongoingError() {
+        return ongoingError;
+    }
+
+    public @Nullable ErrorInfo lastError() {
+        return lastError;
+    }
+}

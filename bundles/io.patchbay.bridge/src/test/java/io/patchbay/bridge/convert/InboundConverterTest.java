@@ -1,0 +1,92 @@
+package io.patchbay.bridge.convert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.bridge.spec.InvalidSpecException;
+import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.serializer.json.JsonSerializer;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+
+class InboundConverterTest {
+    private static InboundConverter converter(Map<String, Object> action)
+            throws InvalidSpecException {
+        MappingSpec spec =
+                MappingSpec.read(
+                        Map.of(
+                                "name",
+                                "test",
+                                "bridge",
+                                "mqtt",
+                                "from",
+                                Map.of("topics", "#"),
+                                "action",
+                                action));
+        return new InboundConverter(
+                spec,
+                "json",
+                TemplateContext.EMPTY,
+                new LoopDetector(() -> "o", "mqtt"),
+                name -> Optional.of(new JsonSerializer()),
+                new MappingStats());
+    }
+
+    private static BridgeRecord record(String topic, String value) {
+        return new BridgeRecord(
+                "1", topic, null, Map.of(), value.getBytes(UTF_8), null, 0, Dict.EMPTY);
+    }
+
+    /** External producers must not be able to forge meta events or call management procedures. */
+    @ParameterizedTest
+    @ValueSource(strings = {"wamp.session.on_join", "bondy.user.add"})
+    void rejectsReservedUriDerivedFromRecord(String topic) throws Exception {
+        InboundConverter publishing = converter(Map.of("type", "wamp_publish", "realm", "realm1"));
+        InboundConverter calling =
+                converter(
+                        Map.of(
+                                "type", "wamp_call",
+                                "realm", "realm1",
+                                "procedure", "{{record.topic}}"));
+
+        for (InboundConverter converter : new InboundConverter[] {publishing, calling}) {
+            assertThatThrownBy(() -> converter.convert(record(topic, "{}")))
+                    .isInstanceOf(ConversionException.class)
+                    .hasMessage("'" + topic + "' is reserved");
+        }
+    }
+
+    @Test
+    void allowsReservedProcedureFixedByMapping() throws Exception {
+        InboundConverter converter =
+                converter(
+                        Map.of(
+                                "type", "wamp_call",
+                                "realm", "realm1",
+                                "procedure", "bondy.user.add"));
+
+        assertThat(converter.convert(record("users", "{}")).target())
+                .isEqualTo(Uri.of("bondy.user.add"));
+    }
+
+    /** Kafka and MQTT use an empty payload as a tombstone. */
+    @Test
+    void decodesEmptyPayloadAsNull() throws Exception {
+        InboundConverter converter = converter(Map.of("type", "wamp_publish", "realm", "realm1"));
+
+        assertThat(converter.convert(record("com.example", "")).payload().args())
+                .isEqualTo(Collections.singletonList(null));
+    }
+}

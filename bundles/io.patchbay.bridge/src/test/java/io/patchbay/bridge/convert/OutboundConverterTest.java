@@ -1,0 +1,151 @@
+package io.patchbay.bridge.convert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.bridge.spec.InvalidSpecException;
+import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.json.Json;
+import io.patchbay.serializer.json.JsonSerializer;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+class OutboundConverterTest {
+    private static final FormatLookup FORMATS =
+            name -> name.equals("json") ? Optional.of(new JsonSerializer()) : Optional.empty();
+    private static final QueuedEvent EVENT =
+            new QueuedEvent(
+                    "com.example.order.paid",
+                    7,
+                    1000,
+                    Dict.EMPTY,
+                    Payload.of(List.of(1L, "two"), Map.of("total", 30L)));
+
+    private final MappingStats stats = new MappingStats();
+
+    private OutboundConverter converter(Map<String, Object> action, Object filter)
+            throws InvalidSpecException {
+        var json = new HashMap<String, Object>();
+        json.put("name", "test");
+        json.put("bridge", "bondy_kafka_bridge");
+        json.put("match", Map.of("realm", "com.example", "topic", "com.example.order.paid"));
+        json.put("filter", filter);
+        json.put("action", action);
+        Map<String, Object> variables = Map.of("kafka", Map.of("topics", Map.of("orders", "o-1")));
+        var templateContext = new TemplateContext(variables, Uri::toString, Uri::of);
+        return new OutboundConverter(
+                MappingSpec.read(json),
+                templateContext,
+                new LoopDetector(() -> "o", "kafka"),
+                FORMATS,
+                stats);
+    }
+
+    @Test
+    void convertsEventWithBondyAction() throws Exception {
+        OutboundConverter converter =
+                converter(
+                        Map.of(
+                                "type",
+                                "produce_sync",
+                                "topic",
+                                "{{kafka.topics |> get(orders)}}",
+                                "key",
+                                "\"{{event.topic}}/{{event.publication_id}}\"",
+                                "value",
+                                "{{event}}",
+                                "options",
+                                Map.of(
+                                        "client_id",
+                                        "default",
+                                        "partitioner",
+                                        Map.of("algorithm", "fnv32a", "value", "{{event.topic}}"),
+                                        "encoding",
+                                        "json")),
+                        null);
+
+        BridgeRecord record = converter.convert("id", EVENT);
+
+        assertThat(record.topic()).isEqualTo("o-1");
+        assertThat(record.key()).isEqualTo("com.example.order.paid/7");
+        assertThat(record.contentType()).isEqualTo("application/json");
+        assertThat(record.timestamp()).isEqualTo(1000);
+        assertThat(Json.read(record.payload()))
+                .isEqualTo(
+                        Map.of(
+                                "realm",
+                                "com.example",
+                                "topic",
+                                "com.example.order.paid",
+                                "publication_id",
+                                7,
+                                "details",
+                                Map.of(),
+                                "args",
+                                List.of(1, "two"),
+                                "kwargs",
+                                Map.of("total", 30),
+                                "ingestion_timestamp",
+                                1000));
+        assertThat(record.options().dict("partitioner").get("value"))
+                .isEqualTo("com.example.order.paid");
+        assertThat(converter.constantOptions().asMap()).isEqualTo(Map.of("client_id", "default"));
+    }
+
+    @Test
+    void sendsWholeEventToSameTopicByDefault() throws Exception {
+        BridgeRecord record = converter(Map.of(), null).convert("id", EVENT);
+
+        assertThat(record.topic()).isEqualTo("com.example.order.paid");
+        assertThat(record.key()).isNull();
+        assertThat(new String(record.payload(), UTF_8)).contains("\"total\":30");
+    }
+
+    @Test
+    void appliesFilter() throws Exception {
+        String filter = "{{event.kwargs.total |> greater(%d)}}";
+
+        assertThat(converter(Map.of(), filter.formatted(20)).convert("id", EVENT)).isNotNull();
+        assertThat(converter(Map.of(), filter.formatted(40)).convert("id", EVENT)).isNull();
+        assertThat(stats.filtered.sum()).isEqualTo(1);
+    }
+
+    @Test
+    void discardsEventReturningToSourceTopic() throws Exception {
+        OutboundConverter converter = converter(Map.of("topic", "{{event.args |> nth(2)}}"), null);
+        String path = new LoopDetector(() -> "o", "kafka").inboundPath(Map.of(), "two");
+        Dict details = Dict.of(LoopDetector.DETAIL, path);
+
+        QueuedEvent looping = new QueuedEvent("t", 1, 1, details, Payload.of(1L, "two"));
+        QueuedEvent forwarded = new QueuedEvent("t", 1, 1, details, Payload.of(1L, "three"));
+
+        assertThat(converter.convert("id", looping)).isNull();
+        assertThat(stats.looped.sum()).isEqualTo(1);
+        assertThat(converter.convert("id", forwarded).headers().get(LoopDetector.HEADER))
+                .startsWith(path + ",");
+    }
+
+    @Test
+    void rejectsInvalidActionOnConstruction() {
+        assertThatThrownBy(() -> converter(Map.of("topic", "{{evnt.topic}}"), null))
+                .isInstanceOf(InvalidSpecException.class)
+                .hasMessageContaining("/action/topic");
+        assertThatThrownBy(() -> converter(Map.of("tpoic", "x"), null))
+                .isInstanceOf(InvalidSpecException.class)
+                .hasMessageContaining("tpoic");
+    }
+}

@@ -1,0 +1,360 @@
+package io.patchbay.bridge.outbound;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.bridge.SendResult;
+import io.patchbay.api.bridge.Sink;
+import io.patchbay.bridge.convert.LoopDetector;
+import io.patchbay.bridge.convert.OutboundConverter;
+import io.patchbay.bridge.convert.TemplateContext;
+import io.patchbay.bridge.queue.DeadLetter;
+import io.patchbay.bridge.queue.DeadLetterQueue;
+import io.patchbay.bridge.queue.DurableOutbox;
+import io.patchbay.bridge.queue.EventCodec;
+import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.Backoff;
+import io.patchbay.bridge.support.DeliveryPolicy;
+import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.wamp.Payload;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+
+/** Tests the dispatcher with stub sinks and real queues. */
+class OutboxDispatcherTest {
+    private static final FormatLookup NO_FORMATS = name -> Optional.empty();
+    private static final DeliveryPolicy POLICY =
+            new DeliveryPolicy(
+                    true,
+                    new Backoff(Duration.ofMillis(1), Duration.ofMillis(5)),
+                    0,
+                    Duration.ZERO);
+
+    @TempDir Path directory;
+
+    private final MappingStats stats = new MappingStats();
+    private Outbox outbox;
+    private DeadLetterQueue deadLetters;
+
+    @BeforeEach
+    void open() throws IOException {
+        outbox = new DurableOutbox(directory.resolve("queue"), NO_FORMATS);
+        deadLetters = new DeadLetterQueue(directory.resolve("dead"), 1 << 20);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        outbox.close();
+        deadLetters.close();
+    }
+
+    /** Enqueues events, assigning keys round-robin. */
+    private void publish(int count, int keys) throws IOException {
+        outbox.add(
+                IntStream.range(0, count)
+                        .mapToObj(
+                                i ->
+                                        new QueuedEvent(
+                                                "com.example.topic",
+                                                i,
+                                                System.currentTimeMillis(),
+                                                Dict.EMPTY,
+                                                Payload.of((long) i % keys, (long) i)))
+                        .toList());
+    }
+
+    /** Runs a dispatcher until the outbox is empty. */
+    private void run(Sink sink, DeliveryPolicy policy) throws Exception {
+        MappingSpec spec =
+                MappingSpec.read(
+                        Map.of(
+                                "name",
+                                "test",
+                                "bridge",
+                                "test",
+                                "match",
+                                Map.of("realm", "realm1", "topic", "com.example.topic"),
+                                "action",
+                                Map.of(
+                                        "key", "{{event.args |> head}}",
+                                        "value", "{{event.args |> nth(2)}}",
+                                        "options", Map.of("encoding", "string"))));
+        var converter =
+                new OutboundConverter(
+                        spec,
+                        TemplateContext.EMPTY,
+                        new LoopDetector(() -> "o", "test"),
+                        NO_FORMATS,
+                        stats);
+        var deadLetterBatch = new DeadLetterBatch(outbox, deadLetters, new EventCodec(NO_FORMATS));
+        var dispatcher =
+                new OutboxDispatcher(outbox, converter, sink, policy, stats, deadLetterBatch);
+        dispatcher.run(() -> outbox.size() == 0);
+    }
+
+    private static String text(BridgeRecord record) {
+        return new String(record.payload(), UTF_8);
+    }
+
+    private static Sink pipelined(Sink sink) {
+        return new Sink() {
+            @Override
+            public CompletionStage<SendResult> send(BridgeRecord record) {
+                return sink.send(record);
+            }
+
+            @Override
+            public boolean supportsPipelining() {
+                return true;
+            }
+        };
+    }
+
+    @Test
+    void preservesOrderPerKeyDespiteRandomFailures() throws Exception {
+        publish(2000, 7);
+        var received = new HashMap<String, List<Integer>>();
+        var random = new Random(1);
+        try (ExecutorService broker = Executors.newFixedThreadPool(4)) {
+            run(
+                    record ->
+                            CompletableFuture.supplyAsync(
+                                    () -> {
+                                        synchronized (received) {
+                                            if (random.nextInt(5) == 0) {
+                                                return SendResult.retry("busy");
+                                            }
+                                            received.computeIfAbsent(
+                                                            String.valueOf(record.key()),
+                                                            key -> new ArrayList<>())
+                                                    .add(Integer.valueOf(text(record)));
+                                            return SendResult.ACCEPTED;
+                                        }
+                                    },
+                                    broker),
+                    POLICY);
+        }
+
+        assertThat(received).hasSize(7);
+        received.forEach((key, numbers) -> assertThat(numbers).isSorted().doesNotHaveDuplicates());
+        assertThat(received.values().stream().mapToInt(List::size).sum()).isEqualTo(2000);
+        assertThat(stats.delivered.sum()).isEqualTo(2000);
+        assertThat(stats.retried.sum()).isPositive();
+    }
+
+    @Test
+    void pipelinesRecordsAndResendsFromFirstFailure() throws Exception {
+        publish(500, 1);
+        var received = new ArrayList<Integer>();
+        var batch = new ArrayList<CompletableFuture<SendResult>>();
+        var records = new ArrayList<BridgeRecord>();
+        int[] maxBatchSize = {0};
+        Sink sink =
+                new Sink() {
+                    private int flushes;
+
+                    @Override
+                    public CompletionStage<SendResult> send(BridgeRecord record) {
+                        records.add(record);
+                        batch.add(new CompletableFuture<>());
+                        return batch.getLast();
+                    }
+
+                    @Override
+                    public void flush() {
+                        maxBatchSize[0] = Math.max(maxBatchSize[0], batch.size());
+                        int accepted = flushes++ < 3 ? batch.size() / 2 : batch.size();
+                        for (int i = 0; i < batch.size(); i++) {
+                            if (i < accepted) {
+                                received.add(Integer.valueOf(text(records.get(i))));
+                            }
+                            batch.get(i)
+                                    .complete(
+                                            i < accepted
+                                                    ? SendResult.ACCEPTED
+                                                    : SendResult.retry("aborted"));
+                        }
+                        batch.clear();
+                        records.clear();
+                    }
+
+                    @Override
+                    public boolean supportsPipelining() {
+                        return true;
+                    }
+                };
+
+        run(sink, POLICY);
+
+        assertThat(maxBatchSize[0]).isEqualTo(500);
+        assertThat(received).isEqualTo(IntStream.range(0, 500).boxed().toList());
+    }
+
+    @Test
+    @Timeout(120) // the maximum backoff would block the test
+    void lateResultDoesNotExtendBackoff() throws Exception {
+        publish(2, 1);
+        var first = new CompletableFuture<SendResult>();
+        var policy =
+                new DeliveryPolicy(
+                        true,
+                        new Backoff(Duration.ofMillis(1), Duration.ofDays(1)),
+                        0,
+                        Duration.ZERO);
+
+        run(
+                pipelined(
+                        record -> {
+                            if (text(record).equals("0")) {
+                                return first;
+                            }
+                            var result = new CompletableFuture<SendResult>();
+                            result.complete(
+                                    first.isDone()
+                                            ? SendResult.ACCEPTED
+                                            : SendResult.retry("busy"));
+                            first.completeAsync(() -> SendResult.ACCEPTED);
+                            return result;
+                        }),
+                policy);
+
+        assertThat(stats.retried.sum()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void deadLettersRejectedRecordsAndContinues(boolean supportsPipelining) throws Exception {
+        publish(10, 2);
+        Sink rejectingSink =
+                record -> {
+                    if (text(record).equals("3")) {
+                        return CompletableFuture.completedStage(SendResult.rejected("too large"));
+                    }
+                    if (text(record).equals("4")) {
+                        throw new InvalidOptionException("qos", 7, "0 to 2");
+                    }
+                    return CompletableFuture.completedStage(SendResult.ACCEPTED);
+                };
+
+        run(supportsPipelining ? pipelined(rejectingSink) : rejectingSink, POLICY);
+
+        assertThat(stats.delivered.sum()).isEqualTo(8);
+        assertThat(deadLetters.list(-1, 10))
+                .extracting(DeadLetter::cause)
+                .containsExactlyInAnyOrder("too large", "option 'qos' is 7, expected 0 to 2");
+    }
+
+    @Test
+    void deadLettersEventAfterRetryLimit() throws Exception {
+        publish(3, 1);
+        var policy = new DeliveryPolicy(true, POLICY.backoff(), 2, Duration.ZERO);
+
+        run(
+                record -> {
+                    if (text(record).equals("1")) {
+                        throw new IllegalStateException("no route");
+                    }
+                    return CompletableFuture.completedStage(SendResult.ACCEPTED);
+                },
+                policy);
+
+        assertThat(stats.delivered.sum()).isEqualTo(2);
+        assertThat(deadLetters.list(-1, 10).getFirst().cause())
+                .isEqualTo("failed after 3 attempts: IllegalStateException: no route");
+    }
+
+    @Test
+    void skipsEventsDroppedWhileWaiting() throws Exception {
+        publish(3, 1);
+        var sent = new ArrayList<String>();
+
+        run(
+                record -> {
+                    sent.add(text(record));
+                    if (sent.size() == 1) {
+                        dropAllButLast();
+                        return CompletableFuture.completedStage(SendResult.retry("not now"));
+                    }
+                    return CompletableFuture.completedStage(SendResult.ACCEPTED);
+                },
+                POLICY);
+
+        assertThat(sent).containsExactly("0", "2");
+    }
+
+    private void dropAllButLast() {
+        try {
+            assertThat(outbox.dropOldest(outbox.bytes() * 2 / 3)).isEqualTo(2);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void dropsExpiredEvents() throws Exception {
+        outbox.add(
+                List.of(
+                        new QueuedEvent(
+                                "com.example.topic", 1, 1000, Dict.EMPTY, Payload.of("k", "v"))));
+        var policy = new DeliveryPolicy(true, POLICY.backoff(), 0, Duration.ofDays(1));
+
+        run(record -> CompletableFuture.completedStage(SendResult.ACCEPTED), policy);
+
+        assertThat(stats.droppedExpired.sum()).isEqualTo(1);
+        assertThat(stats.delivered.sum()).isZero();
+    }
+
+    @Test
+    void doesNotRetryWithAtMostOnceDelivery() throws Exception {
+        publish(3, 1);
+        var policy = new DeliveryPolicy(false, POLICY.backoff(), 0, Duration.ZERO);
+
+        run(record -> CompletableFuture.completedStage(SendResult.retry("busy")), policy);
+
+        assertThat(stats.droppedAtMostOnce.sum()).isEqualTo(3);
+        assertThat(stats.retried.sum()).isZero();
+    }
+
+    @Test
+    void deadLettersEventWhenConversionFails() throws Exception {
+        outbox.add(
+                List.of(
+                        new QueuedEvent(
+                                "com.example.topic", 1, 1000, Dict.EMPTY, Payload.of("k"))));
+
+        run(record -> CompletableFuture.completedStage(SendResult.ACCEPTED), POLICY);
+
+        assertThat(stats.delivered.sum()).isZero();
+        assertThat(deadLetters.list(-1, 10).getFirst().cause())
+                .startsWith("/action/value: event.args");
+    }
+}

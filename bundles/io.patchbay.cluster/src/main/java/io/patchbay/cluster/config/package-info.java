@@ -1,0 +1,5 @@
+/** Node addresses, seeds and link settings. */
+@NullMarked
+package io.patchbay.cluster.config;
+
+import org.jspecify.annotations.NullMarked;

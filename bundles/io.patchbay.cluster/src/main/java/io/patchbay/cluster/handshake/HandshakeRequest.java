@@ -1,0 +1,132 @@
+package io.patchbay.cluster.handshake;
+
+import io.patchbay.api.cluster.ClusterIdentity.Claim;
+import io.patchbay.api.cluster.Node;
+import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.wire.HandshakeAttributes;
+
+/**
+ * Who opens a connection, and what for.
+ *
+ * @param cluster the name of the cluster
+ * @param address where the node can be reached, as {@code host:port}
+ * @param protocol whose channel it is, or {@link #CONTROL}
+ * @param index which of the user's channels
+ * @param claim the cluster identity of the node
+ */
+public record HandshakeRequest(
+        String cluster, Node node, String address, String protocol, int index, Claim claim) {
+    /** Reserved protocol name of the control connection, which tracks reachability. */
+    public static final String CONTROL = ".control";
+
+    /**
+     * Oldest supported link protocol version. The next release must still support this release's
+     * version.
+     */
+    static final int MIN_VERSION = 1;
+
+    public static final int MAX_VERSION = 1;
+
+    private static final int MAX_STRING_LENGTH = 255;
+
+    /**
+     * Encodes the request.
+     *
+     * @param nonce the nonce sent by the accepting node, which prevents replay
+     */
+    public HandshakeAttributes toAttributes(String nonce) {
+        return HandshakeAttributes.of(
+                "oldest",
+                Integer.toString(MIN_VERSION),
+                "newest",
+                Integer.toString(MAX_VERSION),
+                "nonce",
+                nonce,
+                "cluster",
+                cluster,
+                "name",
+                node.name(),
+                "run",
+                Long.toString(node.bootId()),
+                "address",
+                address,
+                "user",
+                protocol,
+                "identity",
+                claim.encode(),
+                "index",
+                Integer.toString(index));
+    }
+
+    /** Encodes this node's identity as the response to an accepted request. */
+    HandshakeAttributes toResponse(int version) {
+        return HandshakeAttributes.of(
+                "version",
+                Integer.toString(version),
+                "cluster",
+                cluster,
+                "name",
+                node.name(),
+                "run",
+                Long.toString(node.bootId()),
+                "identity",
+                claim.encode(),
+                "address",
+                address);
+    }
+
+    /**
+     * Parses a request or response.
+     *
+     * @throws HandshakeRejectedException if a required attribute is missing or invalid
+     */
+    static HandshakeRequest parse(HandshakeAttributes attributes)
+            throws HandshakeRejectedException {
+        String name = attributes.get("name");
+        String address = attributes.get("address");
+        long bootId = attributes.getLong("run");
+        if (name.isEmpty()
+                || name.length() > MAX_STRING_LENGTH
+                || address.length() > MAX_STRING_LENGTH
+                || bootId < 0) {
+            throw new HandshakeRejectedException(
+                    Reason.MALFORMED, "the handshake has an invalid node name, address or boot ID");
+        }
+        return new HandshakeRequest(
+                attributes.get("cluster"),
+                new Node(name, bootId),
+                address,
+                attributes.get("user"),
+                Math.clamp(attributes.getLong("index"), 0, Integer.MAX_VALUE),
+                claimOf(attributes));
+    }
+
+    /** Reads a peer's cluster identity. Versions that predate cluster IDs send none. */
+    public static Claim claimOf(HandshakeAttributes attributes) throws HandshakeRejectedException {
+        try {
+            return attributes.has("identity")
+                    ? Claim.decode(attributes.get("identity"))
+                    : Claim.LEGACY;
+        } catch (IllegalArgumentException e) {
+            throw new HandshakeRejectedException(Reason.MALFORMED, "malformed cluster identity");
+        }
+    }
+
+    /**
+     * Returns the highest version that both nodes support.
+     *
+     * @throws HandshakeRejectedException if there is none
+     */
+    static int negotiateVersion(HandshakeAttributes attributes) throws HandshakeRejectedException {
+        long peerMin = attributes.getLong("oldest");
+        long peerMax = attributes.getLong("newest");
+        if (peerMax < MIN_VERSION || peerMin > MAX_VERSION) {
+            throw new HandshakeRejectedException(
+                    Reason.VERSION,
+                    ("incompatible link protocol: the peer supports versions %d to %d,"
+                                    + " this node %d to %d")
+                            .formatted(peerMin, peerMax, MIN_VERSION, MAX_VERSION));
+        }
+        return (int) Math.min(peerMax, MAX_VERSION);
+    }
+}

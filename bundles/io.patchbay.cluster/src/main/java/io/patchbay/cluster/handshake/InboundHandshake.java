@@ -1,0 +1,89 @@
+package io.patchbay.cluster.handshake;
+
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.wire.HandshakeAttributes;
+import io.patchbay.cluster.wire.LinkConnection;
+
+import java.math.BigInteger;
+import java.security.SecureRandom;
+import java.util.function.Supplier;
+
+/** The accepting side of the link handshake. */
+public final class InboundHandshake extends LinkHandshake {
+    /** Decides whether to accept a connection. Implementations must be thread-safe. */
+    public interface Acceptor {
+        /** Returns the identity of the local node. */
+        HandshakeRequest self();
+
+        /**
+         * Accepts a connection and marks it as established.
+         *
+         * @return a supplier of the message handler, to be called after the response has been sent
+         * @throws HandshakeRejectedException if the connection is rejected
+         */
+        Supplier<ConnectionHandler> accept(HandshakeRequest request, LinkConnection connection)
+                throws HandshakeRejectedException;
+    }
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int NONCE_BITS = 128;
+
+    private final Acceptor acceptor;
+    private final RejectionReporter rejections;
+    private final String nonce = new BigInteger(NONCE_BITS, RANDOM).toString(Character.MAX_RADIX);
+
+    public InboundHandshake(
+            LinkConnection connection, Acceptor acceptor, RejectionReporter rejections) {
+        super(connection);
+        this.acceptor = acceptor;
+        this.rejections = rejections;
+        connection.send(
+                HandshakeAttributes.of(
+                        "patchbay",
+                        "cluster",
+                        "oldest",
+                        Integer.toString(HandshakeRequest.MIN_VERSION),
+                        "newest",
+                        Integer.toString(HandshakeRequest.MAX_VERSION),
+                        "nonce",
+                        nonce));
+    }
+
+    @Override
+    void onMessage(HandshakeAttributes attributes) throws HandshakeRejectedException {
+        int version = HandshakeRequest.negotiateVersion(attributes);
+        HandshakeRequest request = HandshakeRequest.parse(attributes);
+        if (!attributes.get("nonce").equals(nonce)) {
+            throw new HandshakeRejectedException(
+                    Reason.REPLAYED,
+                    "nonce mismatch in the handshake of " + request.node() + "; possible replay");
+        }
+        String localCluster = acceptor.self().cluster();
+        if (!request.cluster().equals(localCluster)) {
+            throw new HandshakeRejectedException(
+                    Reason.CLUSTER,
+                    "%s belongs to cluster '%s', but this node belongs to '%s'"
+                            .formatted(request.node(), request.cluster(), localCluster));
+        }
+        authenticatePeer(request);
+        Supplier<ConnectionHandler> handler = acceptor.accept(request, connection());
+        finish();
+        connection().send(acceptor.self().toResponse(version));
+        connection().attach(handler.get());
+    }
+
+    @Override
+    void onFailure(HandshakeRejectedException rejection) {
+        rejections.report(connection().info().remote(), rejection);
+        connection()
+                .send(
+                        HandshakeAttributes.of(
+                                "refused",
+                                rejection.reason().label(),
+                                "name",
+                                rejection.reason().isError() ? "" : acceptor.self().node().name(),
+                                "because",
+                                String.valueOf(rejection.getMessage())));
+    }
+}

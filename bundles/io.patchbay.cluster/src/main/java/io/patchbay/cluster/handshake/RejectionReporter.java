@@ -1,0 +1,71 @@
+package io.patchbay.cluster.handshake;
+
+import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counts rejected connections and logs them at most once a minute per address. Thread-safe. */
+public final class RejectionReporter {
+    private static final Logger LOG = LoggerFactory.getLogger(RejectionReporter.class);
+    private static final long LOG_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final int ADDRESSES_MAX = 1_000;
+
+    private final Map<Reason, LongAdder> counts = new EnumMap<>(Reason.class);
+    private final Map<String, Long> lastLoggedNanos = new HashMap<>();
+
+    public RejectionReporter() {
+        for (Reason reason : Reason.values()) {
+            if (reason.isError()) {
+                counts.put(reason, new LongAdder());
+            }
+        }
+    }
+
+    public void report(SocketAddress remote, HandshakeRejectedException rejection) {
+        if (!rejection.reason().isError()) {
+            return;
+        }
+        counts.computeIfAbsent(rejection.reason(), absent -> new LongAdder()).increment();
+        String address =
+                remote instanceof InetSocketAddress inet && inet.getAddress() != null
+                        ? inet.getAddress().getHostAddress()
+                        : String.valueOf(remote);
+        if (shouldLog(address, System.nanoTime())) {
+            LOG.warn("Cluster: rejected connection from {}: {}", address, rejection.getMessage());
+        }
+    }
+
+    private synchronized boolean shouldLog(String address, long now) {
+        if (lastLoggedNanos.size() >= ADDRESSES_MAX) {
+            lastLoggedNanos.values().removeIf(loggedAt -> now - loggedAt > LOG_INTERVAL_NS);
+        }
+        Long loggedAt = lastLoggedNanos.get(address);
+        if ((loggedAt != null && now - loggedAt <= LOG_INTERVAL_NS)
+                || lastLoggedNanos.size() >= ADDRESSES_MAX) {
+            return false;
+        }
+        lastLoggedNanos.put(address, now);
+        return true;
+    }
+
+    public void collect(Sink sink) {
+        counts.forEach(
+                (reason, count) ->
+                        sink.counter(
+                                "patchbay_cluster_refused_total",
+                                "Inbound cluster connections that were rejected",
+                                (double) count.sum(),
+                                "reason",
+                                reason.label()));
+    }
+}

@@ -1,0 +1,65 @@
+package io.patchbay.cluster.link;
+
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.cluster.handshake.HandshakeRejectedException;
+import io.patchbay.cluster.wire.HandshakeAttributes;
+import io.patchbay.cluster.wire.LinkConnection;
+import io.patchbay.wamp.Uri;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+
+/**
+ * Handles status and SWIM messages on the control connection of a link. Confined to the
+ * connection's event loop.
+ */
+final class ControlConnectionHandler implements ConnectionHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(ControlConnectionHandler.class);
+
+    private final Links links;
+    private final Link link;
+    private final LinkConnection connection;
+
+    ControlConnectionHandler(Links links, Link link, LinkConnection connection) {
+        this.links = links;
+        this.link = link;
+        this.connection = connection;
+    }
+
+    @Override
+    public void receive(byte[] data, int offset, int length) {
+        try {
+            if (length > 0 && data[offset] == HandshakeAttributes.SWIM_MARKER) {
+                links.swim().receive(data, offset + 1, length - 1);
+            } else {
+                links.onControlMessage(link, HandshakeAttributes.decode(data, offset, length));
+            }
+        } catch (IOException | HandshakeRejectedException e) {
+            LOG.warn(
+                    "Cluster: malformed control message from node {}: {}; closing the connection",
+                    link.name(),
+                    e.toString());
+            connection.abort();
+        }
+    }
+
+    @Override
+    public void onProtocolViolation(String message) {
+        connection.abort();
+    }
+
+    @Override
+    public void drained() {}
+
+    @Override
+    public void shutDown(Uri reason) {
+        connection.abort();
+    }
+
+    @Override
+    public void closed() {
+        links.onLinkDown(link, connection);
+    }
+}

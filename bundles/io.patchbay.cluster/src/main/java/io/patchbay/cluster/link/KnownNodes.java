@@ -1,0 +1,80 @@
+package io.patchbay.cluster.link;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+
+import io.patchbay.cluster.config.Addresses;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Persists the names and addresses of previously connected nodes, so that nodes find each other
+ * after a restart or partition regardless of the seeds. Thread-safe.
+ */
+public final class KnownNodes {
+    private static final Logger LOG = LoggerFactory.getLogger(KnownNodes.class);
+
+    private final Path file;
+    private Map<String, String> written = Map.of();
+    private volatile Map<String, String> latest = Map.of();
+
+    public KnownNodes(Path file) {
+        this.file = file;
+    }
+
+    /** Reads the file and returns the addresses by node name. */
+    public synchronized Map<String, String> read() {
+        var nodes = new TreeMap<String, String>();
+        try {
+            List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+            for (String line : lines) {
+                int space = line.indexOf(' ');
+                if (space > 0 && Addresses.isValid(line.substring(space + 1))) {
+                    nodes.put(line.substring(0, space), line.substring(space + 1));
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("Failed to read known nodes from {}: {}", file, e.toString());
+        }
+        written = nodes;
+        latest = nodes;
+        return nodes;
+    }
+
+    /** Writes the nodes asynchronously if they have changed. */
+    void save(Map<String, String> nodes) {
+        if (!nodes.equals(latest)) {
+            latest = Map.copyOf(nodes);
+            Thread.ofVirtual().name("patchbay-cluster-nodes").start(this::write);
+        }
+    }
+
+    private synchronized void write() {
+        Map<String, String> nodes = latest;
+        if (nodes.equals(written)) {
+            return;
+        }
+        try {
+            Path directory = Files.createDirectories(file.toAbsolutePath().getParent());
+            Path temporary = Files.createTempFile(directory, "nodes", ".tmp");
+            Files.write(
+                    temporary,
+                    new TreeMap<>(nodes)
+                            .entrySet().stream()
+                                    .map(node -> node.getKey() + " " + node.getValue())
+                                    .toList());
+            Files.move(temporary, file, ATOMIC_MOVE, REPLACE_EXISTING);
+            written = nodes;
+        } catch (IOException e) {
+            LOG.warn("Failed to write known nodes to {}: {}", file, e.toString());
+        }
+    }
+}

@@ -1,0 +1,593 @@
+package io.patchbay.cluster.link;
+
+import io.patchbay.api.cluster.ClusterIdentity.Claim;
+import io.patchbay.api.cluster.ClusterProtocol;
+import io.patchbay.api.cluster.Node;
+import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.cluster.config.Addresses;
+import io.patchbay.cluster.config.LinkSettings;
+import io.patchbay.cluster.handshake.HandshakeRejectedException;
+import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.handshake.HandshakeRequest;
+import io.patchbay.cluster.handshake.InboundHandshake;
+import io.patchbay.cluster.handshake.NodeDialer;
+import io.patchbay.cluster.link.Link.ChannelKey;
+import io.patchbay.cluster.wire.HandshakeAttributes;
+import io.patchbay.cluster.wire.LinkConnection;
+import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.transport.netty.NettyLoop;
+import io.patchbay.transport.netty.TrafficCounters;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Maintains the links to all other nodes. Of each pair, the node whose name sorts first dials. If
+ * the other node connects first, its handshake is rejected and it is dialed back. Thread-safe.
+ */
+public final class Links implements InboundHandshake.Acceptor {
+    /** Placeholder seed address that matches any connected node. */
+    public static final String ANY_NODE = "anybody:1";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Links.class);
+    private static final ChannelKey CONTROL = new ChannelKey(HandshakeRequest.CONTROL, 0);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+    private static final int RETRY_FACTOR_MAX = 50;
+    private static final int CONNECT_TIMEOUT_S = 3;
+
+    private final EventLoops loops;
+    private final NettyLoop timerLoop;
+    private final NodeDialer dialer;
+    private final LinkSettings settings;
+    private final ReachabilityTracker reachability;
+    private final KnownNodes knownNodes;
+    private final Bootstrap bootstrap;
+    private final ProtocolChannels channels;
+    private final Function<Links, MembershipProtocol> swimFactory;
+    private final Map<String, Link> links = new TreeMap<>();
+    private final Map<String, CompletableFuture<LinkConnection>> pendingConnections =
+            new HashMap<>();
+    private final Set<Long> departedBootIds = new HashSet<>();
+
+    /**
+     * Addresses of nodes that left gracefully. They may return, but do not count as unreachable.
+     */
+    private final Map<String, String> departedAddresses = new TreeMap<>();
+
+    private @Nullable MembershipProtocol swim;
+    private volatile HandshakeRequest self;
+    private Claim announcedClaim = Claim.EMPTY;
+    private BootstrapVote announcedVote = BootstrapVote.WAIT;
+    private boolean plaintextWarningLogged;
+    private boolean persistenceDisabled;
+    private boolean closed;
+
+    public Links(
+            HandshakeRequest self,
+            EventLoops loops,
+            NettyLoop timerLoop,
+            NodeDialer dialer,
+            LinkSettings settings,
+            ReachabilityTracker reachability,
+            KnownNodes knownNodes,
+            Bootstrap bootstrap,
+            Function<Links, MembershipProtocol> swimFactory) {
+        this.self = self;
+        this.loops = loops;
+        this.timerLoop = timerLoop;
+        this.dialer = dialer;
+        this.settings = settings;
+        this.reachability = reachability;
+        this.knownNodes = knownNodes;
+        this.bootstrap = bootstrap;
+        this.swimFactory = swimFactory;
+        this.channels = new ProtocolChannels(this, dialer, settings);
+    }
+
+    @Override
+    public HandshakeRequest self() {
+        return handshakeRequest("", 0);
+    }
+
+    public void setAdvertisedAddress(String address) {
+        self = new HandshakeRequest(self.cluster(), self.node(), address, "", 0, self.claim());
+    }
+
+    /** Creates the handshake request for an outbound connection. */
+    HandshakeRequest handshakeRequest(String protocol, int index) {
+        return new HandshakeRequest(
+                self.cluster(), self.node(), self.address(), protocol, index, bootstrap.claim());
+    }
+
+    /** Tries to open a control connection to an address where a node may be listening. */
+    public void probe(String address, Consumer<HandshakeRejectedException> onFailure) {
+        if (!bootstrap.isIdentityLoaded()) {
+            return; // the finder retries
+        }
+        dialer.connect(
+                address,
+                handshakeRequest(HandshakeRequest.CONTROL, 0),
+                (remote, connection) -> {
+                    seedAnswered(address, remote.node().name());
+                    return onAccepted(remote, connection);
+                },
+                refusal -> {
+                    seedAnswered(address, refusal.responder());
+                    onFailure.accept(refusal);
+                });
+    }
+
+    private synchronized void seedAnswered(String address, String node) {
+        bootstrap.seeds().answered(address, node);
+        announceBootstrapState();
+    }
+
+    public synchronized void seedsResolved(Map<String, List<String>> addressesByHost) {
+        bootstrap.seeds().resolved(addressesByHost);
+        announceBootstrapState();
+    }
+
+    public synchronized Optional<String> bootstrapBlocker(Set<String> emptyNodes) {
+        return closed
+                ? Optional.of("the cluster listener is closed")
+                : bootstrap.blocker(self, links.values(), emptyNodes);
+    }
+
+    /** Sends a status message to all peers if this node's claim or vote has changed. */
+    public synchronized void announceBootstrapState() {
+        Claim claim = bootstrap.claim();
+        BootstrapVote vote = bootstrap.vote(self, links.values());
+        if (!closed && (!claim.equals(announcedClaim) || vote != announcedVote)) {
+            announcedClaim = claim;
+            announcedVote = vote;
+            broadcastStatus();
+        }
+    }
+
+    /** Refuses a peer whose records belong to another cluster. Called with the lock held. */
+    void checkIdentity(String name, String address, Claim claim) throws HandshakeRejectedException {
+        switch (bootstrap.negotiate(claim)) {
+            case ACCEPT -> announceBootstrapState();
+            case RETRY ->
+                    throw new HandshakeRejectedException(
+                            Reason.NOT_NOW, "the store is not available yet");
+            case PEER_MUST_RESET -> {
+                // A refusal is not authenticated, so present the claim in a new handshake.
+                if (Addresses.isValid(address)) {
+                    scheduleRetry(() -> probe(address, rejection -> {}), 1);
+                }
+                throw new HandshakeRejectedException(
+                        Reason.NOT_NOW, name + " must discard its defaults first");
+            }
+            case MISMATCH ->
+                    throw new HandshakeRejectedException(
+                            Reason.CLUSTER,
+                            "cluster ID mismatch: %s has %s, %s has %s; see docs/replication.md"
+                                    .formatted(
+                                            name, claim.id(), self.node(), bootstrap.claim().id()));
+        }
+    }
+
+    /** Adds a node discovered through SWIM, unless that boot ID has already left. */
+    public synchronized void addNode(String name, long bootId, String address) {
+        if (!departedBootIds.contains(bootId)) {
+            addNode(name, address);
+        }
+    }
+
+    /** Adds a node and, unless it is connected, updates its address and starts dialing. */
+    public synchronized void addNode(String name, String address) {
+        if (!closed && !name.equals(self.node().name())) {
+            Link link = getOrCreateLink(name, address);
+            if (link.node() == null) {
+                link.setAddress(address);
+                dial(link);
+            }
+        }
+    }
+
+    /** Clears the persisted nodes and stops persisting, so that none are known after a restart. */
+    public synchronized void clearKnownNodes() {
+        persistenceDisabled = true;
+        knownNodes.save(Map.of());
+    }
+
+    /** Removes a node and stops dialing it. Returns whether it was known. */
+    public synchronized boolean removeNode(String name) {
+        Link link = links.remove(name);
+        if (link != null && link.control() != null) {
+            Link.abort(link.control());
+        }
+        boolean isKnown = departedAddresses.remove(name) != null || link != null;
+        saveKnownNodes();
+        return isKnown;
+    }
+
+    /**
+     * Returns the nodes that no node has been connected to within the timeout. Returns none unless
+     * this node reaches a majority, because it may itself be partitioned.
+     */
+    public synchronized List<String> evictionCandidates(Duration timeout) {
+        long reachable = links.values().stream().filter(link -> link.node() != null).count() + 1;
+        return 2 * reachable <= links.size() + 1
+                ? List.of()
+                : links.values().stream()
+                        .filter(link -> link.isUnreachableFor(timeout))
+                        .map(Link::name)
+                        .toList();
+    }
+
+    /** Handles the graceful departure of a node. */
+    public synchronized void onNodeLeft(String name, long bootId) {
+        Link link = links.get(name);
+        departedBootIds.add(bootId);
+        if (link != null && (link.node() == null || link.node().bootId() == bootId)) {
+            links.remove(name);
+            departedAddresses.put(name, link.address());
+            saveKnownNodes();
+        }
+    }
+
+    /**
+     * Returns the control connection to the given address, connecting if necessary. The future
+     * fails after {@link #CONNECT_TIMEOUT_S} seconds.
+     */
+    public CompletableFuture<LinkConnection> controlConnection(String address) {
+        CompletableFuture<LinkConnection> future;
+        synchronized (this) {
+            LinkConnection control = findControlConnection(address);
+            if (control != null) {
+                return CompletableFuture.completedFuture(control);
+            }
+            future = pendingConnections.get(address);
+            if (future != null) {
+                return future;
+            }
+            future =
+                    new CompletableFuture<LinkConnection>()
+                            .orTimeout(CONNECT_TIMEOUT_S, TimeUnit.SECONDS);
+            pendingConnections.put(address, future);
+        }
+        future.whenComplete((control, failure) -> removePendingConnection(address));
+        if (Addresses.isValid(address)) {
+            probe(address, rejection -> {});
+        }
+        return future;
+    }
+
+    /** Returns a random matching control connection, or {@code null} if there is none. */
+    private @Nullable LinkConnection findControlConnection(String address) {
+        boolean any = address.equals(ANY_NODE);
+        var candidates = new ArrayList<LinkConnection>();
+        for (Link link : links.values()) {
+            if (link.control() != null && (any || address.equals(link.address()))) {
+                candidates.add(link.control());
+            }
+        }
+        return candidates.isEmpty()
+                ? null
+                : candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
+    }
+
+    private synchronized void removePendingConnection(String address) {
+        pendingConnections.remove(address);
+    }
+
+    /** Returns the membership protocol, which is started with the first link. */
+    synchronized MembershipProtocol swim() {
+        if (swim == null) {
+            swim = swimFactory.apply(this);
+        }
+        return swim;
+    }
+
+    public synchronized void add(ClusterProtocol protocol) {
+        channels.add(protocol);
+        broadcastStatus();
+        links.values().forEach(channels::openMissing);
+    }
+
+    public synchronized void remove(ClusterProtocol protocol) {
+        if (channels.remove(protocol)) {
+            broadcastStatus();
+            links.values().forEach(link -> link.closeChannels(protocol));
+        }
+    }
+
+    /** Returns all links, including those to unreachable nodes. */
+    public synchronized List<Link> all() {
+        return List.copyOf(links.values());
+    }
+
+    /** Announces the departure to all nodes and closes the links. */
+    public synchronized void close() {
+        closed = true;
+        if (swim != null) {
+            swim.close();
+        }
+        dialer.close();
+        for (Link link : links.values()) {
+            LinkConnection control = link.control();
+            if (control != null) {
+                control.loop().execute(() -> leave(control));
+            }
+        }
+        reachability.stop(self.node());
+    }
+
+    private static void leave(LinkConnection control) {
+        control.send(HandshakeAttributes.of("leaving", "true"));
+        control.close(CloseReason.GOING_AWAY);
+    }
+
+    @Override
+    public synchronized Supplier<ConnectionHandler> accept(
+            HandshakeRequest request, LinkConnection connection) throws HandshakeRejectedException {
+        if (closed) {
+            throw new HandshakeRejectedException(Reason.NOT_NOW, self.node() + " is shutting down");
+        }
+        if (request.node().equals(self.node())) {
+            throw new HandshakeRejectedException(Reason.SELF, "the node connected to itself");
+        }
+        if (request.node().name().equals(self.node().name())) {
+            throw rejectLocalNameConflict(request);
+        }
+        checkIdentity(request.node().name(), request.address(), request.claim());
+        return request.protocol().equals(HandshakeRequest.CONTROL)
+                ? acceptControl(request, connection)
+                : channels.accept(links.get(request.node().name()), request, connection);
+    }
+
+    /**
+     * Rejects a peer that has this node's name. If both are still discovering, the one with the
+     * lower boot ID yields.
+     */
+    private HandshakeRejectedException rejectLocalNameConflict(HandshakeRequest request) {
+        return reachability.isDiscovering() && request.node().bootId() > self.node().bootId()
+                ? new HandshakeRejectedException(
+                        Reason.NOT_NOW, "a node name conflict is not resolved yet")
+                : nameTaken(self.node(), self.address());
+    }
+
+    private static HandshakeRejectedException nameTaken(Node existing, String address) {
+        return new HandshakeRejectedException(
+                Reason.NAME_TAKEN,
+                "node name '%s' is already in use at %s".formatted(existing.name(), address));
+    }
+
+    private Supplier<ConnectionHandler> acceptControl(
+            HandshakeRequest request, LinkConnection connection) throws HandshakeRejectedException {
+        Link link = getOrCreateLink(request.node().name(), request.address());
+        rejectIfConnected(link, request.node());
+        if (isDialingSide(link)) {
+            link.setAddress(request.address());
+            dial(link);
+            throw new HandshakeRejectedException(
+                    Reason.NOT_NOW, "the accepting node will dial back");
+        }
+        onLinkUp(link, request, connection);
+        return () -> {
+            connection.send(status());
+            return new ControlConnectionHandler(this, link, connection);
+        };
+    }
+
+    /** Rejects a second connection under the name of a connected node. */
+    private static void rejectIfConnected(Link link, Node remote)
+            throws HandshakeRejectedException {
+        Node existing = link.node();
+        if (remote.equals(existing)) {
+            throw new HandshakeRejectedException(Reason.NOT_NOW, "the node is already connected");
+        }
+        if (existing != null) {
+            throw nameTaken(existing, link.address());
+        }
+    }
+
+    /** Establishes the link after the remote node has accepted the control connection. */
+    private synchronized ConnectionHandler onAccepted(
+            HandshakeRequest remote, LinkConnection connection) throws HandshakeRejectedException {
+        checkIdentity(remote.node().name(), remote.address(), remote.claim());
+        Link link = getOrCreateLink(remote.node().name(), remote.address());
+        rejectIfConnected(link, remote.node());
+        if (closed) {
+            throw new HandshakeRejectedException(Reason.NOT_NOW, "this node is shutting down");
+        }
+        onLinkUp(link, remote, connection);
+        connection.send(status());
+        return new ControlConnectionHandler(this, link, connection);
+    }
+
+    private void onLinkUp(Link link, HandshakeRequest remote, LinkConnection connection) {
+        if (!connection.info().secure() && !plaintextWarningLogged) {
+            plaintextWarningLogged = true;
+            LOG.warn(
+                    "Cluster: TLS is not configured, so local processes can connect to"
+                            + " this node without a certificate; see docs/clustering.md");
+        }
+        connection.establish(
+                link.traffic(), settings.heartbeatInterval(), settings.heartbeatTimeout());
+        link.markUp(remote, connection);
+        LOG.info("Cluster: linked with {} at {}", remote.node(), remote.address());
+        publishMembership();
+        CompletableFuture<LinkConnection> pending = pendingConnections.get(remote.address());
+        if (pending != null) {
+            pending.complete(connection);
+        }
+        swim().start();
+    }
+
+    /** Handles the loss of a control connection and starts reconnecting. */
+    synchronized void onLinkDown(Link link, LinkConnection connection) {
+        if (link.control() == connection) {
+            LOG.info("Cluster: the link with node {} is down", link.name());
+            link.markDown();
+            publishMembership();
+            dial(link);
+        }
+    }
+
+    /** Handles a status or departure message. */
+    synchronized void onControlMessage(Link link, HandshakeAttributes attributes)
+            throws HandshakeRejectedException {
+        if (attributes.has("identity") && bootstrap.isIdentityLoaded()) {
+            checkIdentity(link.name(), link.address(), HandshakeRequest.claimOf(attributes));
+        }
+        if (attributes.has("leaving") && link.node() != null) {
+            onNodeLeft(link.name(), link.node().bootId());
+        }
+        if (attributes.has("users")) {
+            link.vote(BootstrapVote.parse(attributes.get("bootstrap")));
+            link.offers(Set.copyOf(List.of(attributes.get("users").split(","))));
+            channels.openMissing(link);
+        }
+        for (String node : attributes.get("nodes").split(",")) {
+            int separator = node.indexOf('=');
+            Link known = separator > 0 ? links.get(node.substring(0, separator)) : null;
+            if (known != null) {
+                known.markSeen();
+            } else if (separator > 0) {
+                addNode(node.substring(0, separator), node.substring(separator + 1));
+            }
+        }
+        if (attributes.getLong("time") > 0) {
+            link.updateClockSkew(attributes.getLong("time") - System.currentTimeMillis());
+        }
+    }
+
+    /** Returns whether this node opens the connections of the link. */
+    boolean isDialingSide(Link link) {
+        return self.node().name().compareTo(link.name()) < 0;
+    }
+
+    private void dial(Link link) {
+        if (!closed
+                && links.get(link.name()) == link
+                && link.node() == null
+                && isDialingSide(link)
+                && bootstrap.isIdentityLoaded()
+                && link.reserve(CONTROL)) {
+            dialer.connect(
+                    link.address(),
+                    handshakeRequest(HandshakeRequest.CONTROL, 0),
+                    (remote, connection) -> {
+                        onDialSucceeded(link);
+                        return onAccepted(remote, connection);
+                    },
+                    rejection -> onDialFailed(link, rejection));
+        }
+    }
+
+    private synchronized void onDialSucceeded(Link link) {
+        link.release(CONTROL);
+    }
+
+    private synchronized void onDialFailed(Link link, HandshakeRejectedException rejection) {
+        link.release(CONTROL);
+        LOG.debug(
+                "Cluster: failed to connect to node {}: {}; will retry",
+                link.name(),
+                rejection.getMessage());
+        int factor = 1 << Math.min(link.incrementFailures(), 10);
+        scheduleRetry(() -> dial(link), Math.min(RETRY_FACTOR_MAX, factor));
+    }
+
+    /** Runs a task on the timer loop, preserving the submission order of each thread. */
+    public void executeSerially(Runnable task) {
+        timerLoop.execute(task);
+    }
+
+    /**
+     * Runs a task under the lock after {@code factor} times {@link #RETRY_DELAY}, unless closed.
+     */
+    void scheduleRetry(Runnable task, int factor) {
+        timerLoop.schedule(
+                () -> {
+                    synchronized (this) {
+                        if (!closed) {
+                            task.run();
+                        }
+                    }
+                },
+                RETRY_DELAY.multipliedBy(factor));
+    }
+
+    private Link getOrCreateLink(String name, String address) {
+        departedAddresses.remove(name);
+        return links.computeIfAbsent(
+                name, absent -> new Link(name, address, new TrafficCounters(loops)));
+    }
+
+    /** Sends the local protocols, connected nodes and current time to all connected nodes. */
+    public synchronized void broadcastStatus() {
+        HandshakeAttributes status = status();
+        for (Link link : links.values()) {
+            LinkConnection control = link.control();
+            if (control != null) {
+                control.loop().execute(() -> control.send(status));
+            }
+        }
+    }
+
+    /**
+     * Builds the status message. It lists the connected nodes, so that a new node need not wait for
+     * SWIM.
+     */
+    private synchronized HandshakeAttributes status() {
+        var nodes =
+                links.values().stream()
+                        .filter(link -> link.node() != null)
+                        .map(link -> link.name() + "=" + link.address());
+        return HandshakeAttributes.of(
+                "users",
+                channels.names(),
+                "identity",
+                bootstrap.claim().encode(),
+                "bootstrap",
+                announcedVote.name(),
+                "nodes",
+                String.join(",", nodes.toList()),
+                "time",
+                Long.toString(System.currentTimeMillis()));
+    }
+
+    private void publishMembership() {
+        var reachable = new HashSet<Node>();
+        reachable.add(self.node());
+        for (Link link : links.values()) {
+            if (link.node() != null) {
+                reachable.add(link.node());
+            }
+        }
+        reachability.onMembershipChanged(Set.copyOf(reachable), links.size() + 1);
+        saveKnownNodes();
+        announceBootstrapState();
+    }
+
+    private void saveKnownNodes() {
+        if (persistenceDisabled) {
+            return;
+        }
+        var addresses = new TreeMap<>(departedAddresses);
+        links.values().forEach(link -> addresses.put(link.name(), link.address()));
+        knownNodes.save(addresses);
+    }
+}

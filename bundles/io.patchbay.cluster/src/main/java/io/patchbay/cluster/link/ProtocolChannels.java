@@ -1,0 +1,142 @@
+package io.patchbay.cluster.link;
+
+import io.patchbay.api.cluster.ClusterProtocol;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.cluster.config.LinkSettings;
+import io.patchbay.cluster.handshake.HandshakeRejectedException;
+import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.handshake.HandshakeRequest;
+import io.patchbay.cluster.handshake.NodeDialer;
+import io.patchbay.cluster.link.Link.ChannelKey;
+import io.patchbay.cluster.wire.LinkConnection;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Opens and reopens the channels of each {@link ClusterProtocol} that both nodes of a link support.
+ * The node whose name sorts first dials. Guarded by the {@link Links} lock, which is not held when
+ * a channel is passed to its protocol.
+ */
+final class ProtocolChannels {
+    private static final Logger LOG = LoggerFactory.getLogger(ProtocolChannels.class);
+
+    private final Links links;
+    private final NodeDialer dialer;
+    private final LinkSettings settings;
+    private final Map<String, ClusterProtocol> protocols = new TreeMap<>();
+
+    ProtocolChannels(Links links, NodeDialer dialer, LinkSettings settings) {
+        this.links = links;
+        this.dialer = dialer;
+        this.settings = settings;
+    }
+
+    void add(ClusterProtocol protocol) {
+        protocols.put(protocol.name(), protocol);
+    }
+
+    /** Removes a protocol and returns whether it was registered. */
+    boolean remove(ClusterProtocol protocol) {
+        return protocols.remove(protocol.name(), protocol);
+    }
+
+    /** Returns the comma-separated protocol names. */
+    String names() {
+        return String.join(",", protocols.keySet());
+    }
+
+    /** Accepts a channel opened by the remote node. */
+    Supplier<ConnectionHandler> accept(
+            @Nullable Link link, HandshakeRequest request, LinkConnection connection)
+            throws HandshakeRejectedException {
+        ClusterProtocol protocol = protocols.get(request.protocol());
+        var key = new ChannelKey(request.protocol(), request.index());
+        if (link == null
+                || !request.node().equals(link.node())
+                || protocol == null
+                || request.index() >= protocol.channels()
+                || link.hasChannel(key)) {
+            throw new HandshakeRejectedException(
+                    Reason.NOT_NOW, "the requested channel is not available");
+        }
+        register(link, key, connection);
+        return () -> protocol.open(connection, request.node(), key.index());
+    }
+
+    /** Opens the missing channels of a link if this node is the dialing side. */
+    void openMissing(Link link) {
+        if (link.node() == null || !links.isDialingSide(link)) {
+            return;
+        }
+        for (ClusterProtocol protocol : protocols.values()) {
+            for (int i = 0; link.offers(protocol) && i < protocol.channels(); i++) {
+                var key = new ChannelKey(protocol.name(), i);
+                if (link.reserve(key)) {
+                    dial(link, protocol, key);
+                }
+            }
+        }
+    }
+
+    private void dial(Link link, ClusterProtocol protocol, ChannelKey key) {
+        dialer.connect(
+                link.address(),
+                links.handshakeRequest(key.protocol(), key.index()),
+                (remote, connection) -> {
+                    onAccepted(link, protocol, key, remote, connection);
+                    return protocol.open(connection, remote.node(), key.index());
+                },
+                rejection -> onDialFailed(link, key, rejection));
+    }
+
+    private void onAccepted(
+            Link link,
+            ClusterProtocol protocol,
+            ChannelKey key,
+            HandshakeRequest remote,
+            LinkConnection connection)
+            throws HandshakeRejectedException {
+        synchronized (links) {
+            if (!remote.node().equals(link.node()) || protocols.get(protocol.name()) != protocol) {
+                throw new HandshakeRejectedException(
+                        Reason.NOT_NOW, "the channel is no longer needed");
+            }
+            links.checkIdentity(link.name(), remote.address(), remote.claim());
+            register(link, key, connection);
+        }
+    }
+
+    private void onDialFailed(Link link, ChannelKey key, HandshakeRejectedException rejection) {
+        synchronized (links) {
+            LOG.debug(
+                    "Failed to open {} to node {}: {}; will retry",
+                    key,
+                    link.name(),
+                    rejection.getMessage());
+            link.release(key);
+            links.scheduleRetry(() -> openMissing(link), 2);
+        }
+    }
+
+    private void register(Link link, ChannelKey key, LinkConnection connection) {
+        connection.establish(
+                link.traffic(),
+                settings.heartbeatInterval().multipliedBy(LinkSettings.CHANNEL_HEARTBEAT_FACTOR),
+                settings.heartbeatTimeout().multipliedBy(LinkSettings.CHANNEL_HEARTBEAT_FACTOR));
+        link.addChannel(key, connection);
+        connection.channel().closeFuture().addListener(future -> onClosed(link, key, connection));
+    }
+
+    private void onClosed(Link link, ChannelKey key, LinkConnection connection) {
+        synchronized (links) {
+            link.removeChannel(key, connection);
+            links.scheduleRetry(() -> openMissing(link), 1);
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.patchbay.cluster.membership;
+
+import io.netty.handler.ssl.ClientAuth;
+import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.Settings;
+import io.patchbay.cluster.config.Addresses;
+import io.patchbay.cluster.config.LinkSettings;
+import io.patchbay.cluster.config.Seeds;
+import io.patchbay.transport.netty.ListenerSettings;
+import io.patchbay.transport.netty.TlsSettings;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * A valid configuration.
+ *
+ * @param cluster the name that all nodes of the cluster have in common
+ * @param address where others reach this node
+ * @param quorum of nodes that this one must reach to serve clients
+ * @param evictionTimeout after so long a node that is gone is forgotten; 0 = never
+ * @param discoveryTimeout after so long without an answer of any seed the node serves alone
+ * @param forceBootstrap whether a cluster may be initialised although seeds are unreachable
+ */
+public record ClusterSettings(
+        String cluster,
+        Optional<ListenerSettings> listener,
+        String address,
+        Seeds seeds,
+        LinkSettings links,
+        PartitionMonitor.Quorum quorum,
+        Duration evictionTimeout,
+        Duration discoveryTimeout,
+        boolean forceBootstrap) {
+
+    public static final int DEFAULT_PORT = 18_086;
+
+    private static final int PORT_MAX = 65_535;
+    private static final int DAY_MS = 86_400_000;
+    private static final int MESSAGE_MIN = 1 << 16;
+    private static final int MESSAGE_MAX = 1 << 28;
+    private static final int MAX_CONNECTIONS = 10_000;
+    private static final int NODES_MAX = 1_000;
+
+    /**
+     * Parses and validates the configuration.
+     *
+     * @param base the directory against which relative paths are resolved
+     * @throws InvalidSettingException if a value is invalid
+     */
+    public static ClusterSettings of(Settings settings, Path base) {
+        int port = settings.getInt("port", -1, PORT_MAX);
+        return new ClusterSettings(
+                settings.getString("cluster"),
+                port < 0 ? Optional.empty() : Optional.of(listener(settings, port, base)),
+                port < 0 ? "" : advertisedAddress(settings, Addresses.localInterfaceAddresses()),
+                seeds(settings, base),
+                new LinkSettings(
+                        settings.getInt("message.limit.bytes", MESSAGE_MIN, MESSAGE_MAX),
+                        settings.getLong("queue.limit.bytes", MESSAGE_MIN, Long.MAX_VALUE),
+                        millis(settings, "heartbeat.interval.ms"),
+                        millis(settings, "heartbeat.timeout.ms")),
+                new PartitionMonitor.Quorum(
+                        settings.getInt("nodes.min", 0, NODES_MAX),
+                        millis(settings, "nodes.min.timeout.ms")),
+                Duration.ofSeconds(settings.getInt("absence.limit.s", 0, Integer.MAX_VALUE)),
+                Duration.ofMillis(settings.getInt("search.timeout.ms", 0, DAY_MS)),
+                settings.getBoolean("bootstrap.force"));
+    }
+
+    /** Returns a copy with additional seeds. */
+    public ClusterSettings withSeeds(List<String> additional) {
+        return new ClusterSettings(
+                cluster,
+                listener,
+                address,
+                seeds.plus(additional),
+                links,
+                quorum,
+                evictionTimeout,
+                discoveryTimeout,
+                forceBootstrap);
+    }
+
+    /**
+     * Returns whether all settings but the seeds are equal, so that existing links can stay open.
+     */
+    public boolean differsInSeedsOnly(ClusterSettings other) {
+        return equals(
+                new ClusterSettings(
+                        other.cluster,
+                        other.listener,
+                        other.address,
+                        seeds,
+                        other.links,
+                        other.quorum,
+                        other.evictionTimeout,
+                        other.discoveryTimeout,
+                        other.forceBootstrap));
+    }
+
+    private static Seeds seeds(Settings settings, Path base) {
+        List<String> entries = settings.getStringList("seeds");
+        if (!entries.stream().allMatch(Seeds::isValid)) {
+            throw settings.invalid(
+                    "seeds", "a comma-separated list of host, host:port, srv:NAME or file:PATH");
+        }
+        return new Seeds(entries, DEFAULT_PORT, base);
+    }
+
+    /**
+     * Returns the advertised address, which defaults to the listen address.
+     *
+     * @param localAddresses the addresses of this machine
+     */
+    public static String advertisedAddress(Settings settings, List<String> localAddresses) {
+        String configured = settings.getString("address");
+        if (!configured.isEmpty()) {
+            return configured;
+        }
+        String host = settings.getString("host");
+        if (!resolve(settings, host).isAnyLocalAddress()) {
+            return host;
+        }
+        if (localAddresses.size() == 1) {
+            return localAddresses.getFirst();
+        }
+        throw settings.invalid(
+                "address",
+                "one of "
+                        + localAddresses
+                        + " to advertise to other nodes, because host is "
+                        + host);
+    }
+
+    private static Duration millis(Settings settings, String key) {
+        return Duration.ofMillis(settings.getInt(key, 1, DAY_MS));
+    }
+
+    private static ListenerSettings listener(Settings settings, int port, Path base) {
+        Optional<TlsSettings> tls = tls(settings, base);
+        String host = settings.getString("host");
+        if (tls.isEmpty() && !isLoopback(settings, host)) {
+            throw settings.invalid(
+                    "host",
+                    "a loopback address, because tls.certificate.file is not set;"
+                            + " create certificates with `bin/patchbay cluster ca` and"
+                            + " `bin/patchbay cluster cert`");
+        }
+        return new ListenerSettings(
+                "cluster",
+                settings.source(),
+                host,
+                OptionalInt.of(ListenerSettings.applyPortOffset(port)),
+                Optional.empty(),
+                Set.of(),
+                128,
+                MAX_CONNECTIONS,
+                tls);
+    }
+
+    private static boolean isLoopback(Settings settings, String host) {
+        return resolve(settings, host).isLoopbackAddress();
+    }
+
+    private static InetAddress resolve(Settings settings, String host) {
+        try {
+            return InetAddress.getByName(host);
+        } catch (UnknownHostException e) {
+            throw settings.invalid("host", "an address of this machine");
+        }
+    }
+
+    /** Returns the mutual TLS settings. Both sides must present a certificate from the same CA. */
+    private static Optional<TlsSettings> tls(Settings settings, Path base) {
+        Optional<Path> certificate = settings.getPath("tls.certificate.file");
+        if (certificate.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new TlsSettings(
+                        base.resolve(certificate.get()),
+                        base.resolve(required(settings, "tls.key.file")),
+                        Optional.of(base.resolve(required(settings, "tls.client.ca.file"))),
+                        ClientAuth.REQUIRE,
+                        List.of("TLSv1.3")));
+    }
+
+    private static Path required(Settings settings, String key) {
+        return settings.getPath(key)
+                .orElseThrow(
+                        () ->
+                                settings.invalid(
+                                        key, "a PEM file, because tls.certificate.file is set"));
+    }
+}

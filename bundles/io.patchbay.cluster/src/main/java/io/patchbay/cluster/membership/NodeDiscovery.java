@@ -1,0 +1,127 @@
+package io.patchbay.cluster.membership;
+
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.cluster.config.Seeds;
+import io.patchbay.cluster.handshake.HandshakeRejectedException;
+import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.link.Link;
+import io.patchbay.cluster.link.Links;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Periodically dials the seeds and the last known addresses of unconnected nodes. Retries
+ * indefinitely, so that any network partition heals. Thread-safe.
+ */
+final class NodeDiscovery {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeDiscovery.class);
+    private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CONNECTED_INTERVAL = Duration.ofSeconds(5);
+
+    private static final int STATUS_ROUNDS = 12;
+
+    private final Links links;
+    private volatile Seeds seeds;
+    private final EventLoopExecutor loop;
+    private final Consumer<String> onNameConflict;
+    private final Set<String> selfAddresses = ConcurrentHashMap.newKeySet();
+    private final Set<String> loggedWarnings = ConcurrentHashMap.newKeySet();
+    private int rounds;
+    private volatile boolean closed;
+
+    /**
+     * @param onNameConflict called with the rejection message whenever a peer reports another node
+     *     with this node's name
+     */
+    NodeDiscovery(
+            Links links, Seeds seeds, EventLoopExecutor loop, Consumer<String> onNameConflict) {
+        this.links = links;
+        this.seeds = seeds;
+        this.loop = loop;
+        this.onNameConflict = onNameConflict;
+    }
+
+    void start() {
+        loop.execute(this::poll);
+    }
+
+    /** Replaces the seeds and dials them immediately. */
+    void updateSeeds(Seeds newSeeds) {
+        seeds = newSeeds;
+        loop.execute(this::startProbe);
+    }
+
+    void close() {
+        closed = true;
+    }
+
+    private void poll() {
+        if (closed) {
+            return;
+        }
+        boolean linked = links.all().stream().anyMatch(link -> link.node() != null);
+        loop.schedule(this::poll, linked ? CONNECTED_INTERVAL : DISCOVERY_INTERVAL);
+        if (++rounds % STATUS_ROUNDS == 0) {
+            links.broadcastStatus();
+        }
+        startProbe();
+    }
+
+    private void startProbe() {
+        if (seeds.entries().isEmpty() && links.all().isEmpty()) {
+            links.seedsResolved(Map.of());
+        } else if (!closed) {
+            Thread.ofVirtual().name("patchbay-cluster-find").start(this::probeAll);
+        }
+    }
+
+    private void probeAll() {
+        for (String address : unconnectedAddresses()) {
+            links.probe(address, rejection -> onRejected(address, rejection));
+        }
+    }
+
+    private Set<String> unconnectedAddresses() {
+        Map<String, List<String>> hosts = seeds.addresses(this::logSeedError);
+        links.seedsResolved(hosts);
+        var unconnected = new LinkedHashSet<String>();
+        hosts.values().forEach(unconnected::addAll);
+        selfAddresses.retainAll(unconnected);
+        var connected = new LinkedHashSet<String>();
+        for (Link link : links.all()) {
+            (link.node() == null ? unconnected : connected).add(link.address());
+        }
+        unconnected.removeAll(connected);
+        unconnected.removeAll(selfAddresses);
+        return unconnected;
+    }
+
+    private void logSeedError(String error) {
+        if (loggedWarnings.add(error)) {
+            LOG.warn("Cluster: seed lookup failed: {}; will retry", error);
+        }
+    }
+
+    private void onRejected(String address, HandshakeRejectedException rejection) {
+        if (rejection.reason() == Reason.SELF) {
+            selfAddresses.add(address);
+        } else if (rejection.reason() == Reason.NAME_TAKEN) {
+            onNameConflict.accept(String.valueOf(rejection.getMessage()));
+        } else if (rejection.reason() != Reason.NOT_NOW
+                && loggedWarnings.add(address + rejection.getMessage())) {
+            LOG.warn(
+                    "Cluster: failed to connect to {}: {}; will retry",
+                    address,
+                    rejection.getMessage());
+        }
+    }
+}

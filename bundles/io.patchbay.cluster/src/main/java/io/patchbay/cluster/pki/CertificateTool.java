@@ -1,0 +1,100 @@
+package io.patchbay.cluster.pki;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The {@code patchbay cluster} command, which generates the certificates of a cluster. */
+public final class CertificateTool {
+    private static final String USAGE =
+            """
+            Usage: patchbay cluster COMMAND
+
+              ca           create the cluster CA: etc/tls/cluster-ca.crt and its key (do not distribute the key)
+              cert NAME    issue a certificate for the named node: etc/tls/NAME.crt and NAME.key
+              cert '*'     issue a wildcard certificate for all nodes: etc/tls/any-node.crt and any-node.key
+
+            Exit code 0: success, 1: failure, 2: invalid arguments
+            """;
+
+    private static final String NAME_PATTERN = "[A-Za-z0-9._@-]{1,64}";
+    private static final String WILDCARD = "*";
+
+    private final Path directory;
+    private final PrintStream out;
+    private final PrintStream err;
+
+    /**
+     * @param base the directory that contains {@code etc/}
+     */
+    public CertificateTool(Path base, PrintStream out, PrintStream err) {
+        this.directory = base.resolve("etc").resolve("tls");
+        this.out = out;
+        this.err = err;
+    }
+
+    public static void main(String[] arguments) {
+        var base = Path.of(System.getProperty("patchbay.base", "."));
+        System.exit(new CertificateTool(base, System.out, System.err).run(List.of(arguments)));
+    }
+
+    /** Runs the command and returns the exit code. */
+    public int run(List<String> arguments) {
+        try {
+            return switch (arguments.isEmpty() ? "" : arguments.getFirst()) {
+                case "ca" -> arguments.size() == 1 ? createAuthority() : usage();
+                case "cert" ->
+                        arguments.size() == 2 && isValidName(arguments.get(1))
+                                ? issueNodeCertificate(arguments.get(1))
+                                : usage();
+                default -> usage();
+            };
+        } catch (IOException e) {
+            err.println(e.getMessage());
+            return 1;
+        }
+    }
+
+    private static boolean isValidName(String name) {
+        return name.matches(NAME_PATTERN) || name.equals(WILDCARD);
+    }
+
+    private int usage() {
+        err.print(USAGE);
+        return 2;
+    }
+
+    private int createAuthority() throws IOException {
+        Files.createDirectories(directory);
+        KeyPairFiles target = KeyPairFiles.in(directory, "cluster-ca");
+        target.requireAbsent();
+        new CertificateAuthority(target).create();
+        out.println(
+                "Created the CA certificate " + target.certificate() + "; copy it to every node.");
+        out.println(
+                "Keep "
+                        + target.key()
+                        + " secret: it can issue node certificates for this cluster.");
+        return 0;
+    }
+
+    private int issueNodeCertificate(String name) throws IOException {
+        KeyPairFiles authority = KeyPairFiles.in(directory, "cluster-ca");
+        if (!Files.isReadable(authority.key())) {
+            throw new IOException(
+                    authority.key() + " cannot be read; create it with `patchbay cluster ca`");
+        }
+        KeyPairFiles target = KeyPairFiles.in(directory, name.equals(WILDCARD) ? "any-node" : name);
+        target.requireAbsent();
+        new CertificateAuthority(authority).issue(name, target);
+        out.println(
+                "Add to etc/io.patchbay.cluster.cfg on "
+                        + (name.equals(WILDCARD) ? "every node:" : name + ":"));
+        out.println("tls.certificate.file = etc/tls/" + target.certificate().getFileName());
+        out.println("tls.key.file = etc/tls/" + target.key().getFileName());
+        out.println("tls.client.ca.file = etc/tls/" + authority.certificate().getFileName());
+        return 0;
+    }
+}

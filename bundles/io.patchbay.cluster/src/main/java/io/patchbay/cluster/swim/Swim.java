@@ -1,0 +1,157 @@
+package io.patchbay.cluster.swim;
+
+import io.patchbay.cluster.link.Links;
+import io.patchbay.cluster.link.MembershipProtocol;
+import io.scalecube.cluster.Cluster;
+import io.scalecube.cluster.ClusterConfig;
+import io.scalecube.cluster.ClusterImpl;
+import io.scalecube.cluster.ClusterMessageHandler;
+import io.scalecube.cluster.membership.MembershipEvent;
+import io.scalecube.cluster.metadata.MetadataCodec;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Runs ScaleCube's SWIM membership protocol, through which a node connected to one member discovers
+ * all others and their departures. Started lazily with the first link. Thread-safe.
+ */
+public final class Swim implements MembershipProtocol {
+    private static final Logger LOG = LoggerFactory.getLogger(Swim.class);
+    private static final int SYNC_MS = 30_000;
+
+    /**
+     * Deliberately long, because link heartbeats determine reachability. On a busy machine a short
+     * interval only causes false suspicions, which are gossiped and then refuted.
+     */
+    private static final int PING_MS = 5_000;
+
+    private static final int PING_TIMEOUT_MS = 3_000;
+
+    /** Limits gossip traffic when many nodes join at once. Periodic syncs supply missed updates. */
+    private static final int GOSSIP_MS = 500;
+
+    private static final int HEXADECIMAL = 16;
+
+    private final Links links;
+    private @Nullable ClusterImpl protocol;
+    private volatile @Nullable SwimTransport transport;
+    private boolean closed;
+
+    public Swim(Links links) {
+        this.links = links;
+    }
+
+    /** Starts the protocol asynchronously. Idempotent. */
+    @Override
+    public synchronized void start() {
+        if (transport == null && !closed) {
+            var swimTransport = new SwimTransport(links, new SwimCodec());
+            transport = swimTransport;
+            Thread.ofPlatform()
+                    .name("patchbay-cluster-swim")
+                    .daemon()
+                    .start(() -> run(swimTransport));
+        }
+    }
+
+    /** Handles a SWIM message from another node. */
+    @Override
+    public void receive(byte[] data, int offset, int length) throws IOException {
+        SwimTransport swimTransport = transport;
+        if (swimTransport != null) {
+            swimTransport.receive(data, offset, length);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (protocol != null) {
+            protocol.shutdown();
+        }
+    }
+
+    private void run(SwimTransport swimTransport) {
+        // ScaleCube loads services through the context class loader.
+        Thread.currentThread().setContextClassLoader(Swim.class.getClassLoader());
+        try {
+            ClusterImpl created = createProtocol(swimTransport);
+            synchronized (this) {
+                if (closed) {
+                    return;
+                }
+                protocol = created;
+            }
+            created.start().subscribe(started -> {}, Swim::logStartFailure);
+        } catch (RuntimeException e) {
+            logStartFailure(e);
+        }
+    }
+
+    private static void logStartFailure(Throwable cause) {
+        LOG.error(
+                "Cluster: failed to start SWIM; nodes other than the seeds may not be"
+                        + " discovered: {}",
+                cause.toString(),
+                cause);
+    }
+
+    private ClusterImpl createProtocol(SwimTransport swimTransport) {
+        ClusterConfig config =
+                ClusterConfig.defaultLanConfig()
+                        .memberAlias(links.self().node().name())
+                        .memberId(Long.toHexString(links.self().node().bootId()))
+                        .metadataCodec(new NoMetadata());
+        return new ClusterImpl(config)
+                .transport(
+                        options ->
+                                options.transportFactory(any -> swimTransport)
+                                        .messageCodec(new SwimCodec()))
+                .membership(
+                        options ->
+                                options.seedMembers(Links.ANY_NODE)
+                                        .syncInterval(SYNC_MS)
+                                        .namespace("patchbay"))
+                .failureDetector(
+                        options -> options.pingInterval(PING_MS).pingTimeout(PING_TIMEOUT_MS))
+                .gossip(
+                        options ->
+                                options.gossipInterval(GOSSIP_MS)
+                                        .gossipFanout(2)
+                                        .gossipRepeatMult(1))
+                .handler(this::handler);
+    }
+
+    private ClusterMessageHandler handler(Cluster cluster) {
+        return new ClusterMessageHandler() {
+            @Override
+            public void onMembershipEvent(MembershipEvent event) {
+                String name = event.member().alias();
+                long bootId = Long.parseLong(event.member().id(), HEXADECIMAL);
+                if (event.isAdded()) {
+                    links.addNode(name, bootId, event.member().address());
+                } else if (event.isLeaving()) {
+                    links.onNodeLeft(name, bootId);
+                }
+            }
+        };
+    }
+
+    /** A no-op metadata codec; the member alias and ID identify a node. */
+    private static final class NoMetadata implements MetadataCodec {
+        @Override
+        public @Nullable Object deserialize(ByteBuffer buffer) {
+            return null;
+        }
+
+        @Override
+        public ByteBuffer serialize(@Nullable Object metadata) {
+            return ByteBuffer.allocate(0);
+        }
+    }
+}

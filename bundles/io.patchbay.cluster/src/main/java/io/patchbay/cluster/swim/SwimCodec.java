@@ -1,0 +1,66 @@
+package io.patchbay.cluster.swim;
+
+import io.scalecube.cluster.transport.api.Message;
+import io.scalecube.cluster.transport.api.MessageCodec;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.ObjectInputFilter;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+
+/**
+ * Encodes SWIM messages with Java serialization. Deserialization is limited to ScaleCube's classes,
+ * enums and strings, and to {@link #BYTES_MAX} bytes.
+ */
+final class SwimCodec implements MessageCodec {
+    private static final int BYTES_MAX = 1 << 20;
+    private static final ObjectInputFilter ALLOWED =
+            ObjectInputFilter.Config.createFilter(
+                    "maxbytes="
+                            + BYTES_MAX
+                            + ";maxdepth=8;maxrefs=100000;maxarray=100000;"
+                            + "io.scalecube.cluster.**;java.lang.Enum;java.lang.String;!*");
+
+    byte[] encode(Message message) {
+        var bytes = new ByteArrayOutputStream();
+        try {
+            serialize(message, bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    /**
+     * @throws IOException if the data is not a valid SWIM message
+     */
+    Message decode(byte[] data, int offset, int length) throws IOException {
+        try {
+            return deserialize(new ByteArrayInputStream(data, offset, length));
+        } catch (ClassNotFoundException | RuntimeException e) {
+            throw new IOException("malformed SWIM message", e);
+        }
+    }
+
+    @Override
+    public Message deserialize(InputStream stream) throws IOException, ClassNotFoundException {
+        var message = new Message();
+        try (var in = new ObjectInputStream(stream)) {
+            in.setObjectInputFilter(ALLOWED);
+            message.readExternal(in);
+        }
+        return message;
+    }
+
+    @Override
+    public void serialize(Message message, OutputStream stream) throws IOException {
+        try (var out = new ObjectOutputStream(stream)) {
+            message.writeExternal(out);
+        }
+    }
+}

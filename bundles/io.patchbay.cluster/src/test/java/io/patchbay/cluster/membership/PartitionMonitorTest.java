@@ -1,0 +1,100 @@
+package io.patchbay.cluster.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.cluster.Node;
+import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.cluster.membership.MembershipListeners.View;
+import io.patchbay.testkit.ManualLoop;
+
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+class PartitionMonitorTest {
+    private static final Node A = new Node("a", 1);
+    private static final Node B = new Node("b", 1);
+    private static final Node C = new Node("c", 1);
+
+    private final ManualLoop loop = new ManualLoop();
+    private final MembershipListeners listeners =
+            new MembershipListeners(loop, new View(Set.of(A), true, true));
+    private final PartitionMonitor monitor =
+            new PartitionMonitor(
+                    listeners, loop, new PartitionMonitor.Quorum(2, Duration.ofSeconds(5)));
+
+    private void advanceSeconds(int seconds) {
+        loop.advance(Duration.ofSeconds(seconds));
+    }
+
+    private boolean isIsolated() {
+        return listeners.view().isolated();
+    }
+
+    private double metric(String name) {
+        Map<String, Double> metrics = new HashMap<>();
+        monitor.collect(
+                new Sink() {
+                    @Override
+                    public void counter(String name, String help, double value, String... labels) {}
+
+                    @Override
+                    public void gauge(String name, String help, double value, String... labels) {
+                        metrics.put(name, value);
+                    }
+                });
+        return metrics.get(name);
+    }
+
+    @Test
+    void isolatesAfterGracePeriodUntilQuorumReturns() {
+        monitor.start(A, false);
+        assertThat(isIsolated()).isTrue();
+        advanceSeconds(60);
+        assertThat(isIsolated()).isTrue();
+
+        monitor.onMembershipChanged(Set.of(A, B), 2);
+        assertThat(isIsolated()).isFalse();
+        monitor.onMembershipChanged(Set.of(A), 2);
+        advanceSeconds(3);
+        monitor.onMembershipChanged(Set.of(A, B), 2);
+        monitor.onMembershipChanged(Set.of(A), 2);
+        advanceSeconds(4);
+        assertThat(isIsolated()).isFalse();
+        advanceSeconds(1);
+
+        assertThat(isIsolated()).isTrue();
+        assertThat(metric("patchbay_cluster_isolated")).isOne();
+    }
+
+    @Test
+    void staysIsolatedAcrossReconfiguration() {
+        monitor.start(A, false);
+
+        monitor.stop(A);
+        assertThat(isIsolated()).isTrue();
+        monitor.start(A, true);
+
+        assertThat(isIsolated()).isTrue();
+    }
+
+    @Test
+    void reportsPartitionWithoutMajority() {
+        monitor.start(A, true);
+        monitor.onMembershipChanged(Set.of(A, B, C), 3);
+        monitor.onMembershipChanged(Set.of(A, B), 3);
+        advanceSeconds(60);
+        assertThat(metric("patchbay_cluster_split")).isZero();
+
+        monitor.onMembershipChanged(Set.of(A), 3);
+        advanceSeconds(60);
+        assertThat(metric("patchbay_cluster_split")).isOne();
+
+        monitor.onMembershipChanged(Set.of(A, C), 3);
+        advanceSeconds(60);
+        assertThat(metric("patchbay_cluster_split")).isZero();
+    }
+}

@@ -1,0 +1,337 @@
+package io.patchbay.http.client;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.ReferenceCountUtil;
+import io.patchbay.http.stream.Deadline;
+import io.patchbay.http.stream.InboundQueue;
+import io.patchbay.http.stream.IncomingBody;
+import io.patchbay.http.stream.OutgoingBody;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
+
+/**
+ * The client side of an HTTP/1.1 connection. Sends a request while concurrently receiving the
+ * response, with back-pressure from the response's subscriber. Confined to the event loop unless
+ * noted otherwise.
+ */
+final class ClientConnection extends ChannelInboundHandlerAdapter
+        implements OutgoingBody.Callback, InboundQueue.Handler {
+    /** Shorter than typical server keep-alive timeouts, such as five seconds. */
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(4);
+
+    private static final int HEAD_BYTES_MAX = 64 * 1024;
+    private static final byte[] EMPTY = {};
+
+    private final Channel channel;
+    private final Upstream server;
+    private final ClientPool pool;
+    private final Consumer<ClientCall> retry;
+    private final InboundQueue inboundQueue;
+    private final Deadline deadline;
+    private @Nullable ClientCall call;
+    private @Nullable OutgoingBody requestBody;
+    private @Nullable IncomingBody responseBody;
+    private boolean isRequestSent;
+    private boolean isInterim;
+    private boolean isKeepAlive;
+    private int completedRequests;
+
+    /**
+     * Creates the handler.
+     *
+     * @param retry resends a call on a new connection if this one cannot complete it
+     */
+    ClientConnection(
+            Channel channel, Upstream server, ClientPool pool, Consumer<ClientCall> retry) {
+        this.channel = channel;
+        this.server = server;
+        this.pool = pool;
+        this.retry = retry;
+        this.inboundQueue = new InboundQueue(channel, this);
+        this.deadline = new Deadline(channel.eventLoop(), this::onTimeout);
+    }
+
+    /**
+     * Installs the handlers before the channel connects. The first call starts once it is active.
+     */
+    void install(@Nullable SslContext tls, ClientCall firstCall) {
+        // A server may respond early, stop reading and close. Keep reading the response after a
+        // write failure.
+        channel.config().setOption(ChannelOption.AUTO_CLOSE, false);
+        if (tls != null) {
+            channel.pipeline()
+                    .addLast(tls.newHandler(channel.alloc(), server.host(), server.port()));
+        }
+        var config =
+                new HttpDecoderConfig()
+                        .setMaxInitialLineLength(HEAD_BYTES_MAX)
+                        .setMaxHeaderSize(HEAD_BYTES_MAX);
+        channel.pipeline().addLast(new HttpClientCodec(config, false, false), this);
+        call = firstCall;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        if (call != null && !call.response().isDone()) {
+            send(call);
+        } else {
+            ctx.close(); // canceled while connecting
+        }
+    }
+
+    /**
+     * Sends the next request. May be called by any thread that took this connection from the pool.
+     */
+    void begin(ClientCall next) {
+        channel.eventLoop()
+                .execute(
+                        () -> {
+                            if (channel.isActive()) {
+                                send(next);
+                            } else {
+                                retry.accept(next);
+                            }
+                        });
+    }
+
+    private void send(ClientCall next) {
+        call = next;
+        responseBody = null;
+        requestBody = null;
+        isRequestSent = false;
+        deadline.set(next.request().timeout());
+        next.response()
+                .whenComplete(
+                        (response, failure) -> {
+                            if (failure instanceof CancellationException) {
+                                channel.eventLoop().execute(() -> cancel(next));
+                            }
+                        });
+        ChannelFuture writeFuture = channel.writeAndFlush(next.message());
+        if (next.request().stream().isEmpty()) {
+            writeFuture.addListener(sent -> isRequestSent = sent.isSuccess());
+        } else {
+            requestBody = new OutgoingBody(channel, this, next.request().length(), true, null);
+            next.request().stream().get().subscribe(requestBody);
+        }
+    }
+
+    private void cancel(ClientCall canceledCall) {
+        if (call == canceledCall) {
+            channel.close();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (requestBody != null) {
+            requestBody.requestIfWritable();
+        }
+    }
+
+    @Override
+    public void onProgress() {
+        // Upload progress does not extend the deadline.
+    }
+
+    @Override
+    public void onBodyEnd(LastHttpContent last) {
+        channel.writeAndFlush(last).addListener(sent -> isRequestSent = sent.isSuccess());
+    }
+
+    @Override
+    public void onBodyError(Throwable cause) {
+        fail(cause);
+        channel.close();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (message instanceof HttpObject part && call != null) {
+            inboundQueue.add(part);
+        } else {
+            ReferenceCountUtil.release(message);
+            channel.close(); // unsolicited response
+        }
+    }
+
+    @Override
+    public boolean canHandle(HttpObject part) {
+        boolean isEmpty = part instanceof HttpContent content && !content.content().isReadable();
+        return responseBody == null
+                || isEmpty
+                || responseBody.hasDemand()
+                || responseBody.isCanceled();
+    }
+
+    @Override
+    public void handle(HttpObject part) {
+        if (part.decoderResult().isFailure()) {
+            onBodyError(
+                    new IOException(
+                            "Invalid HTTP response from the server", part.decoderResult().cause()));
+            return;
+        }
+        if (part instanceof HttpResponse head) {
+            isInterim = head.status().codeClass() == HttpStatusClass.INFORMATIONAL;
+            if (!isInterim) {
+                begin(head);
+            }
+        }
+        if (part instanceof HttpContent content && !isInterim && responseBody != null) {
+            IncomingBody body = responseBody;
+            body.push(content.content());
+            if (content instanceof LastHttpContent) {
+                // pool the connection first, so that the subscriber can reuse it immediately
+                onResponseComplete();
+                body.complete();
+            }
+        }
+    }
+
+    private void begin(HttpResponse head) {
+        deadline.clear();
+        isKeepAlive = HttpUtil.isKeepAlive(head);
+        var body = new IncomingBody(channel.eventLoop(), this::onDemandChanged, Long.MAX_VALUE);
+        responseBody = body;
+        var response =
+                new io.patchbay.api.http.HttpResponse(
+                        head.status().code(), headers(head), EMPTY, Optional.of(body));
+        if (call != null) {
+            call.response().complete(response);
+        }
+    }
+
+    private static Map<String, List<String>> headers(HttpResponse head) {
+        var headers = new LinkedHashMap<String, List<String>>();
+        for (Map.Entry<String, String> header : head.headers()) {
+            headers.computeIfAbsent(
+                            header.getKey().toLowerCase(Locale.ROOT), name -> new ArrayList<>(1))
+                    .add(header.getValue());
+        }
+        return headers;
+    }
+
+    /** Handles new demand for the response body, or its cancellation. */
+    private void onDemandChanged() {
+        if (responseBody != null && responseBody.isCanceled()) {
+            inboundQueue.clear();
+            channel.close();
+        } else if (responseBody != null) {
+            inboundQueue.drain();
+            handleDisconnect();
+        }
+    }
+
+    /** Returns the connection to the pool if it is reusable, and closes it otherwise. */
+    private void onResponseComplete() {
+        call = null;
+        completedRequests++;
+        if (!isRequestSent && requestBody != null) {
+            requestBody.cancel();
+        }
+        // An unsolicited response must not be mistaken for the response to the next request.
+        boolean isReusable =
+                isRequestSent && isKeepAlive && inboundQueue.isEmpty() && channel.isActive();
+        if (isReusable) {
+            deadline.set(IDLE_TIMEOUT);
+        }
+        if (!isReusable || !pool.add(server, this)) {
+            inboundQueue.clear();
+            channel.close();
+        }
+    }
+
+    private void onTimeout() {
+        if (call == null) {
+            if (pool.remove(server, this)) {
+                channel.close();
+            }
+        } else {
+            fail(new HttpTimeoutException("Timed out waiting for the HTTP response"));
+            channel.close();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (!(cause instanceof IOException)) {
+            fail(cause);
+        }
+        channel.close();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        deadline.cancel();
+        pool.remove(server, this);
+        handleDisconnect();
+    }
+
+    /**
+     * Retries or fails the call once the channel is closed and all queued input has been processed.
+     */
+    private void handleDisconnect() {
+        if (call == null || channel.isActive() || !inboundQueue.isEmpty()) {
+            return;
+        }
+        ClientCall pendingCall = call;
+        boolean mayBeStale =
+                completedRequests > 0
+                        && responseBody == null
+                        && pendingCall.request().isRetryable();
+        if (mayBeStale && !pendingCall.response().isDone()) {
+            call = null;
+            retry.accept(pendingCall);
+        } else {
+            fail(
+                    new IOException(
+                            "The server closed the connection before the response was complete"));
+        }
+    }
+
+    private void fail(Throwable cause) {
+        ClientCall failedCall = call;
+        call = null;
+        inboundQueue.clear();
+        if (requestBody != null) {
+            requestBody.cancel();
+        }
+        if (responseBody != null) {
+            responseBody.fail(cause);
+        }
+        if (failedCall != null) {
+            failedCall.response().completeExceptionally(cause);
+        }
+    }
+
+    /** Closes the channel. Thread-safe. */
+    void close() {
+        channel.close();
+    }
+}

@@ -1,0 +1,178 @@
+package io.patchbay.http.message;
+
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.util.NetUtil;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.transport.netty.TrustedProxies;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Resolves the original client from the forwarding headers of trusted proxies. Only one header
+ * family is used, because a proxy that sets one may pass client-supplied values through in the
+ * other. Immutable.
+ *
+ * @param proxies the trusted proxies
+ * @param useRfc7239 whether to use {@code forwarded} (RFC 7239) instead of {@code x-forwarded-for},
+ *     {@code -proto}, {@code -host} and {@code -port}
+ */
+public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
+    static final ForwardedHeaders NONE = new ForwardedHeaders(TrustedProxies.NONE, false);
+
+    private static final Set<String> HEADERS =
+            Set.of(
+                    "forwarded",
+                    "x-forwarded-for",
+                    "x-forwarded-host",
+                    "x-forwarded-port",
+                    "x-forwarded-proto",
+                    "x-real-ip");
+
+    /** The source address, scheme and requested host of one hop; each is empty if unspecified. */
+    private record Hop(String from, String scheme, String host) {}
+
+    /** A client and the host that it requested. */
+    record Client(ConnectionInfo connection, Authority authority) {}
+
+    boolean isTrusted(ConnectionInfo peer) {
+        return !proxies.isEmpty() && proxies.contains(peer.remote());
+    }
+
+    /** Returns whether the header is an untrusted forwarding header that routes must not see. */
+    boolean shouldStrip(String name, boolean isTrusted) {
+        boolean isConfigured =
+                useRfc7239 ? name.equals("forwarded") : name.startsWith("x-forwarded-");
+        return HEADERS.contains(name) && !(isTrusted && isConfigured);
+    }
+
+    /** Resolves the client behind a trusted proxy by walking back to the first untrusted hop. */
+    Client resolveClient(ConnectionInfo proxy, Authority authority, HttpHeaders headers) {
+        List<Hop> hops = useRfc7239 ? parseForwarded(headers) : parseXForwarded(headers);
+        InetSocketAddress address = null;
+        Hop first = null;
+        for (Hop hop : hops.reversed()) {
+            first = hop;
+            InetSocketAddress next = address(hop.from);
+            address = next == null ? address : next;
+            if (next == null || !proxies.contains(next)) {
+                break;
+            }
+        }
+        return first == null
+                ? new Client(proxy, authority)
+                : new Client(
+                        connection(proxy, address, first.scheme),
+                        Authority.parse(first.host).orElse(authority));
+    }
+
+    /**
+     * Builds the client's connection info. Certificates are dropped because they identify the
+     * proxy.
+     */
+    private static ConnectionInfo connection(
+            ConnectionInfo proxy, @Nullable InetSocketAddress address, String scheme) {
+        return new ConnectionInfo(
+                proxy.transport(),
+                proxy.listener(),
+                address == null ? proxy.remote() : address,
+                scheme.isEmpty() ? proxy.secure() : scheme.equalsIgnoreCase("https"),
+                List.of());
+    }
+
+    /**
+     * Parses {@code x-forwarded-*}. Only {@code for} is per hop; the other headers use their last
+     * value.
+     */
+    private static List<Hop> parseXForwarded(HttpHeaders headers) {
+        String scheme = last(headers, "x-forwarded-proto");
+        String host = last(headers, "x-forwarded-host");
+        String port = last(headers, "x-forwarded-port");
+        boolean hasPort = host.lastIndexOf(':') > host.lastIndexOf(']');
+        String authority = host.isEmpty() || port.isEmpty() || hasPort ? host : host + ":" + port;
+        List<String> from = elements(headers.getAll("x-forwarded-for"), ',');
+        if (from.isEmpty() && !(scheme + authority).isEmpty()) {
+            return List.of(new Hop("", scheme, authority));
+        }
+        return from.stream().map(address -> new Hop(address, scheme, authority)).toList();
+    }
+
+    private static String last(HttpHeaders headers, String name) {
+        List<String> values = elements(headers.getAll(name), ',');
+        return values.isEmpty() ? "" : values.get(values.size() - 1);
+    }
+
+    private static List<Hop> parseForwarded(HttpHeaders headers) {
+        var hops = new ArrayList<Hop>();
+        for (String element : elements(headers.getAll("forwarded"), ',')) {
+            Map<String, String> pairs = new HashMap<>();
+            for (String pair : elements(List.of(element), ';')) {
+                int equalsIndex = pair.indexOf('=');
+                if (equalsIndex > 0) {
+                    pairs.put(
+                            pair.substring(0, equalsIndex).strip().toLowerCase(Locale.ROOT),
+                            unquote(pair.substring(equalsIndex + 1).strip()));
+                }
+            }
+            hops.add(
+                    new Hop(
+                            pairs.getOrDefault("for", ""),
+                            pairs.getOrDefault("proto", ""),
+                            pairs.getOrDefault("host", "")));
+        }
+        return hops;
+    }
+
+    /** Splits the values at unquoted separators. */
+    private static List<String> elements(List<String> values, char separator) {
+        var elements = new ArrayList<String>();
+        for (String value : values) {
+            boolean isQuoted = false;
+            int begin = 0;
+            for (int i = 0; i <= value.length(); i++) {
+                if (i == value.length() || (value.charAt(i) == separator && !isQuoted)) {
+                    elements.add(value.substring(begin, i).strip());
+                    begin = i + 1;
+                } else if (value.charAt(i) == '"') {
+                    isQuoted = !isQuoted;
+                }
+            }
+        }
+        elements.removeIf(String::isEmpty);
+        return elements;
+    }
+
+    private static String unquote(String value) {
+        boolean isQuoted = value.length() > 1 && value.startsWith("\"") && value.endsWith("\"");
+        return isQuoted ? value.substring(1, value.length() - 1) : value;
+    }
+
+    /**
+     * Parses an IP address with an optional port. Returns null for a host name, without a DNS
+     * lookup.
+     */
+    private static @Nullable InetSocketAddress address(String text) {
+        InetAddress ipAddress = NetUtil.createInetAddressFromIpAddressString(text);
+        if (ipAddress != null) {
+            return new InetSocketAddress(ipAddress, 0);
+        }
+        Optional<Authority> parts = Authority.parse(text);
+        if (parts.isEmpty()) {
+            return null;
+        }
+        String host = parts.get().host();
+        InetAddress address =
+                NetUtil.createInetAddressFromIpAddressString(
+                        host.startsWith("[") ? host.substring(1, host.length() - 1) : host);
+        return address == null ? null : new InetSocketAddress(address, parts.get().port());
+    }
+}

@@ -1,0 +1,167 @@
+package io.patchbay.http.server;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler.Sharable;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
+import io.netty.handler.codec.http2.Http2HeadersFrame;
+import io.netty.handler.codec.http2.Http2MultiplexHandler;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2StreamChannel;
+import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.http.stream.Deadline;
+import io.patchbay.http.stream.ReadBufferCopyHandler;
+import io.patchbay.transport.netty.ShutdownEvent;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles one HTTP/2 connection (RFC 9113). Each stream is a child channel with its own {@link
+ * HttpConnection} for a single request. Confined to the event loop.
+ */
+final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(Http2ConnectionHandler.class);
+    private static final PathSanitizer PATH_SANITIZER = new PathSanitizer();
+    private static final int QUEUED_CONTROL_FRAMES_MAX = 512;
+
+    private final Channel channel;
+    private final ListenerContext listenerContext;
+    private final ListenerContext streamContext;
+    private final boolean overLimit;
+    private final Deadline deadline;
+    private final Http2Memory memory;
+    private @Nullable ConnectionInfo info;
+    private int openStreams;
+    private int requestCount;
+
+    private Http2ConnectionHandler(
+            Channel channel, ListenerContext listenerContext, boolean overLimit) {
+        this.channel = channel;
+        this.listenerContext = listenerContext;
+        this.streamContext = listenerContext.withInfoProvider(stream -> info());
+        this.overLimit = overLimit;
+        this.memory = new Http2Memory(channel, listenerContext.limits());
+        this.deadline = new Deadline(channel.eventLoop(), channel::close);
+    }
+
+    /**
+     * Installs the handlers on a channel whose client has selected HTTP/2.
+     *
+     * @param overLimit whether to respond with 503 because the connection limit is exceeded
+     */
+    static void install(Channel channel, ListenerContext listenerContext, boolean overLimit) {
+        var connection = new Http2ConnectionHandler(channel, listenerContext, overLimit);
+        HttpLimits limits = listenerContext.limits();
+        ChannelPipeline pipeline = channel.pipeline();
+        if (pipeline.get(SslHandler.class) == null) {
+            pipeline.addLast(new ReadBufferCopyHandler());
+        }
+        pipeline.addLast(
+                Http2FrameCodecBuilder.forServer()
+                        .initialSettings(
+                                Http2Settings.defaultSettings()
+                                        .maxConcurrentStreams(limits.streamsMax())
+                                        .maxHeaderListSize(limits.headerBytes()))
+                        .gracefulShutdownTimeoutMillis(limits.responseTimeout().toMillis())
+                        .encoderEnforceMaxQueuedControlFrames(QUEUED_CONTROL_FRAMES_MAX)
+                        .build(),
+                connection.memory,
+                new Http2MultiplexHandler(connection.new StreamInitializer()),
+                connection);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        deadline.set(listenerContext.limits().requestTimeout());
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        deadline.cancel();
+    }
+
+    /** Releases connection-level frames, which the codec has already handled. */
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object frame) {
+        ReferenceCountUtil.release(frame);
+    }
+
+    /** Closes gracefully on shutdown: the codec sends GOAWAY and waits for open streams. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ShutdownEvent) {
+            ctx.close();
+        } else {
+            ctx.fireUserEventTriggered(event);
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        LOG.debug("Connection with {} failed: {}", channel.remoteAddress(), cause.toString());
+        ctx.close();
+    }
+
+    private void onStreamOpened(Channel stream) {
+        openStreams++;
+        requestCount++;
+        deadline.clear();
+        stream.closeFuture().addListener(closed -> onStreamClosed());
+        if (requestCount == listenerContext.limits().requestsMax()) {
+            channel.close();
+        }
+    }
+
+    private void onStreamClosed() {
+        openStreams--;
+        if (openStreams == 0) {
+            deadline.set(listenerContext.limits().idleTimeout());
+        }
+    }
+
+    private ConnectionInfo info() {
+        if (info == null) {
+            info = listenerContext.infoProvider().apply(channel);
+        }
+        return info;
+    }
+
+    /**
+     * Replaces a path that is illegal in an HTTP/1.1 request line with one that is rejected later.
+     * Otherwise the next handler would throw and leak a buffer.
+     */
+    @Sharable
+    private static final class PathSanitizer extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object frame) {
+            if (frame instanceof Http2HeadersFrame head) {
+                CharSequence path = head.headers().path();
+                if (path != null && path.chars().anyMatch(c -> c <= ' ' || c >= 0x7f)) {
+                    head.headers().path("*");
+                }
+            }
+            ctx.fireChannelRead(frame);
+        }
+    }
+
+    private final class StreamInitializer extends ChannelInitializer<Channel> {
+        @Override
+        protected void initChannel(Channel stream) {
+            onStreamOpened(stream);
+            memory.register((Http2StreamChannel) stream);
+            stream.pipeline()
+                    .addLast(
+                            PATH_SANITIZER,
+                            new Http2StreamFrameToHttpObjectCodec(true),
+                            new HttpConnection(stream, streamContext, overLimit));
+        }
+    }
+}

@@ -1,0 +1,545 @@
+package io.patchbay.http.server;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.codec.http2.DefaultHttp2ResetFrame;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2StreamChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.http.message.ProblemResponse;
+import io.patchbay.http.message.RequestHead;
+import io.patchbay.http.spi.HttpUpgrade;
+import io.patchbay.http.stream.Deadline;
+import io.patchbay.http.stream.InboundQueue;
+import io.patchbay.http.stream.OutgoingBody;
+import io.patchbay.transport.netty.ChannelMemory;
+import io.patchbay.transport.netty.ShutdownEvent;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * The server side of an HTTP connection. It routes one request at a time and starts the next only
+ * after the response has been written. This keeps pipelined responses in order and applies
+ * back-pressure to a client that does not read. Confined to the event loop.
+ */
+final class HttpConnection extends ChannelInboundHandlerAdapter
+        implements ResponseWriter.Callback, InboundQueue.Handler {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+
+    /** The time that a client that is still sending has to read the final response. */
+    private static final Duration LINGER = Duration.ofSeconds(1);
+
+    /** Rejection statuses after which the connection can stay open. */
+    private static final Set<HttpResponseStatus> KEEP_ALIVE_REJECTIONS =
+            Set.of(HttpResponseStatus.NOT_FOUND, HttpResponseStatus.METHOD_NOT_ALLOWED);
+
+    private enum Phase {
+        /** Between requests. */
+        IDLE,
+        /** A request is being received. */
+        RECEIVING,
+        /** The route is handling the request; a streamed body may still be arriving. */
+        HANDLING,
+        /** The response is being written. */
+        WRITING,
+        /** The response has been sent; the rest of the request body is discarded. */
+        DRAINING,
+        /** The final response has been sent; all input is discarded. */
+        CLOSING
+    }
+
+    private final Channel channel;
+    private final ListenerContext listenerContext;
+    private final boolean overLimit;
+    private final Deadline deadline;
+    private final ResponseWriter responseWriter;
+    private final InboundQueue inboundQueue;
+    private final ChannelMemory memory;
+    private long lingerEndNanos;
+    private @Nullable ConnectionInfo info;
+    private @Nullable InboundRequest currentRequest;
+    private Phase phase = Phase.IDLE;
+    private boolean closeAfterResponse;
+    private long generation;
+    private int responseCount;
+
+    /**
+     * Creates the handler.
+     *
+     * @param overLimit whether to respond with 503 because the connection limit is exceeded
+     */
+    HttpConnection(Channel channel, ListenerContext listenerContext, boolean overLimit) {
+        this.channel = channel;
+        this.listenerContext = listenerContext;
+        this.overLimit = overLimit;
+        this.deadline = new Deadline(channel.eventLoop(), this::onTimeout);
+        this.responseWriter = new ResponseWriter(channel, listenerContext, deadline, this);
+        this.inboundQueue = new InboundQueue(channel, this);
+        this.memory = ChannelMemory.of(channel);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        deadline.set(listenerContext.limits().requestTimeout());
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        deadline.cancel();
+        inboundQueue.clear();
+        if (currentRequest != null) {
+            currentRequest.close();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        phase = Phase.CLOSING;
+        abortRequest("The client closed the connection");
+        deadline.cancel();
+        inboundQueue.clear();
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object msg) {
+        if (phase == Phase.CLOSING
+                && msg instanceof HttpContent
+                && System.nanoTime() - lingerEndNanos < 0) {
+            // Many clients read the response only after they have sent the whole body.
+            deadline.set(LINGER);
+        }
+        if (phase == Phase.CLOSING || memory.isShed() || !(msg instanceof HttpObject part)) {
+            ReferenceCountUtil.release(msg);
+            return;
+        }
+        inboundQueue.add(part);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (currentRequest != null && responseWriter.isStreaming() && !channel.isWritable()) {
+            currentRequest.chargeResponseBacklog();
+        }
+        responseWriter.onWritabilityChanged();
+        ctx.fireChannelWritabilityChanged();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (!(event instanceof ShutdownEvent)) {
+            ctx.fireUserEventTriggered(event);
+        } else if (phase == Phase.IDLE) {
+            ctx.close();
+        } else {
+            closeAfterResponse = true;
+        }
+    }
+
+    /** Responds with 400 if the codec cannot convert an HTTP/2 request to HTTP/1.1 objects. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (currentRequest == null
+                && cause instanceof DecoderException
+                && channel instanceof Http2StreamChannel) {
+            currentRequest = newReception(RequestHead.placeholder());
+            reject(HttpResponseStatus.BAD_REQUEST);
+        } else {
+            onFailed(cause);
+        }
+    }
+
+    @Override
+    public void onFailed(Throwable cause) {
+        boolean causedByPeer =
+                cause instanceof IOException
+                        || cause instanceof DecoderException
+                        || cause instanceof Http2Exception;
+        if (causedByPeer) {
+            LOG.debug("Connection with {} failed: {}", channel.remoteAddress(), cause.toString());
+        } else {
+            LOG.error(
+                    "Closing HTTP connection from {} after an unexpected error",
+                    channel.remoteAddress(),
+                    cause);
+        }
+        channel.close();
+    }
+
+    /** Starts the request timeout when the first bytes of a request arrive. */
+    void onBytesRead() {
+        if (phase == Phase.IDLE) {
+            phase = Phase.RECEIVING;
+            deadline.set(listenerContext.limits().requestTimeout());
+        }
+    }
+
+    @Override
+    public boolean canHandle(HttpObject part) {
+        return switch (phase) {
+            case IDLE, RECEIVING, DRAINING -> true;
+            case HANDLING, WRITING -> currentRequest().canAccept(part);
+            case CLOSING -> false;
+        };
+    }
+
+    @Override
+    public void handle(HttpObject part) {
+        onBytesRead();
+        if (part instanceof HttpRequest head) {
+            currentRequest = newReception(RequestHead.of(head));
+            if (currentRequest.memory().isDenied()) {
+                currentRequest.close();
+                currentRequest = null;
+                abort();
+                return;
+            }
+        }
+        if (part.decoderResult().isFailure()) {
+            reject(statusOf(part.decoderResult().cause()));
+            return;
+        }
+        if (part instanceof HttpRequest) {
+            beginRequest(currentRequest());
+        }
+        if (part instanceof HttpContent content) {
+            handleContent(currentRequest(), content);
+        }
+    }
+
+    private InboundRequest newReception(RequestHead head) {
+        if (currentRequest != null) {
+            currentRequest.close();
+        }
+        return new InboundRequest(listenerContext, head, channel.eventLoop(), memory, this::shed);
+    }
+
+    /** Ends the current request if the memory budget has shed it. */
+    private void shed() {
+        InboundRequest current = currentRequest;
+        if (current == null || !current.memory().isShed()) {
+            return;
+        }
+        if (phase == Phase.RECEIVING || phase == Phase.HANDLING) {
+            reject(current.memory().shedStatus());
+        }
+        if (phase == Phase.CLOSING && current.memory().isMostlyBody()) {
+            lingerEndNanos = System.nanoTime();
+        } else {
+            abort();
+        }
+    }
+
+    /** Closes the connection or stream without waiting for the client to read. */
+    private void abort() {
+        phase = Phase.CLOSING;
+        channel.unsafe().close(channel.newPromise());
+    }
+
+    private static HttpResponseStatus statusOf(Throwable failure) {
+        return switch (failure) {
+            case TooLongHttpLineException e -> HttpResponseStatus.REQUEST_URI_TOO_LONG;
+            case TooLongHttpHeaderException e -> HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE;
+            default -> HttpResponseStatus.BAD_REQUEST;
+        };
+    }
+
+    private void beginRequest(InboundRequest request) {
+        if (overLimit) {
+            request.reject(HttpResponseStatus.SERVICE_UNAVAILABLE);
+        } else {
+            request.route(info());
+        }
+        if (request.rejection().isPresent()) {
+            if (request.head().hasBody()) {
+                dispatch(request);
+            }
+        } else if (request.isStreamed()) {
+            request.startStreaming(this::onBodyDemand);
+            dispatch(request);
+        } else {
+            deadline.set(request.bodyTimeout());
+            sendContinueIfExpected(request);
+        }
+    }
+
+    /** Sends {@code 100 Continue} if the client is waiting for it. */
+    private void sendContinueIfExpected(InboundRequest request) {
+        if (request.claimContinue()) {
+            channel.writeAndFlush(
+                    new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+        }
+    }
+
+    /** Resumes reading when the handler requests more of a streamed body. */
+    private void onBodyDemand() {
+        if (phase == Phase.HANDLING || phase == Phase.WRITING) {
+            if (currentRequest().isReadingDeferredBody()) {
+                deadline.set(currentRequest().bodyTimeout());
+            }
+            onBodyProgress(currentRequest());
+            inboundQueue.drain();
+        }
+    }
+
+    private void handleContent(InboundRequest request, HttpContent content) {
+        if (phase == Phase.DRAINING) {
+            request.discard(content);
+            if (request.isComplete()) {
+                awaitNextRequest();
+            }
+        } else if (phase == Phase.RECEIVING || request.canAccept(content)) {
+            request.addContent(content)
+                    .ifPresentOrElse(this::reject, () -> onBodyProgress(request));
+        }
+    }
+
+    private void onBodyProgress(InboundRequest request) {
+        if (phase == Phase.RECEIVING && request.isComplete()) {
+            dispatch(request);
+        } else if (phase == Phase.RECEIVING) {
+            request.extendOnProgress(deadline);
+        } else if (phase == Phase.HANDLING && request.waitsForClient()) {
+            if (request.isReadingDeferredBody()) {
+                request.extendOnProgress(deadline);
+            } else {
+                deadline.set(request.bodyTimeout());
+            }
+            sendContinueIfExpected(request);
+        } else if (phase == Phase.HANDLING) {
+            deadline.set(request.responseTimeout());
+        }
+    }
+
+    /** Rejects the request after an unrecoverable error and closes the connection. */
+    private void reject(HttpResponseStatus status) {
+        if (phase == Phase.WRITING || phase == Phase.DRAINING) {
+            channel.close();
+        } else {
+            generation++; // ignore the route's response to the aborted body
+            abortRequest("Request rejected with status " + status);
+            listenerContext.counters().rejected(status.code());
+            respond(ProblemResponse.of(status), false);
+        }
+    }
+
+    private void dispatch(InboundRequest request) {
+        phase = Phase.HANDLING;
+        deadline.set(request.responseTimeout());
+        if (request.rejection().isPresent()) {
+            HttpResponseStatus status = request.rejection().get();
+            listenerContext.counters().rejected(status.code());
+            respond(ProblemResponse.of(status), KEEP_ALIVE_REJECTIONS.contains(status));
+            return;
+        }
+        try {
+            if (request.upgrade().isPresent()) {
+                upgrade(request, request.upgrade().get());
+            } else {
+                invokeHandler(request);
+            }
+        } catch (RuntimeException | LinkageError e) {
+            fail(request.head().path(), e);
+        }
+    }
+
+    private void invokeHandler(InboundRequest request) {
+        long requestGeneration = ++generation;
+        request.handle()
+                .whenComplete(
+                        (response, failure) ->
+                                runOnEventLoop(
+                                        () ->
+                                                onHandlerComplete(
+                                                        requestGeneration, response, failure)));
+    }
+
+    private void runOnEventLoop(Runnable task) {
+        if (channel.eventLoop().inEventLoop()) {
+            task.run();
+        } else {
+            channel.eventLoop().execute(task);
+        }
+    }
+
+    private void onHandlerComplete(
+            long requestGeneration, @Nullable HttpResponse response, @Nullable Throwable failure) {
+        if (requestGeneration != generation || phase != Phase.HANDLING) {
+            if (response != null) {
+                OutgoingBody.discard(response);
+            }
+        } else if (currentRequest().memory().isDenied()) {
+            if (response != null) {
+                OutgoingBody.discard(response);
+            }
+            reject(currentRequest().memory().shedStatus());
+        } else if (response != null) {
+            respond(response, true);
+        } else {
+            fail(currentRequest().head().path(), failure);
+        }
+    }
+
+    private void fail(String path, @Nullable Throwable failure) {
+        LOG.error("HTTP route failed to handle a request for {}", path, failure);
+        if (phase == Phase.HANDLING) {
+            respond(ProblemResponse.of(HttpResponseStatus.INTERNAL_SERVER_ERROR), true);
+        }
+    }
+
+    private void respond(HttpResponse response, boolean keepAlive) {
+        if (!memory.admitsOutput(response.body().length)) {
+            OutgoingBody.discard(response);
+            abort();
+            return;
+        }
+        InboundRequest request = currentRequest();
+        responseCount++;
+        closeAfterResponse =
+                closeAfterResponse || responseCount == listenerContext.limits().requestsMax();
+        boolean keepOpen =
+                keepAlive
+                        && !closeAfterResponse
+                        && request.head().isKeepAlive()
+                        && request.isDrainable();
+        phase = Phase.WRITING;
+        generation++;
+        responseWriter.respond(request.head(), response, keepOpen);
+    }
+
+    @Override
+    public void onWritten(int bytes) {
+        if (currentRequest != null) {
+            currentRequest.written(bytes);
+        }
+    }
+
+    @Override
+    public void onSent(boolean keepAlive) {
+        if (phase != Phase.WRITING) {
+            return;
+        }
+        currentRequest().complete();
+        if (!keepAlive) {
+            closeGracefully();
+        } else if (currentRequest().isComplete()) {
+            awaitNextRequest();
+        } else {
+            phase = Phase.DRAINING;
+            deadline.set(listenerContext.limits().requestTimeout());
+            inboundQueue.drain();
+        }
+    }
+
+    private void awaitNextRequest() {
+        currentRequest().close();
+        currentRequest = null;
+        phase = Phase.IDLE;
+        deadline.set(listenerContext.limits().idleTimeout());
+        inboundQueue.drain();
+    }
+
+    /**
+     * Performs a lingering close: closing a socket with unread input could discard the response in
+     * flight.
+     */
+    private void closeGracefully() {
+        phase = Phase.CLOSING;
+        inboundQueue.clear();
+        inboundQueue.setAutoRead(true);
+        lingerEndNanos =
+                System.nanoTime()
+                        + (currentRequest().isComplete()
+                                ? 0
+                                : listenerContext.limits().requestTimeout().toNanos());
+        if (channel instanceof DuplexChannel duplex
+                && channel.pipeline().get(SslHandler.class) == null) {
+            duplex.shutdownOutput();
+            deadline.set(LINGER);
+            return;
+        }
+        if (channel instanceof DuplexChannel && !currentRequest().isComplete()) {
+            deadline.set(LINGER);
+            return;
+        }
+        if (channel instanceof Http2StreamChannel && !currentRequest().isComplete()) {
+            // RFC 9113 section 8.1: stop the request body without invalidating the response.
+            channel.write(new DefaultHttp2ResetFrame(Http2Error.NO_ERROR));
+        }
+        channel.close();
+    }
+
+    private void upgrade(InboundRequest request, HttpUpgrade upgrade) {
+        var result = upgrade.handle(request.request());
+        if (result instanceof HttpUpgrade.Rejected rejected) {
+            respond(rejected.response(), true);
+        } else if (!inboundQueue.isEmpty() || channel instanceof Http2StreamChannel) {
+            respond(ProblemResponse.of(HttpResponseStatus.BAD_REQUEST), false);
+        } else if (result instanceof HttpUpgrade.Accepted accepted) {
+            listenerContext.counters().upgraded();
+            request.complete();
+            phase = Phase.CLOSING;
+            Http1Pipeline.switchProtocols(this, channel, accepted);
+        }
+    }
+
+    private void onTimeout() {
+        if (phase != Phase.RECEIVING && phase != Phase.HANDLING) {
+            channel.close();
+            return;
+        }
+        listenerContext.counters().timedOut();
+        if (currentRequest == null) {
+            currentRequest = newReception(RequestHead.placeholder());
+        }
+        boolean isClientLate = phase == Phase.RECEIVING || currentRequest.waitsForClient();
+        reject(
+                isClientLate
+                        ? HttpResponseStatus.REQUEST_TIMEOUT
+                        : HttpResponseStatus.SERVICE_UNAVAILABLE);
+    }
+
+    /** Cancels the response stream and notifies the handler and the request body's subscriber. */
+    private void abortRequest(String reason) {
+        responseWriter.cancel();
+        if (currentRequest != null) {
+            currentRequest.abort(new IOException(reason));
+        }
+    }
+
+    /** Returns the connection info, cached because it is expensive to compute with TLS. */
+    private ConnectionInfo info() {
+        if (info == null) {
+            info = listenerContext.infoProvider().apply(channel);
+        }
+        return info;
+    }
+
+    private InboundRequest currentRequest() {
+        if (currentRequest == null) {
+            throw new IllegalStateException("No request in progress");
+        }
+        return currentRequest;
+    }
+}

@@ -1,0 +1,418 @@
+package io.patchbay.http.server;
+
+import io.netty.channel.Channel;
+import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.transport.Transport;
+import io.patchbay.http.spi.HttpUpgrade;
+import io.patchbay.http.stream.BodyBudget;
+import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.transport.netty.Listener;
+import io.patchbay.transport.netty.ListenerSettings;
+import io.patchbay.wamp.WampError;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.osgi.service.metatype.annotations.Option;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An HTTP listener. Each configuration of the factory PID creates one, named after its file. The
+ * socket is open while at least one route or upgrade is mounted. Thread-safe.
+ */
+@Component(
+        name = HttpListener.PID,
+        configurationPid = HttpListener.PID,
+        configurationPolicy = ConfigurationPolicy.REQUIRE,
+        immediate = true,
+        service = {Transport.class, MetricSource.class, ReadyCheck.class})
+@Designate(ocd = HttpListener.Config.class, factory = true)
+public final class HttpListener implements Transport, MetricSource, ReadyCheck {
+    static final String PID = "io.patchbay.http";
+
+    private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
+
+    /** The time allowed for requests and sessions to finish when the listener closes. */
+    private static final Duration SHUTDOWN_GRACE_PERIOD = Duration.ofSeconds(2);
+
+    @ObjectClassDefinition(name = "HTTP listener")
+    @interface Config {
+        @AttributeDefinition(description = "Address to listen on")
+        String host() default "127.0.0.1";
+
+        @AttributeDefinition(description = "TCP port; 0 = any free port, -1 = no TCP")
+        int port() default 18080;
+
+        @AttributeDefinition(description = "Path of an additional Unix domain socket; empty = none")
+        String unix_path() default "";
+
+        @AttributeDefinition(description = "File permissions of the Unix domain socket")
+        String unix_permissions() default "rw-rw----";
+
+        @AttributeDefinition(description = "Maximum length of the accept queue")
+        int backlog() default 1024;
+
+        @AttributeDefinition(description = "Maximum concurrent connections; 0 = no limit")
+        int connections_max() default 100_000;
+
+        @AttributeDefinition(
+                description =
+                        "Maximum connections per client address, except trusted"
+                                + " proxies; 0 = no limit")
+        int connections_per_address_max() default 0;
+
+        @AttributeDefinition(description = "Maximum length of the request line")
+        int url_limit_bytes() default 8_192;
+
+        @AttributeDefinition(description = "Maximum total size of the request headers")
+        int header_limit_bytes() default 16_384;
+
+        @AttributeDefinition(description = "Maximum number of headers per request")
+        int headers_max() default 100;
+
+        @AttributeDefinition(description = "Maximum size of a request body")
+        int body_limit_bytes() default 1_048_576;
+
+        @AttributeDefinition(description = "Memory limit for all buffered request bodies")
+        long bodies_limit_bytes() default 67_108_864;
+
+        @AttributeDefinition(description = "Timeout for receiving a complete request")
+        int request_timeout_ms() default 10_000;
+
+        @AttributeDefinition(
+                description =
+                        "Timeout for a route to respond, and for the client to read the response")
+        int answer_timeout_ms() default 60_000;
+
+        @AttributeDefinition(description = "Keep-alive timeout between requests")
+        int idle_timeout_ms() default 60_000;
+
+        @AttributeDefinition(description = "Maximum requests per connection; 0 = no limit")
+        int requests_max() default 0;
+
+        @AttributeDefinition(
+                description = "Maximum concurrent streams per HTTP/2 connection; 0 disables HTTP/2")
+        int http2_streams_max() default 100;
+
+        @AttributeDefinition(description = "Minimum response size for gzip; 0 disables compression")
+        int compression_min_bytes() default 0;
+
+        @AttributeDefinition(description = "Addresses or CIDR ranges of trusted proxies")
+        String proxy_trusted() default "";
+
+        @AttributeDefinition(description = "Whether to require a PROXY protocol header")
+        boolean proxy_protocol() default false;
+
+        @AttributeDefinition(
+                description = "Forwarding headers that the trusted proxies set",
+                options = {
+                    @Option(label = "x-forwarded", value = "x-forwarded"),
+                    @Option(label = "forwarded", value = "forwarded")
+                })
+        String proxy_headers() default "x-forwarded";
+
+        @AttributeDefinition(description = "X-Frame-Options header; empty = omit")
+        String header_x_frame_options() default "SAMEORIGIN";
+
+        @AttributeDefinition(description = "Content-Security-Policy header; empty = omit")
+        String header_content_security_policy() default "";
+
+        @AttributeDefinition(
+                description = "Strict-Transport-Security max-age on TLS listeners; 0 = omit")
+        int header_strict_transport_security_s() default 0;
+
+        @AttributeDefinition(description = "Server header; empty = omit")
+        String header_server() default "";
+
+        @AttributeDefinition(description = "PEM files with certificate chains; empty = no TLS")
+        String tls_certificate_file() default "";
+
+        @AttributeDefinition(description = "PEM files with the private keys, PKCS#8")
+        String tls_key_file() default "";
+
+        @AttributeDefinition(description = "PEM file with the CAs trusted for client certificates")
+        String tls_client_ca_file() default "";
+
+        @AttributeDefinition(
+                description = "Client certificate authentication mode",
+                options = {
+                    @Option(label = "none", value = "none"),
+                    @Option(label = "want", value = "want"),
+                    @Option(label = "need", value = "need")
+                })
+        String tls_client_auth() default "none";
+
+        @AttributeDefinition(description = "Enabled TLS versions")
+        String tls_protocols() default "TLSv1.3,TLSv1.2";
+    }
+
+    private final EventLoops loops;
+    private final String name;
+    private final RouteTable routeTable = new RouteTable();
+    private final HttpCounters counters = new HttpCounters();
+    private final BodyBudget budget = new BodyBudget(0);
+    private volatile @Nullable HttpSettings settings;
+    private volatile @Nullable Listener listener;
+    private volatile @Nullable String configError;
+    private volatile boolean stopped;
+
+    @Activate
+    public HttpListener(@Reference EventLoops loops, Map<String, Object> properties) {
+        this.loops = loops;
+        this.name = HttpSettings.name(properties);
+        try {
+            applySettings(HttpSettings.of(properties));
+        } catch (InvalidSettingException e) {
+            reportConfigError(e);
+        }
+    }
+
+    /**
+     * Applies a configuration. If it is invalid, logs the error once and keeps the previous one.
+     */
+    @Modified
+    public synchronized void modified(Map<String, Object> properties) {
+        HttpSettings previous = settings;
+        try {
+            HttpSettings next = HttpSettings.of(properties);
+            if (previous != null) {
+                rebind(previous.listener(), next.listener());
+            }
+            applySettings(next);
+        } catch (InvalidSettingException e) {
+            LOG.error(
+                    "Invalid configuration: {}{}",
+                    e.getMessage(),
+                    previous == null ? "" : "; keeping the previous configuration");
+        }
+        openOrClose();
+    }
+
+    @Deactivate
+    public synchronized void deactivate() {
+        stopped = true;
+        close();
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public void bindRoute(HttpRoute route, Map<String, Object> properties) {
+        if (targetsThisListener(properties)) {
+            routeTable.add(route);
+            openOrClose();
+        }
+    }
+
+    public void unbindRoute(HttpRoute route) {
+        routeTable.remove(route);
+        openOrClose();
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public void bindUpgrade(HttpUpgrade upgrade, Map<String, Object> properties) {
+        if (targetsThisListener(properties)) {
+            routeTable.add(upgrade);
+            openOrClose();
+        }
+    }
+
+    public void unbindUpgrade(HttpUpgrade upgrade) {
+        routeTable.remove(upgrade);
+        openOrClose();
+    }
+
+    @Override
+    public String name() {
+        return "http-" + name;
+    }
+
+    @Override
+    public List<SocketAddress> addresses() {
+        Listener activeListener = listener;
+        return activeListener == null ? List.of() : activeListener.addresses();
+    }
+
+    @Override
+    public void stopAccepting() {
+        stopped = true;
+        Listener activeListener = listener;
+        if (activeListener != null) {
+            activeListener.stopAccepting();
+        }
+    }
+
+    @Override
+    public Optional<String> waitingFor() {
+        String error = configError;
+        if (error != null) {
+            return Optional.of(error);
+        }
+        return routeTable.isEmpty() || !addresses().isEmpty()
+                ? Optional.empty()
+                : Optional.of(name() + " to listen");
+    }
+
+    @Override
+    public void collect(Sink sink) {
+        counters.collect(sink, name());
+        Listener activeListener = listener;
+        if (activeListener != null) {
+            collect(activeListener, sink);
+        }
+        sink.gauge(
+                "patchbay_http_connections",
+                "Open connections, including upgraded ones",
+                activeListener == null ? 0 : activeListener.connections(),
+                "listener",
+                name());
+        sink.gauge(
+                "patchbay_http_bodies_bytes",
+                "Memory used by buffered request bodies",
+                (double) budget.used(),
+                "listener",
+                name());
+    }
+
+    private void collect(Listener activeListener, Sink sink) {
+        sink.counter(
+                "patchbay_http_dropped_total",
+                "Connections closed immediately because of a connection limit",
+                (double) activeListener.dropped(),
+                "listener",
+                name());
+        sink.counter(
+                "patchbay_http_strangers_total",
+                "Connections closed because of an untrusted source or an invalid PROXY header",
+                (double) activeListener.untrusted(),
+                "listener",
+                name());
+        activeListener
+                .certificateExpiry()
+                .ifPresent(
+                        expiry ->
+                                sink.gauge(
+                                        "patchbay_http_certificate_expiry_seconds",
+                                        "Earliest certificate expiry, in seconds since"
+                                                + " the Unix epoch",
+                                        (double) expiry.getEpochSecond(),
+                                        "listener",
+                                        name()));
+    }
+
+    private boolean targetsThisListener(Map<String, Object> properties) {
+        Object target = properties.get(HttpRoute.LISTENER);
+        return switch (target) {
+            case null -> false;
+            case Object[] names -> Arrays.asList(names).contains(name);
+            case Collection<?> names -> names.contains(name);
+            default -> target.equals(name);
+        };
+    }
+
+    private void applySettings(HttpSettings newSettings) {
+        settings = newSettings;
+        configError = null;
+        budget.setLimit(newSettings.bodyMemoryLimitBytes());
+    }
+
+    private synchronized void openOrClose() {
+        HttpSettings currentSettings = settings;
+        if (routeTable.isEmpty()) {
+            close();
+        } else if (listener == null && currentSettings != null && !stopped) {
+            open(currentSettings);
+        }
+    }
+
+    private void close() {
+        Listener activeListener = listener;
+        listener = null;
+        if (activeListener != null) {
+            activeListener.close(WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD);
+        }
+    }
+
+    private void open(HttpSettings currentSettings) {
+        try {
+            listener = Listener.open(loops, currentSettings.listener(), this::accept);
+            configError = null;
+        } catch (InvalidSettingException e) {
+            reportConfigError(e);
+        }
+    }
+
+    private void reportConfigError(InvalidSettingException e) {
+        configError = name() + ": " + e.getMessage();
+        LOG.error("Cannot start HTTP listener: {}", e.getMessage());
+    }
+
+    /**
+     * Applies new listener settings, reopening the sockets if necessary.
+     *
+     * @throws InvalidSettingException if the new sockets cannot be opened; the old listener then
+     *     stays active
+     */
+    private void rebind(ListenerSettings previous, ListenerSettings next) {
+        Listener old = listener;
+        if (old == null || stopped || old.tryUpdateSettings(next)) {
+            return;
+        }
+        if (!next.collidesWith(previous)) {
+            listener = Listener.open(loops, next, this::accept);
+        } else {
+            old.stopAccepting();
+            try {
+                listener = Listener.open(loops, next, this::accept);
+            } catch (InvalidSettingException e) {
+                old.startAccepting();
+                throw e;
+            }
+        }
+        old.close(WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD);
+    }
+
+    /**
+     * Initializes an accepted channel with the current settings. Later changes do not affect it.
+     */
+    private void accept(Listener acceptedBy, Channel channel, boolean overLimit) {
+        HttpSettings currentSettings = settings;
+        if (currentSettings == null) {
+            channel.close();
+            return;
+        }
+        if (acceptedBy.settings().tls().isEmpty()) {
+            channel.config().setRecvByteBufAllocator(loops.loop(channel.eventLoop()).readBuffers());
+        }
+        var listenerContext =
+                new ListenerContext(
+                        loops,
+                        routeTable,
+                        counters,
+                        budget,
+                        currentSettings.limits(),
+                        currentSettings.forwardedHeaders(),
+                        currentSettings.headers(),
+                        accepted -> acceptedBy.connectionInfo(accepted, "http"));
+        ProtocolNegotiator.install(channel, listenerContext, overLimit);
+    }
+}

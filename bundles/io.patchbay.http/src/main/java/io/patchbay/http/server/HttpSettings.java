@@ -1,0 +1,96 @@
+package io.patchbay.http.server;
+
+import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.Settings;
+import io.patchbay.http.message.ForwardedHeaders;
+import io.patchbay.transport.netty.ListenerSettings;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The validated configuration of an HTTP listener.
+ *
+ * @param name the name by which routes select the listener, such as {@code public}
+ * @param bodyMemoryLimitBytes the memory limit for the buffered request bodies of all connections
+ * @param headers the headers added to every response that does not set them
+ */
+record HttpSettings(
+        String name,
+        ListenerSettings listener,
+        HttpLimits limits,
+        long bodyMemoryLimitBytes,
+        ForwardedHeaders forwardedHeaders,
+        Map<String, String> headers) {
+
+    private static final int DAY_MS = 86_400_000;
+    private static final int BYTES_MIN = 128;
+    private static final int HEADERS_MAX = 1000;
+
+    /**
+     * Parses and validates the settings.
+     *
+     * @throws InvalidSettingException if a value is invalid
+     */
+    static HttpSettings of(Map<String, Object> properties) {
+        Settings settings = Settings.of(HttpListener.PID, HttpListener.Config.class, properties);
+        String name = name(properties);
+        HttpLimits limits = limits(settings);
+        ListenerSettings listener = ListenerSettings.of("http-" + name, settings);
+        boolean useRfc7239 =
+                settings.getChoice("proxy.headers", "x-forwarded", "forwarded").equals("forwarded");
+        return new HttpSettings(
+                name,
+                limits.streamsMax() == 0
+                        ? listener
+                        : listener.withAlpnProtocols(ProtocolNegotiator.ALPN_PROTOCOLS),
+                limits,
+                settings.getLong("bodies.limit.bytes", 0, Long.MAX_VALUE),
+                new ForwardedHeaders(listener.proxies(), useRfc7239),
+                headers(settings, listener.tls().isPresent()));
+    }
+
+    /** Returns the listener name, which is derived from the name of the configuration file. */
+    static String name(Map<String, Object> properties) {
+        return Settings.instance(HttpListener.PID, properties);
+    }
+
+    private static HttpLimits limits(Settings settings) {
+        return new HttpLimits(
+                settings.getInt("url.limit.bytes", BYTES_MIN, 1 << 20),
+                settings.getInt("header.limit.bytes", BYTES_MIN, 1 << 20),
+                settings.getInt("headers.max", 1, HEADERS_MAX),
+                settings.getInt("body.limit.bytes", 0, 1 << 30),
+                settings.getInt("requests.max", 0, Integer.MAX_VALUE),
+                settings.getInt("http2.streams.max", 0, 10_000),
+                settings.getInt("compression.min.bytes", 0, 1 << 30),
+                millis(settings, "request.timeout.ms"),
+                millis(settings, "answer.timeout.ms"),
+                millis(settings, "idle.timeout.ms"));
+    }
+
+    private static Duration millis(Settings settings, String key) {
+        return Duration.ofMillis(settings.getInt(key, 1, DAY_MS));
+    }
+
+    private static Map<String, String> headers(Settings settings, boolean overTls) {
+        var headers = new LinkedHashMap<String, String>();
+        headers.put("x-content-type-options", "nosniff");
+        for (String name : List.of("x-frame-options", "content-security-policy", "server")) {
+            String value = settings.getString("header." + name.replace('-', '.'));
+            if (value.chars().anyMatch(c -> c < ' ' || c > '~')) {
+                throw settings.invalid("header." + name.replace('-', '.'), "printable ASCII");
+            }
+            if (!value.isEmpty()) {
+                headers.put(name, value);
+            }
+        }
+        int seconds = settings.getInt("header.strict.transport.security.s", 0, Integer.MAX_VALUE);
+        if (overTls && seconds > 0) {
+            headers.put("strict-transport-security", "max-age=" + seconds);
+        }
+        return headers;
+    }
+}

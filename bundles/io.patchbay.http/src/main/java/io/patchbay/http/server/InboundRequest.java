@@ -1,0 +1,341 @@
+package io.patchbay.http.server;
+
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.patchbay.api.http.HttpHandler;
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.http.RequestHandling;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.http.message.RequestHead;
+import io.patchbay.http.spi.HttpUpgrade;
+import io.patchbay.http.stream.Deadline;
+import io.patchbay.http.stream.IncomingBody;
+import io.patchbay.http.stream.RequestBody;
+import io.patchbay.http.stream.RequestMemory;
+import io.patchbay.transport.netty.ChannelMemory;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The state of the current request: its handler and the body received so far. Confined to the event
+ * loop.
+ */
+final class InboundRequest {
+    private static final Logger LOG = LoggerFactory.getLogger(InboundRequest.class);
+
+    /** The largest unread body that is drained to keep the connection alive. */
+    private static final int MAX_DRAIN_BYTES = 64 * 1024;
+
+    /** Each time this much of a body has arrived, the body timeout restarts. */
+    private static final int PROGRESS_BYTES_MIN = 16 * 1024;
+
+    /** The output that a route may queue for a client that does not read a streamed response. */
+    private static final int RESPONSE_BACKLOG_BYTES = 1 << 20;
+
+    private final ListenerContext listenerContext;
+    private final RequestHead head;
+    private final RequestBody body;
+    private final ServerExchange exchange;
+    private final EventLoop loop;
+    private final RequestMemory memory;
+    private Runnable onBodyWanted = () -> {};
+    private @Nullable CompletableFuture<byte[]> deferredBody;
+    private @Nullable CompletableFuture<Boolean> handlerDone;
+    private boolean isBacklogCharged;
+    private @Nullable HttpResponseStatus rejection;
+    private @Nullable HttpRequest request;
+    private @Nullable RequestHandling handling;
+    private @Nullable HttpUpgrade upgrade;
+    private @Nullable IncomingBody stream;
+    private boolean isComplete;
+    private boolean continueSent;
+    private long lengthAtExtension;
+
+    InboundRequest(
+            ListenerContext listenerContext,
+            RequestHead head,
+            EventLoop loop,
+            ChannelMemory channelMemory,
+            Runnable onShed) {
+        this.listenerContext = listenerContext;
+        this.head = head;
+        this.loop = loop;
+        EventLoopExecutor owner = listenerContext.loops().loop(loop);
+        this.memory =
+                new RequestMemory(
+                        listenerContext.loops().unauthenticatedBudget(),
+                        head,
+                        () -> owner.execute(onShed));
+        this.body =
+                new RequestBody(
+                        listenerContext.budget(),
+                        memory,
+                        head.head().decoderResult().isSuccess() ? head.contentLength() : 0);
+        this.exchange =
+                new ServerExchange(owner, head.isHead(), memory, channelMemory, this::readBody);
+    }
+
+    RequestMemory memory() {
+        return memory;
+    }
+
+    /** Calls the handler. The request stays charged while it runs, even if the client leaves. */
+    CompletionStage<HttpResponse> handle() {
+        CompletionStage<HttpResponse> response = handler().handle(request());
+        var done = new CompletableFuture<Boolean>();
+        handlerDone = done;
+        response.whenComplete((result, failure) -> done.complete(true));
+        return response;
+    }
+
+    /** Charges the output that accumulates while the client does not read. */
+    void chargeResponseBacklog() {
+        if (!isBacklogCharged) {
+            isBacklogCharged = true;
+            memory.reserve(RESPONSE_BACKLOG_BYTES);
+        }
+    }
+
+    /** Releases the request's memory once its handler has completed or timed out. */
+    @SuppressWarnings("FutureReturnValueIgnored") // releasing cannot fail
+    void close() {
+        if (handlerDone != null && !handlerDone.isDone()) {
+            handlerDone
+                    .completeOnTimeout(false, responseTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                    .thenRun(memory.retain());
+        }
+        memory.close();
+    }
+
+    private void readBody(CompletableFuture<byte[]> result) {
+        if (isComplete) {
+            result.complete(body.take());
+        } else {
+            deferredBody = result;
+            onBodyWanted.run();
+        }
+    }
+
+    /** Returns whether the handler is waiting for the whole body. */
+    boolean isReadingDeferredBody() {
+        return deferredBody != null;
+    }
+
+    /** Validates the request head and selects a route or upgrade, or records a rejection. */
+    void route(ConnectionInfo connection) {
+        try {
+            rejection =
+                    head.rejection(listenerContext.limits().headersMax())
+                            .or(() -> selectHandler(connection))
+                            .orElse(null);
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("HTTP route failed to select a handler for {}", head.path(), e);
+            rejection = HttpResponseStatus.INTERNAL_SERVER_ERROR;
+        }
+    }
+
+    /** Marks the request as rejected, so that no handler is invoked. */
+    void reject(HttpResponseStatus status) {
+        rejection = status;
+    }
+
+    /** Returns the error status if the request was rejected. */
+    Optional<HttpResponseStatus> rejection() {
+        return Optional.ofNullable(rejection);
+    }
+
+    private Optional<HttpResponseStatus> selectHandler(ConnectionInfo connection) {
+        Optional<HttpRoute> route = listenerContext.routeTable().route(head.path());
+        Optional<HttpUpgrade> matchingUpgrade =
+                route.isEmpty() || head.isUpgradeRequest()
+                        ? listenerContext.routeTable().upgrade(head.path())
+                        : Optional.empty();
+        if (matchingUpgrade.isPresent()) {
+            upgrade = matchingUpgrade.get();
+            request = head.forUpgrade(connection, listenerContext.forwardedHeaders(), exchange);
+        } else if (route.isPresent()) {
+            request = head.forRoute(connection, listenerContext.forwardedHeaders(), exchange);
+            handling = route.get().handling(request);
+        } else {
+            return Optional.of(HttpResponseStatus.NOT_FOUND);
+        }
+        return head.contentLength() > bodyLimit()
+                ? Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE)
+                : Optional.empty();
+    }
+
+    /** Returns whether the handler consumes the body as a stream. */
+    boolean isStreamed() {
+        return handling != null && handling.isStreamed() && head.hasBody();
+    }
+
+    /** Exposes the body to the handler as a stream. */
+    void startStreaming(Runnable onDemand) {
+        stream = new IncomingBody(loop, onDemand, bodyLimit());
+        exchange.setBodyStream(stream);
+        onBodyWanted = onDemand;
+    }
+
+    /** Buffers or publishes a body chunk. Returns an error status if a limit is exceeded. */
+    Optional<HttpResponseStatus> addContent(HttpContent content) {
+        Optional<HttpResponseStatus> rejection =
+                stream == null || deferredBody != null ? aggregate(content) : push(content);
+        if (rejection.isEmpty() && content instanceof LastHttpContent) {
+            isComplete = true;
+            CompletableFuture<byte[]> waiting = deferredBody;
+            deferredBody = null;
+            if (waiting != null) {
+                waiting.complete(body.take());
+            } else if (stream != null) {
+                stream.complete();
+            }
+        }
+        return rejection;
+    }
+
+    private Optional<HttpResponseStatus> push(HttpContent content) {
+        return stream != null && !stream.push(content.content())
+                ? Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE)
+                : Optional.empty();
+    }
+
+    private Optional<HttpResponseStatus> aggregate(HttpContent content) {
+        if (body.length() + content.content().readableBytes() > bodyLimit()) {
+            return Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
+        }
+        return body.append(content.content()) ? Optional.empty() : Optional.of(memory.shedStatus());
+    }
+
+    /** Discards a chunk, recording only whether it ends the body. */
+    void discard(HttpContent content) {
+        isComplete = isComplete || content instanceof LastHttpContent;
+    }
+
+    /** Returns whether the next object can be consumed while the request is being handled. */
+    boolean canAccept(Object next) {
+        return stream != null
+                && !isComplete
+                && (stream.hasDemand()
+                        || deferredBody != null
+                        || (next instanceof LastHttpContent end && !end.content().isReadable()));
+    }
+
+    /** Returns whether the handler is waiting for more of the body. */
+    boolean waitsForClient() {
+        return stream != null && !isComplete && (stream.hasDemand() || deferredBody != null);
+    }
+
+    /** Returns whether {@code 100 Continue} should be sent now; true at most once. */
+    boolean claimContinue() {
+        boolean shouldSend = !continueSent && !isComplete && head.expectsContinue();
+        continueSent = continueSent || shouldSend;
+        return shouldSend;
+    }
+
+    /**
+     * Returns whether the request is complete, or its body is small and is sent unconditionally.
+     */
+    boolean isDrainable() {
+        return isComplete
+                || !head.hasBody()
+                || (!head.expectsContinue()
+                        && head.contentLength() > 0
+                        && head.contentLength() <= MAX_DRAIN_BYTES);
+    }
+
+    RequestHead head() {
+        return head;
+    }
+
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    Optional<HttpUpgrade> upgrade() {
+        return Optional.ofNullable(upgrade);
+    }
+
+    HttpHandler handler() {
+        return requireRouted(handling).handler();
+    }
+
+    /** Returns the request for the handler, including the body if it was aggregated. */
+    HttpRequest request() {
+        return body.length() == 0
+                ? requireRouted(request)
+                : requireRouted(request).withBody(body.take());
+    }
+
+    void extendOnProgress(Deadline deadline) {
+        if (body.length() - lengthAtExtension >= PROGRESS_BYTES_MIN) {
+            lengthAtExtension = body.length();
+            deadline.set(bodyTimeout());
+        }
+    }
+
+    void written(int bytes) {
+        exchange.written(bytes);
+    }
+
+    Duration bodyTimeout() {
+        return handling == null
+                ? listenerContext.limits().requestTimeout()
+                : handling.bodyTimeout().orElse(listenerContext.limits().requestTimeout());
+    }
+
+    Duration responseTimeout() {
+        return handling == null
+                ? listenerContext.limits().responseTimeout()
+                : handling.responseTimeout().orElse(listenerContext.limits().responseTimeout());
+    }
+
+    private long bodyLimit() {
+        int defaultLimit = listenerContext.limits().bodyBytes();
+        return handling == null ? defaultLimit : handling.bodyLimitBytes().orElse(defaultLimit);
+    }
+
+    /** Completes the exchange and releases the body after the response was sent. */
+    void complete() {
+        exchange.complete();
+        dropBody();
+    }
+
+    /** Aborts the exchange after a client disconnect or an abandoned request. */
+    void abort(Throwable cause) {
+        if (stream != null) {
+            stream.fail(cause);
+        }
+        exchange.abort();
+        if (deferredBody != null) {
+            deferredBody.completeExceptionally(cause);
+        }
+        dropBody();
+    }
+
+    private void dropBody() {
+        body.release();
+        if (handlerDone == null || handlerDone.isDone()) {
+            memory.releaseBody();
+        }
+    }
+
+    private static <T> T requireRouted(@Nullable T value) {
+        if (value == null) {
+            throw new IllegalStateException("The request has not been routed");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,180 @@
+package io.patchbay.http.server;
+
+import io.patchbay.api.http.BodyWriter;
+import io.patchbay.api.http.HttpExchange;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.http.stream.IncomingBody;
+import io.patchbay.http.stream.RequestMemory;
+import io.patchbay.transport.netty.ChannelMemory;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/** The listener's {@link HttpExchange} for one request. */
+final class ServerExchange implements HttpExchange {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerExchange.class);
+
+    private enum State {
+        OPEN,
+        COMPLETED,
+        ABORTED
+    }
+
+    private final EventLoopExecutor loop;
+    private final boolean isHead;
+    private final RequestMemory memory;
+    private final ChannelMemory channelMemory;
+    private Consumer<CompletableFuture<byte[]>> bodyReader;
+    private final List<Runnable> abortCallbacks = new ArrayList<>(0);
+    private final AtomicLong written = new AtomicLong();
+    private State state = State.OPEN;
+    private volatile @Nullable IncomingBody stream;
+
+    ServerExchange(
+            EventLoopExecutor loop,
+            boolean isHead,
+            RequestMemory memory,
+            ChannelMemory channelMemory,
+            Consumer<CompletableFuture<byte[]>> bodyReader) {
+        this.memory = memory;
+        this.channelMemory = channelMemory;
+        this.bodyReader = bodyReader;
+        this.loop = loop;
+        this.isHead = isHead;
+    }
+
+    /** Sets the stream that {@link #body} returns. */
+    void setBodyStream(IncomingBody incoming) {
+        stream = incoming;
+    }
+
+    @Override
+    public Flow.Publisher<ByteBuffer> body() {
+        IncomingBody incoming = stream;
+        if (incoming != null) {
+            return incoming;
+        }
+        var empty = new BodyWriter(0);
+        empty.end();
+        return empty;
+    }
+
+    @Override
+    public CompletionStage<byte[]> readBody() {
+        if (stream == null) {
+            return HttpExchange.super.readBody();
+        }
+        var body = new CompletableFuture<byte[]>();
+        loop.execute(() -> bodyReader.accept(body));
+        return body;
+    }
+
+    @Override
+    public void trust() {
+        memory.trust();
+        if (loop.inLoop()) {
+            trustChannel();
+        } else {
+            loop.execute(this::trustChannel);
+        }
+    }
+
+    /** After the request has ended, the channel may belong to another protocol. */
+    private void trustChannel() {
+        if (isOpen()) {
+            channelMemory.trust();
+        }
+    }
+
+    private synchronized boolean isOpen() {
+        return state == State.OPEN;
+    }
+
+    @Override
+    public boolean reserveMemory(long bytes) {
+        return memory.reserve(bytes);
+    }
+
+    @Override
+    public boolean isHead() {
+        return isHead;
+    }
+
+    @Override
+    public long writtenBytes() {
+        return written.get();
+    }
+
+    void written(int bytes) {
+        written.addAndGet(bytes);
+    }
+
+    @Override
+    public Optional<EventLoopExecutor> loop() {
+        return Optional.of(loop);
+    }
+
+    @Override
+    public void onAbort(Runnable task) {
+        synchronized (this) {
+            if (state == State.OPEN) {
+                abortCallbacks.add(task);
+                return;
+            }
+            if (state == State.COMPLETED) {
+                return;
+            }
+        }
+        loop.execute(() -> run(task));
+    }
+
+    /** Marks the response as sent and discards the abort callbacks. */
+    synchronized void complete() {
+        state = State.COMPLETED;
+        bodyReader = ServerExchange::failRead;
+        abortCallbacks.clear();
+    }
+
+    /**
+     * Runs the abort callbacks after a client disconnect or an abandoned request. Must be called on
+     * the event loop.
+     */
+    void abort() {
+        List<Runnable> callbacks;
+        synchronized (this) {
+            if (state != State.OPEN) {
+                return;
+            }
+            state = State.ABORTED;
+            bodyReader = ServerExchange::failRead;
+            callbacks = List.copyOf(abortCallbacks);
+            abortCallbacks.clear();
+        }
+        callbacks.forEach(ServerExchange::run);
+    }
+
+    private static void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("Abort callback of an HTTP request failed", e);
+        }
+    }
+
+    /** Replaces the body reader, so that an ended exchange does not retain its request. */
+    private static void failRead(CompletableFuture<byte[]> body) {
+        body.completeExceptionally(new IOException("the request has ended"));
+    }
+}

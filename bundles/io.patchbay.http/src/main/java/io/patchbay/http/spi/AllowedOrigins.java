@@ -1,0 +1,84 @@
+package io.patchbay.http.spi;
+
+import io.patchbay.api.config.Settings;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * An allowlist for the {@code Origin} header. It protects browser users from cross-site
+ * connections; other clients can omit or forge the header. Immutable.
+ */
+public final class AllowedOrigins {
+    private static final String ANY = "*";
+    private static final String LOOPBACK = "loopback";
+    private static final Pattern LOOPBACK_ORIGIN =
+            Pattern.compile(
+                    "[a-z][a-z0-9+.-]*://(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?",
+                    Pattern.CASE_INSENSITIVE);
+    private static final Pattern PATTERN_SYNTAX =
+            Pattern.compile("null|[a-z*][a-z0-9+.*-]*://[^/@\\s]+", Pattern.CASE_INSENSITIVE);
+
+    private final List<String> patterns;
+    private final Predicate<String> rule;
+
+    private AllowedOrigins(List<String> patterns) {
+        this.patterns = patterns;
+        var rules = new ArrayList<Predicate<String>>();
+        patterns.forEach(pattern -> rules.add(rule(pattern)));
+        this.rule = rules.stream().reduce(origin -> false, Predicate::or);
+    }
+
+    /**
+     * Parses a setting with comma-separated entries: {@code loopback}, {@code null}, {@code *}, or
+     * origins that may contain {@code *} wildcards.
+     *
+     * @throws io.patchbay.api.config.InvalidSettingException if an entry is invalid
+     */
+    public static AllowedOrigins of(Settings settings, String key) {
+        List<String> patterns = settings.getStringList(key);
+        for (String pattern : patterns) {
+            boolean isKeyword = pattern.equals(ANY) || pattern.equals(LOOPBACK);
+            if (!isKeyword && !PATTERN_SYNTAX.matcher(pattern).matches()) {
+                throw settings.invalid(
+                        key,
+                        "*, loopback, null or origins like https://example.com and"
+                                + " https://*.example.com, separated by commas");
+            }
+        }
+        return new AllowedOrigins(patterns);
+    }
+
+    /** Returns whether the {@code Origin} header value matches an entry, ignoring case. */
+    public boolean allows(String origin) {
+        return rule.test(origin);
+    }
+
+    private static Predicate<String> rule(String pattern) {
+        return switch (pattern) {
+            case ANY -> origin -> true;
+            case LOOPBACK -> LOOPBACK_ORIGIN.asMatchPredicate();
+            default -> glob(pattern).asMatchPredicate();
+        };
+    }
+
+    /**
+     * Compiles a pattern in which an asterisk matches any characters of the scheme, host or port.
+     */
+    private static Pattern glob(String pattern) {
+        String regex = Pattern.quote(pattern).replace("*", "\\E[^/@]*\\Q");
+        return Pattern.compile(regex, Pattern.CASE_INSENSITIVE);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof AllowedOrigins that && patterns.equals(that.patterns);
+    }
+
+    @Override
+    public int hashCode() {
+        return patterns.hashCode();
+    }
+}

@@ -1,0 +1,211 @@
+package io.patchbay.http.stream;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.http.message.GzipCompressor;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Flow;
+
+/**
+ * Writes a streamed request or response body, requesting one chunk at a time while the channel is
+ * writable. The publisher may signal on any thread; everything else is confined to the event loop.
+ */
+public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
+    /** Bodies are written in slices of this size, so that a slow reader's progress is visible. */
+    public static final int SLICE_BYTES = 32 * 1024;
+
+    /** Receives the progress and outcome of the body. Called on the event loop. */
+    public interface Callback {
+        /** Called after a chunk was passed to the channel, where it may still be buffered. */
+        void onProgress();
+
+        /** A slice of the body has been written to the socket. */
+        default void onWritten(int bytes) {}
+
+        /** Called at the end of the body with the final content, which the callback must write. */
+        void onBodyEnd(LastHttpContent last);
+
+        /**
+         * Called if the body fails or has the wrong length. The peer must not see it as complete.
+         */
+        void onBodyError(Throwable cause);
+    }
+
+    private final Channel channel;
+    private final Callback callback;
+    private final boolean sendsBody;
+    private final @Nullable GzipCompressor compression;
+    private long remainingBytes;
+    private Flow.@Nullable Subscription subscription;
+    private boolean isRequested;
+    private boolean isTerminated;
+
+    /**
+     * Creates the subscriber.
+     *
+     * @param length the body length in bytes, or -1 if unknown
+     * @param sendsBody false if only the message head is sent
+     * @param compression the compressor, or null to send chunks uncompressed
+     */
+    public OutgoingBody(
+            Channel channel,
+            Callback callback,
+            long length,
+            boolean sendsBody,
+            @Nullable GzipCompressor compression) {
+        this.channel = channel;
+        this.callback = callback;
+        this.remainingBytes = length;
+        this.sendsBody = sendsBody;
+        this.compression = compression;
+    }
+
+    /** Cancels the body stream of a response that will not be sent. */
+    public static void discard(HttpResponse response) {
+        response.stream().ifPresent(body -> body.subscribe(new CancelingSubscriber()));
+    }
+
+    /** Requests the next chunk if the channel is writable and none is outstanding. */
+    public void requestIfWritable() {
+        if (subscription != null && !isRequested && !isTerminated && channel.isWritable()) {
+            isRequested = true;
+            subscription.request(1);
+        }
+    }
+
+    /** Cancels the subscription and ignores further chunks. */
+    public void cancel() {
+        isTerminated = true;
+        if (subscription != null) {
+            subscription.cancel();
+        }
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription newSubscription) {
+        runOnEventLoop(
+                () -> {
+                    subscription = newSubscription;
+                    if (isTerminated) {
+                        newSubscription.cancel();
+                    } else if (sendsBody) {
+                        requestIfWritable();
+                    } else {
+                        cancel();
+                        callback.onBodyEnd(LastHttpContent.EMPTY_LAST_CONTENT);
+                    }
+                });
+    }
+
+    @Override
+    public void onNext(ByteBuffer chunk) {
+        runOnEventLoop(() -> write(chunk));
+    }
+
+    @Override
+    public void onError(Throwable cause) {
+        runOnEventLoop(() -> fail(cause));
+    }
+
+    @Override
+    public void onComplete() {
+        runOnEventLoop(
+                () -> {
+                    if (remainingBytes > 0) {
+                        fail(
+                                new IOException(
+                                        "Body ended "
+                                                + remainingBytes
+                                                + " bytes short of its Content-Length"));
+                    } else if (!isTerminated) {
+                        isTerminated = true;
+                        callback.onBodyEnd(lastContent());
+                    }
+                });
+    }
+
+    private LastHttpContent lastContent() {
+        return compression == null
+                ? LastHttpContent.EMPTY_LAST_CONTENT
+                : new DefaultLastHttpContent(Unpooled.wrappedBuffer(compression.finish()));
+    }
+
+    private void write(ByteBuffer chunk) {
+        isRequested = false;
+        if (isTerminated) {
+            return;
+        }
+        int bytes = chunk.remaining();
+        if (remainingBytes >= 0 && bytes > remainingBytes) {
+            cancel();
+            callback.onBodyError(new IOException("Body exceeds its Content-Length"));
+            return;
+        }
+        remainingBytes = remainingBytes < 0 ? remainingBytes : remainingBytes - bytes;
+        if (bytes > 0) {
+            ByteBuf content =
+                    compression == null
+                            ? Unpooled.wrappedBuffer(chunk)
+                            : Unpooled.wrappedBuffer(compression.compressChunk(chunk));
+            writeSlices(channel, content, callback);
+            channel.flush();
+        }
+        requestIfWritable();
+        callback.onProgress();
+    }
+
+    /** Writes and releases the content, without flushing. */
+    public static void writeSlices(Channel channel, ByteBuf content, Callback callback) {
+        while (content.isReadable()) {
+            int bytes = Math.min(content.readableBytes(), SLICE_BYTES);
+            channel.write(new DefaultHttpContent(content.readRetainedSlice(bytes)))
+                    .addListener(
+                            done -> {
+                                if (done.isSuccess()) {
+                                    callback.onWritten(bytes);
+                                }
+                            });
+        }
+        content.release();
+    }
+
+    private void fail(Throwable cause) {
+        if (!isTerminated) {
+            isTerminated = true;
+            callback.onBodyError(cause);
+        }
+    }
+
+    private void runOnEventLoop(Runnable task) {
+        if (channel.eventLoop().inEventLoop()) {
+            task.run();
+        } else {
+            channel.eventLoop().execute(task);
+        }
+    }
+
+    private static final class CancelingSubscriber implements Flow.Subscriber<ByteBuffer> {
+        @Override
+        public void onSubscribe(Flow.Subscription newSubscription) {
+            newSubscription.cancel();
+        }
+
+        @Override
+        public void onNext(ByteBuffer chunk) {}
+
+        @Override
+        public void onError(Throwable cause) {}
+
+        @Override
+        public void onComplete() {}
+    }
+}

@@ -1,0 +1,245 @@
+package io.patchbay.http.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.RequestHandling;
+import io.patchbay.testkit.TestCertificate;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Tests HTTP/2 through ALPN over TLS and with prior knowledge over cleartext. */
+@Timeout(90)
+class Http2ConnectionHandlerTest {
+    private static final int DATA = 0;
+    private static final int HEADERS = 1;
+
+    /** {@code :status: 400} in the static table of RFC 7541. */
+    private static final byte STATUS_400 = (byte) 0x8c;
+
+    private static final int LARGE_BODY_BYTES = 4 * 1024 * 1024;
+
+    @TempDir static Path directory;
+    private static TestCertificate server;
+
+    private final ListenerFixture fixture =
+            new ListenerFixture(
+                    "tls.certificate.file",
+                    server.certificate().toString(),
+                    "tls.key.file",
+                    server.key().toString());
+
+    @BeforeAll
+    static void createIdentity() throws Exception {
+        server = TestCertificate.create(directory, "server");
+    }
+
+    @AfterEach
+    void close() {
+        fixture.close();
+    }
+
+    private static HttpClient client() throws Exception {
+        return HttpClient.newBuilder().sslContext(server.trusting(server)).build();
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create("https://localhost:" + fixture.port() + path));
+    }
+
+    @Test
+    void negotiatesHttp2OrHttp1OverTls() throws Exception {
+        fixture.mountEcho("/echo");
+
+        try (HttpClient client = client()) {
+            var response =
+                    client.send(
+                            request("/echo?a=b")
+                                    .POST(HttpRequest.BodyPublishers.ofString("body"))
+                                    .build(),
+                            BodyHandlers.ofString());
+            var http1Response =
+                    client.send(
+                            request("/echo").version(HttpClient.Version.HTTP_1_1).build(),
+                            BodyHandlers.ofString());
+
+            assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
+            assertThat(response.statusCode()).isEqualTo(200);
+            assertThat(response.body()).isEqualTo("POST /echo {a=[b]} body");
+            assertThat(http1Response.version()).isEqualTo(HttpClient.Version.HTTP_1_1);
+            assertThat(http1Response.body()).isEqualTo("GET /echo {} ");
+        }
+    }
+
+    @Test
+    void multiplexesRequestsOnOneConnection() throws Exception {
+        fixture.mountEcho("/echo");
+
+        try (HttpClient client = client()) {
+            client.send(request("/echo").build(), BodyHandlers.ofString());
+            var responses = new ArrayList<CompletableFuture<java.net.http.HttpResponse<String>>>();
+            for (int i = 0; i < 50; i++) {
+                responses.add(
+                        client.sendAsync(request("/echo?i=" + i).build(), BodyHandlers.ofString()));
+            }
+
+            for (int i = 0; i < 50; i++) {
+                assertThat(responses.get(i).get(60, TimeUnit.SECONDS).body())
+                        .isEqualTo("GET /echo {i=[" + i + "]} ");
+            }
+            assertThat(new MetricSnapshot(fixture.listener()).get("patchbay_http_connections"))
+                    .isEqualTo(1);
+        }
+    }
+
+    @Test
+    void streamsBodiesInBothDirections() throws Exception {
+        fixture.mountWithHandling(
+                "/s",
+                head ->
+                        RequestHandling.streamed(
+                                        r ->
+                                                CompletableFuture.completedStage(
+                                                        HttpResponse.streamed(
+                                                                200, r.exchange().body())))
+                                .withBodyLimit(LARGE_BODY_BYTES));
+        byte[] sent = new byte[LARGE_BODY_BYTES];
+        new Random(1).nextBytes(sent);
+
+        try (HttpClient client = client()) {
+            var response =
+                    client.send(
+                            request("/s")
+                                    .POST(HttpRequest.BodyPublishers.ofByteArray(sent))
+                                    .build(),
+                            BodyHandlers.ofByteArray());
+
+            assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_2);
+            assertThat(response.body()).isEqualTo(sent);
+        }
+    }
+
+    @Test
+    void abortsExchangeWhenClientCancels() throws Exception {
+        var received = new CompletableFuture<Void>();
+        var aborted = new CompletableFuture<Void>();
+        fixture.mount(
+                "/never",
+                request -> {
+                    request.exchange().onAbort(() -> aborted.complete(null));
+                    received.complete(null);
+                    return new CompletableFuture<>();
+                });
+
+        try (HttpClient client = client()) {
+            var response = client.sendAsync(request("/never").build(), BodyHandlers.discarding());
+            received.get(60, TimeUnit.SECONDS);
+            response.cancel(true);
+
+            aborted.get(60, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void rejectsOversizedBodyAndServesNextRequest() throws Exception {
+        fixture.mountEcho("/echo");
+
+        try (HttpClient client = client()) {
+            var rejected =
+                    client.send(
+                            request("/echo")
+                                    .POST(
+                                            HttpRequest.BodyPublishers.ofByteArray(
+                                                    new byte[LARGE_BODY_BYTES]))
+                                    .build(),
+                            BodyHandlers.ofString());
+            var next = client.send(request("/echo").build(), BodyHandlers.ofString());
+
+            assertThat(rejected.statusCode()).isEqualTo(413);
+            assertThat(next.body()).isEqualTo("GET /echo {} ");
+        }
+    }
+
+    @Test
+    void supportsCleartextWithPriorKnowledge() throws Exception {
+        try (var plain = new ListenerFixture();
+                var socket = new Socket("127.0.0.1", open(plain))) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write(encodeRequest("/echo"));
+            var in = new DataInputStream(socket.getInputStream());
+
+            assertThat(dataFrame(in)).isEqualTo("GET /echo {} ");
+            plain.listener().deactivate();
+            await().until(() -> in.read() < 0);
+        }
+    }
+
+    @Test
+    void respondsWith400ToMalformedPath() throws Exception {
+        try (var plain = new ListenerFixture();
+                var socket = new Socket("127.0.0.1", open(plain))) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write(encodeRequest("/echo HTTP/1.1"));
+
+            byte[] head = frame(new DataInputStream(socket.getInputStream()), HEADERS);
+
+            assertThat(head).startsWith(STATUS_400);
+        }
+    }
+
+    private static int open(ListenerFixture fixture) {
+        fixture.mountEcho("/echo");
+        return fixture.port();
+    }
+
+    /**
+     * Encodes the preface, empty SETTINGS and a request using the HPACK static table (RFC 7541).
+     */
+    private static byte[] encodeRequest(String path) throws IOException {
+        var bytes = new java.io.ByteArrayOutputStream();
+        bytes.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        bytes.write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
+        int headers = 2 + 2 + path.length() + 3;
+        bytes.write(new byte[] {0, 0, (byte) headers, 1, 5, 0, 0, 0, 1});
+        bytes.write(new byte[] {(byte) 0x82, (byte) 0x86, 0x04, (byte) path.length()});
+        bytes.write(path.getBytes(StandardCharsets.US_ASCII));
+        bytes.write(new byte[] {0x01, 1, 'x'});
+        return bytes.toByteArray();
+    }
+
+    private static String dataFrame(DataInputStream in) throws IOException {
+        return new String(frame(in, DATA), StandardCharsets.UTF_8);
+    }
+
+    /** Reads the payload of the next frame of the given type. */
+    private static byte[] frame(DataInputStream in, int expectedType) throws IOException {
+        while (true) {
+            int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
+            int type = in.readUnsignedByte();
+            in.skipNBytes(5);
+            byte[] content = in.readNBytes(length);
+            if (type == expectedType) {
+                return content;
+            }
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.patchbay.http.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.http.BodyWriter;
+import io.patchbay.api.http.HttpResponse;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.zip.GZIPInputStream;
+
+/** Tests the compression, default headers and limits that a listener applies to responses. */
+@Timeout(60)
+class HttpResponseProcessingTest {
+    private static final String REQUEST_SUFFIX = " HTTP/1.1\r\nhost: x\r\nconnection: close\r\n";
+
+    private ListenerFixture fixture = new ListenerFixture();
+
+    @AfterEach
+    void close() {
+        fixture.close();
+    }
+
+    private void configure(Object... settings) {
+        fixture.close();
+        fixture = new ListenerFixture(settings);
+    }
+
+    private void mount(HttpResponse response) {
+        fixture.mount("/x", request -> CompletableFuture.completedStage(response));
+    }
+
+    private java.net.http.HttpResponse<byte[]> get() throws Exception {
+        try (var client = HttpClient.newHttpClient()) {
+            var request =
+                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + fixture.port() + "/x"))
+                            .header("accept-encoding", "br, gzip;q=0.5")
+                            .build();
+            return client.send(request, BodyHandlers.ofByteArray());
+        }
+    }
+
+    private static String gunzip(byte[] body) throws IOException {
+        try (var in = new GZIPInputStream(new java.io.ByteArrayInputStream(body))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 300_000})
+    void compressesLargeTextResponses(int length) throws Exception {
+        configure("compression.min.bytes", 1000);
+        mount(HttpResponse.of(200, "text/plain", "a".repeat(length)).withHeader("etag", "\"1\""));
+
+        var response = get();
+
+        assertThat(response.headers().firstValue("content-encoding")).contains("gzip");
+        assertThat(response.headers().firstValue("vary")).contains("accept-encoding");
+        assertThat(response.headers().firstValue("etag")).contains("W/\"1\"");
+        assertThat(response.body()).hasSizeLessThan(length / 10);
+        assertThat(gunzip(response.body())).isEqualTo("a".repeat(length));
+    }
+
+    @Test
+    void compressesStreamedResponses() throws Exception {
+        configure("compression.min.bytes", 1000);
+        var body = new BodyWriter(1000);
+        body.write("one ".getBytes(StandardCharsets.UTF_8));
+        body.write("two".getBytes(StandardCharsets.UTF_8));
+        body.end();
+        mount(HttpResponse.streamed(200, body).withHeader("content-type", "text/event-stream"));
+
+        assertThat(gunzip(get().body())).isEqualTo("one two");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "image/png, 2000, x, x, 1000",
+        "text/plain, 999, x, x, 1000",
+        "text/plain, 2000, content-encoding, br, 1000",
+        "text/plain, 2000, cache-control, no-transform, 1000",
+        "text/plain, 2000, x, x, 0",
+    })
+    void doesNotCompressIneligibleResponses(
+            String type, int length, String header, String value, int minBytes) throws Exception {
+        configure("compression.min.bytes", minBytes);
+        mount(HttpResponse.of(200, type, "a".repeat(length)).withHeader(header, value));
+
+        assertThat(get().body()).hasSize(length);
+    }
+
+    @Test
+    void doesNotCompressUnlessClientAcceptsGzip() throws IOException {
+        configure("compression.min.bytes", 10);
+        mount(HttpResponse.of(200, "text/plain", "a".repeat(100)));
+
+        assertThat(fixture.exchange("GET /x" + REQUEST_SUFFIX + "\r\n")).endsWith("aaa");
+        assertThat(
+                        fixture.exchange(
+                                "GET /x" + REQUEST_SUFFIX + "accept-encoding: gzip;q=0\r\n\r\n"))
+                .endsWith("aaa")
+                .contains("vary: accept-encoding");
+    }
+
+    @Test
+    void addsSecurityHeaders() throws IOException {
+        configure("header.content.security.policy", "default-src 'self'", "header.server", "mine");
+        mount(HttpResponse.of(200).withHeader("x-frame-options", "DENY"));
+
+        assertThat(fixture.exchange("GET /x" + REQUEST_SUFFIX + "\r\n"))
+                .contains("x-content-type-options: nosniff\r\n", "x-frame-options: DENY\r\n")
+                .contains("content-security-policy: default-src 'self'\r\n", "server: mine\r\n")
+                .doesNotContain("SAMEORIGIN", "strict-transport");
+        assertThat(fixture.exchange("GET /none" + REQUEST_SUFFIX + "\r\n"))
+                .contains("x-frame-options: SAMEORIGIN\r\n");
+    }
+
+    @Test
+    void closesConnectionAtRequestLimit() throws IOException {
+        configure("requests.max", 2);
+        mount(HttpResponse.of(204));
+
+        try (RawHttpClient client = fixture.connect()) {
+            client.send("GET /x HTTP/1.1\r\nhost: x\r\n\r\n".repeat(3));
+
+            assertThat(client.readHead()).doesNotContain("close");
+            assertThat(client.readToEnd()).containsOnlyOnce("HTTP/1.1 204").contains("close");
+        }
+    }
+
+    @Test
+    void countsRejectedRequests() throws IOException {
+        configure("headers.max", 3);
+        mount(HttpResponse.of(204));
+
+        assertThat(fixture.exchange("GET /x" + REQUEST_SUFFIX + "a: 1\r\nb: 2\r\n\r\n"))
+                .startsWith("HTTP/1.1 431 ");
+        assertThat(fixture.exchange("GET /x" + REQUEST_SUFFIX + "a: 1\r\n\r\n"))
+                .startsWith("HTTP/1.1 204 ");
+        assertThat(new MetricSnapshot(fixture.listener()).get("patchbay_http_refusals_total"))
+                .isEqualTo(1);
+    }
+}
