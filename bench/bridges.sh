@@ -178,9 +178,9 @@ bridged() {
         >"$work_dir/result" &
     local publisher=$!
     sleep 5
-    before=$(metric out_total) from=$(date +%s%N)
+    before=$(metric delivered_total) from=$(date +%s%N)
     sleep "$((seconds - 2))"
-    after=$(metric out_total) to=$(date +%s%N)
+    after=$(metric delivered_total) to=$(date +%s%N)
     wait $publisher
     result=$(cat "$work_dir/result")
     bridged=$(((after - before) * 1000000000 / (to - from)))

@@ -32,13 +32,13 @@ final class BridgeMetrics {
         MappingStats stats = mapping.stats;
         counter(
                 sink,
-                "patchbay_bridge_in_total",
+                "patchbay_bridge_received_total",
                 "Events and records received by the mapping",
                 stats.received,
                 name);
         counter(
                 sink,
-                "patchbay_bridge_out_total",
+                "patchbay_bridge_delivered_total",
                 "Events and records accepted by the destination",
                 stats.delivered,
                 name);
@@ -68,10 +68,10 @@ final class BridgeMetrics {
                 name);
         Map.of(
                         "full", stats.droppedFull,
-                        "old", stats.droppedExpired,
-                        "once", stats.droppedAtMostOnce)
+                        "expired", stats.droppedExpired,
+                        "at_most_once", stats.droppedAtMostOnce)
                 .forEach((reason, count) -> dropped(sink, name, reason, count.sum()));
-        dropped(sink, name, "dead", mapping.deadLetters.dropped());
+        dropped(sink, name, "dead_letter_overflow", mapping.deadLetters.dropped());
         Mapping.QueueDepth depth = mapping.queueDepth();
         gauge(sink, "patchbay_bridge_queue_events", "Number of queued events", depth.size(), name);
         gauge(
@@ -89,7 +89,7 @@ final class BridgeMetrics {
         double age = Mapping.ageMillis(depth.oldestTimestamp()) / MILLIS_PER_SECOND;
         gauge(
                 sink,
-                "patchbay_bridge_oldest_seconds",
+                "patchbay_bridge_oldest_event_age_seconds",
                 "Age of the oldest queued event, in seconds",
                 age,
                 name);
@@ -101,14 +101,14 @@ final class BridgeMetrics {
                 name);
         counter(
                 sink,
-                "patchbay_bridge_taken_over_total",
+                "patchbay_bridge_failover_events_total",
                 "Events taken over from the queues of failed nodes",
                 stats.takenOver,
                 name);
         QueueReplicator.ReplicationStatus replication = mapping.context.replicator().status(name);
         gauge(
                 sink,
-                "patchbay_bridge_unfollowed_bytes",
+                "patchbay_bridge_unreplicated_bytes",
                 "Queued bytes not yet replicated to another node",
                 replication.unreplicatedBytes(),
                 name);
@@ -117,7 +117,7 @@ final class BridgeMetrics {
                 .forEach(
                         (node, bytes) ->
                                 sink.gauge(
-                                        "patchbay_bridge_followed_bytes",
+                                        "patchbay_bridge_replica_bytes",
                                         "Bytes held in the replica of another node's queue",
                                         bytes,
                                         "mapping",

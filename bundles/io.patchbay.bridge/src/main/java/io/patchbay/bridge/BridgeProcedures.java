@@ -34,7 +34,7 @@ final class BridgeProcedures {
     private static final String NAME = "name";
     private static final String LINK = "link";
     private static final String MAPPING = "mapping";
-    private static final String ERROR = "trouble";
+    private static final String ERROR = "error";
     private static final int MAX_PAGE_SIZE = 10_000;
 
     private final Control control;

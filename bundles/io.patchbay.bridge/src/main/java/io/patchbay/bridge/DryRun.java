@@ -103,10 +103,10 @@ final class DryRun {
                         Payload.of(toList(sample.get("args")), toStringMap(sample.get("kwargs"))));
         BridgeRecord record = converter.convert("dry-run", event);
         if (record == null) {
-            return Map.of("sent", false);
+            return Map.of("would_send", false);
         }
         var result = new LinkedHashMap<String, Object>();
-        result.put("sent", true);
+        result.put("would_send", true);
         result.put("topic", record.topic());
         if (record.key() != null) {
             result.put("key", record.key());
@@ -149,10 +149,10 @@ final class DryRun {
                                 System.currentTimeMillis(),
                                 Dict.of(toStringMap(sample.get("details")))));
         if (request == null) {
-            return Map.of("sent", false);
+            return Map.of("would_send", false);
         }
         return Map.of(
-                "sent",
+                "would_send",
                 true,
                 request.isCall() ? "procedure" : "topic",
                 request.target().toString(),

@@ -44,7 +44,7 @@ final class MappingStatePublisher {
                         events,
                         CHANGED,
                         name,
-                        Map.of("state", state, "trouble", mapping.currentError()));
+                        Map.of("state", state, "error", mapping.currentError()));
             }
         }
         for (String name : Set.copyOf(publishedStates.keySet())) {

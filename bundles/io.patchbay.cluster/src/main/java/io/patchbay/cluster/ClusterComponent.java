@@ -62,10 +62,10 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     @ObjectClassDefinition(name = "Cluster")
     @interface Config {
         @AttributeDefinition(description = "Stable name of this node; empty = the host name")
-        String name() default "";
+        String node_name() default "";
 
         @AttributeDefinition(description = "Cluster name, which must be the same on all nodes")
-        String cluster() default "patchbay";
+        String cluster_name() default "patchbay";
 
         @AttributeDefinition(
                 description = "Comma-separated seed nodes: host, host:port, srv:NAME or file:PATH")
@@ -81,12 +81,12 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         @AttributeDefinition(
                 description =
                         "Host or host:port advertised to other nodes; empty = the listen address")
-        String address() default "";
+        String advertised_address() default "";
 
         @AttributeDefinition(
                 description =
                         "Time to wait for another node before serving standalone, in milliseconds")
-        int search_timeout_ms() default 30_000;
+        int discovery_timeout_ms() default 30_000;
 
         @AttributeDefinition(description = "Initialise a new cluster even if seeds are unreachable")
         boolean bootstrap_force() default false;
@@ -105,7 +105,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         @AttributeDefinition(
                 description =
                         "Time after which an unreachable node is evicted, in seconds; 0 = never")
-        int absence_limit_s() default 0;
+        int node_eviction_timeout_s() default 0;
 
         @AttributeDefinition(
                 description = "Idle time before a ping is sent to a node, in milliseconds")
@@ -169,7 +169,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         this.loops = loops;
         this.timerLoop = loops.next();
         this.base = base;
-        String name = Settings.of(PID, Config.class, properties).getString("name");
+        String name = Settings.of(PID, Config.class, properties).getString("node.name");
         this.self =
                 new Node(
                         name.isEmpty() ? HostName.get() : name,

@@ -85,16 +85,16 @@ public final class ClusterProcedures implements ManagementProcedures {
         info.put("nodename", cluster.self().name());
         info.put(
                 "cluster_id", cluster.identity().map(identity -> identity.claim().id()).orElse(""));
-        info.put("run", Long.toString(cluster.self().bootId()));
+        info.put("boot_id", Long.toString(cluster.self().bootId()));
         info.put(ADDRESS, cluster.address().orElse(""));
         info.put("nodes", cluster.reachableNodes().size());
         info.put(
-                "missing",
+                "unreachable",
                 cluster.links().stream()
                         .filter(link -> link.node() == null)
                         .map(Link::name)
                         .toList());
-        info.put("searching", cluster.isDiscovering());
+        info.put("discovering", cluster.isDiscovering());
         return completed(info);
     }
 

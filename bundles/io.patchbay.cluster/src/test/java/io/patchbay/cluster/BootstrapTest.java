@@ -53,7 +53,7 @@ class BootstrapTest {
 
     @Test
     void searchTimeoutDoesNotPermitBootstrap() {
-        ClusterNodeFixture a = start("a", "seeds", DEAD_SEED, "search.timeout.ms", "0");
+        ClusterNodeFixture a = start("a", "seeds", DEAD_SEED, "discovery.timeout.ms", "0");
         await().atMost(ClusterNodeFixture.TIMEOUT).until(() -> !a.cluster().isDiscovering());
 
         assertThat(blocker(a)).contains(DEAD_SEED, "bootstrap.force");
@@ -77,7 +77,14 @@ class BootstrapTest {
     void seedsAreRecognisedUnderAddressesThatNodesDoNotAdvertise() throws Exception {
         Path seeds = folder.resolve("seeds");
         for (String name : List.of("a", "b", "c")) {
-            assertThat(blocker(start(name, "seeds", "file:" + seeds, "address", "localhost")))
+            assertThat(
+                            blocker(
+                                    start(
+                                            name,
+                                            "seeds",
+                                            "file:" + seeds,
+                                            "advertised.address",
+                                            "localhost")))
                     .contains("unresolved");
         }
 

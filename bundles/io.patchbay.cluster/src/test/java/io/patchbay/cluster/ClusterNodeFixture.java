@@ -24,7 +24,7 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
     /** Long enough for a busy machine. */
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final EventLoops loops = new EventLoops(Map.of("loops", 2));
+    private final EventLoops loops = new EventLoops(Map.of("io.threads", 2));
     private final Map<String, Object> properties = new HashMap<>();
     private final AtomicBoolean shutdownRequested = new AtomicBoolean();
     private final ClusterComponent cluster;
@@ -34,7 +34,7 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
      * @param settings alternating keys and values
      */
     ClusterNodeFixture(Path base, String name, String... settings) {
-        properties.putAll(Map.of("name", name, "port", "0"));
+        properties.putAll(Map.of("node.name", name, "port", "0"));
         put(settings);
         cluster =
                 new ClusterComponent(
@@ -78,7 +78,7 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
 
     /** Returns the number of connections rejected for the given reason. */
     int rejectedCount(Reason reason) {
-        return (int) count("patchbay_cluster_refused_total", reason.label());
+        return (int) count("patchbay_cluster_handshakes_rejected_total", reason.label());
     }
 
     /** The sum of the samples of that counter with that label. */

@@ -25,10 +25,14 @@ class ClusterSettingsTest {
 
         assertThat(address(Map.of("host", "127.0.0.1"), "10.0.0.1")).isEqualTo("127.0.0.1");
         assertThat(address(wildcardHost, "10.0.0.1")).isEqualTo("10.0.0.1");
-        assertThat(address(Map.of("host", "0.0.0.0", "address", "n1"), "10.0.0.1", "10.0.0.2"))
+        assertThat(
+                        address(
+                                Map.of("host", "0.0.0.0", "advertised.address", "n1"),
+                                "10.0.0.1",
+                                "10.0.0.2"))
                 .isEqualTo("n1");
         assertThatThrownBy(() -> address(wildcardHost, "10.0.0.1", "10.0.0.2"))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContainingAll("address", "10.0.0.1", "10.0.0.2");
+                .hasMessageContainingAll("advertised.address", "10.0.0.1", "10.0.0.2");
     }
 }

@@ -244,7 +244,7 @@ class ClusterTest {
 
     @Test
     void evictsNodeAfterEvictionTimeout() {
-        ClusterNodeFixture a = start("a", "absence.limit.s", "1");
+        ClusterNodeFixture a = start("a", "node.eviction.timeout.s", "1");
         var removed = new CopyOnWriteArrayList<String>();
         a.cluster().addRemovalListener(removed::add);
         ClusterNodeFixture b = start("b", "seeds", a.address());

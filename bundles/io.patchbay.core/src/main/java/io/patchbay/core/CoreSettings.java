@@ -29,8 +29,8 @@ record CoreSettings(
         return new CoreSettings(
                 limits,
                 millis(settings, "shutdown.grace.ms", 0),
-                limits.withOutboundBytes(number(settings, "channel.limit.bytes", 4096)),
-                settings.getChoice("calls.spread", "cluster", "node").equals("node"));
+                limits.withOutboundBytes(number(settings, "peer.outbound.limit.bytes", 4096)),
+                settings.getChoice("calls.balancing.scope", "cluster", "node").equals("node"));
     }
 
     private static Limits limits(Settings settings) {
@@ -38,7 +38,7 @@ record CoreSettings(
                 millis(settings, "hello.timeout.ms", 1),
                 millis(settings, "goodbye.timeout.ms", 1),
                 number(settings, "outbound.limit.bytes", 4096),
-                millis(settings, "slow.limit.ms", 1),
+                millis(settings, "slow.consumer.timeout.ms", 1),
                 number(settings, "calls.pending.max", 1),
                 number(settings, "call.timeout.ms", 0),
                 number(settings, "call.timeout.max.ms", 0),

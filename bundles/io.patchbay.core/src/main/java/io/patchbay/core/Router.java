@@ -130,7 +130,7 @@ public final class Router
         int outbound_limit_bytes() default 4 << 20;
 
         @AttributeDefinition(description = "How long a client over that limit may read nothing")
-        int slow_limit_ms() default 10_000;
+        int slow_consumer_timeout_ms() default 10_000;
 
         @AttributeDefinition(
                 description =
@@ -157,13 +157,13 @@ public final class Router
 
         @AttributeDefinition(
                 description = "Maximum number of outbound bytes queued per channel to another node")
-        int channel_limit_bytes() default 16 << 20;
+        int peer_outbound_limit_bytes() default 16 << 20;
 
         @AttributeDefinition(
                 description =
                         "Load balancing scope of shared registrations: cluster (all"
                                 + " callees) or node (prefer local callees)")
-        String calls_spread() default "cluster";
+        String calls_balancing_scope() default "cluster";
 
         @AttributeDefinition(
                 description = "Request ID validation: strict (must be sequential) or loose")
@@ -529,7 +529,7 @@ public final class Router
                 "patchbay_tap_rejected_total",
                 "Events rejected because their sink was stopped",
                 realms.taps().rejectedEvents());
-        sink.gauge("patchbay_connections_served", "Open WAMP client connections", handlers.size());
+        sink.gauge("patchbay_connections_active", "Open WAMP client connections", handlers.size());
         for (Realm realm : realms.all()) {
             String name = realm.uri().toString();
             sink.gauge(

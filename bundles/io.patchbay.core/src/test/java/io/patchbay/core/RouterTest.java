@@ -256,7 +256,7 @@ class RouterTest {
                         Map.of("goodbye.timeout.ms", -1),
                         Map.of("shutdown.grace.ms", -1, "hello.timeout.ms", 77),
                         Map.of("outbound.limit.bytes", 4095),
-                        Map.of("slow.limit.ms", 0),
+                        Map.of("slow.consumer.timeout.ms", 0),
                         Map.of("calls.pending.max", 0),
                         Map.of("connections.max", 0),
                         Map.of("request.ids", "lax"))) {

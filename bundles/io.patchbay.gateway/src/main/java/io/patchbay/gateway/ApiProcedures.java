@@ -194,9 +194,9 @@ final class ApiProcedures {
     private Map<String, Object> statusEntry(String id, SpecRevision stored) {
         var entry = new LinkedHashMap<>(stored.summary());
         String error = registry.errors().get(id);
-        entry.put("served", error == null);
+        entry.put("active", error == null);
         if (error != null) {
-            entry.put("fault", error);
+            entry.put("error", error);
         }
         return entry;
     }

@@ -80,7 +80,7 @@ public final class Gateway implements ManagementProcedures, MetricSource {
                 description =
                         "Time in seconds for which an authenticated session is reused for"
                                 + " further requests")
-        int sessions_reuse_s() default 30;
+        int session_cache_ttl_s() default 30;
     }
 
     private final ScheduledExecutorService worker =
@@ -155,7 +155,7 @@ public final class Gateway implements ManagementProcedures, MetricSource {
 
     private static Duration sessionTtl(Settings settings) {
         try {
-            return Duration.ofSeconds(settings.getInt("sessions.reuse.s", 0, 3600));
+            return Duration.ofSeconds(settings.getInt("session.cache.ttl.s", 0, 3600));
         } catch (InvalidSettingException e) {
             LOG.error(
                     "{}; session reuse is disabled, so every request authenticates separately",

@@ -49,7 +49,7 @@ final class GatewayMetrics {
                                 i + "xx");
                     }
                     sink.counter(
-                            "patchbay_gateway_seconds_total",
+                            "patchbay_gateway_request_duration_seconds_total",
                             "Total request processing time by API, in seconds",
                             counters.nanos.sum() / 1e9,
                             "api",

@@ -69,7 +69,7 @@ final class AuditLog {
     static void logCompleted(
             ManagementProcedure procedure, ManagementCall call, @Nullable Throwable failure) {
         var details = new LinkedHashMap<String, Object>();
-        details.put("about_realm", call.realm().toString());
+        details.put("target_realm", call.realm().toString());
         new TreeMap<>(call.arguments()).forEach((name, value) -> addArgument(details, name, value));
         write(procedure, call.caller(), details, failure);
     }
@@ -80,7 +80,7 @@ final class AuditLog {
             data.forEach(
                     (field, fieldValue) ->
                             addIfIdentifying(details, String.valueOf(field), fieldValue));
-            details.put("members", data.keySet().stream().map(String::valueOf).sorted().toList());
+            details.put("fields", data.keySet().stream().map(String::valueOf).sorted().toList());
         } else {
             addIfIdentifying(details, name, value);
         }

@@ -195,7 +195,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
                 counters.dropped.sum(),
                 labels);
         sink.counter(
-                "patchbay_relay_refused_total",
+                "patchbay_relay_rejected_total",
                 "Events rejected by the destination router, among those sent with an"
                         + " acknowledgement request",
                 counters.rejected.sum(),

@@ -26,7 +26,7 @@ final class ReplicationMetrics {
     private void collectState(ReplicaState state) {
         sink.gauge("patchbay_replication_records", "Replicated records", state.records());
         sink.gauge(
-                "patchbay_replication_traces",
+                "patchbay_replication_tombstones",
                 "Tombstones retained until all nodes have seen the deletion",
                 state.tombstones());
         sink.gauge(
@@ -34,7 +34,7 @@ final class ReplicationMetrics {
                 "Records with concurrent versions that have not been overwritten since",
                 state.conflicts());
         sink.gauge(
-                "patchbay_replication_behind",
+                "patchbay_replication_peers_ahead",
                 "Peers with changes that are missing locally",
                 state.peersAhead());
     }
@@ -59,7 +59,7 @@ final class ReplicationMetrics {
                 "Pulls started to fetch missing changes",
                 counters.pulls.sum());
         sink.counter(
-                "patchbay_replication_pulls_given_up_total",
+                "patchbay_replication_pulls_aborted_total",
                 "Pulls that were aborted",
                 counters.pullsAborted.sum());
         alarm("mismatch", counters.mismatches.sum());
@@ -71,7 +71,7 @@ final class ReplicationMetrics {
     }
 
     private void records(String operation, long count) {
-        sink.counter(EXCHANGED, EXCHANGED_HELP, count, "how", operation);
+        sink.counter(EXCHANGED, EXCHANGED_HELP, count, "operation", operation);
     }
 
     private void alarm(String kind, long count) {

@@ -120,7 +120,7 @@ public final class SecurityComponent
 
         @AttributeDefinition(
                 description = "Realm auto-creation requests per address before throttling")
-        int realms_auto_address_max() default 10;
+        int realms_auto_per_address_max() default 10;
 
         @AttributeDefinition(
                 description = "File that contains only the initial administrator's password")
@@ -131,31 +131,31 @@ public final class SecurityComponent
         int passwords_threads() default 0;
 
         @AttributeDefinition(description = "Capacity of the password hashing queue")
-        int passwords_waiting() default 64;
+        int passwords_queue_max() default 64;
 
         @AttributeDefinition(
                 description =
                         "Maximum number of cached password verifications; 0 disables the cache")
-        int passwords_recent_max() default 1000;
+        int passwords_cache_max() default 1000;
 
         @AttributeDefinition(
                 description = "Time to live of cached password verifications, in seconds")
-        int passwords_recent_s() default 30;
+        int passwords_cache_ttl_s() default 30;
 
         @AttributeDefinition(
                 description = "Failed logins per address before throttling; 0 disables the limit")
-        int failures_address() default 20;
+        int login_failures_per_address_max() default 20;
 
         @AttributeDefinition(
                 description = "Failed logins per authid before throttling; 0 disables the limit")
-        int failures_authid() default 5;
+        int login_failures_per_authid_max() default 5;
 
         @AttributeDefinition(description = "Maximum login throttling delay, in seconds")
-        int failures_wait_s() default 60;
+        int login_throttle_delay_max_s() default 60;
 
         @AttributeDefinition(
                 description = "Maximum number of addresses, and of authids, tracked for throttling")
-        int failures_remembered() default 100_000;
+        int login_throttle_entries_max() default 100_000;
 
         @AttributeDefinition(
                 description = "Maximum in-flight calls to dynamic authenticators and authorizers")
@@ -167,11 +167,11 @@ public final class SecurityComponent
 
         @AttributeDefinition(
                 description = "Maximum number of cached dynamic authorization decisions")
-        int dynamic_answers_max() default 100_000;
+        int authorizer_cache_max() default 100_000;
 
         @AttributeDefinition(
                 description = "Time to live of cached dynamic authorization decisions, in seconds")
-        int dynamic_answers_s() default 60;
+        int authorizer_cache_ttl_s() default 60;
 
         @AttributeDefinition(
                 description = "Authentication methods whose sessions may request tickets")
@@ -181,7 +181,7 @@ public final class SecurityComponent
         int ticket_lifetime_s() default 2_592_000;
 
         @AttributeDefinition(description = "Maximum number of tickets per user")
-        int ticket_user_max() default 100;
+        int tickets_per_user_max() default 100;
 
         @AttributeDefinition(description = "Access token lifetime, in seconds")
         int oauth2_access_lifetime_s() default 900;
@@ -191,7 +191,7 @@ public final class SecurityComponent
 
         @AttributeDefinition(
                 description = "Maximum number of OAuth 2 grants (client and device pairs) per user")
-        int oauth2_user_max() default 25;
+        int oauth2_grants_per_user_max() default 25;
     }
 
     private final Store store;

@@ -56,34 +56,34 @@ record SecuritySettings(
                 settings.getPath("admin.password.file"),
                 new PasswordHashExecutor.Limits(
                         threads(settings.getInt("passwords.threads", 0, MAX_THREADS)),
-                        settings.getInt("passwords.waiting", 1, MAX_VALUE)),
+                        settings.getInt("passwords.queue.max", 1, MAX_VALUE)),
                 new VerifiedPasswordCache.Limits(
-                        settings.getInt("passwords.recent.max", 0, MAX_PASSWORD_CACHE_SIZE),
-                        settings.getInt("passwords.recent.s", 1, MAX_PASSWORD_CACHE_TTL_S)),
+                        settings.getInt("passwords.cache.max", 0, MAX_PASSWORD_CACHE_SIZE),
+                        settings.getInt("passwords.cache.ttl.s", 1, MAX_PASSWORD_CACHE_TTL_S)),
                 new LoginService.ThrottleSettings(
-                        settings.getInt("failures.address", 0, MAX_VALUE),
-                        settings.getInt("failures.authid", 0, MAX_VALUE),
-                        settings.getInt("failures.wait.s", 1, MAX_VALUE),
-                        settings.getInt("failures.remembered", 1, MAX_VALUE)),
+                        settings.getInt("login.failures.per.address.max", 0, MAX_VALUE),
+                        settings.getInt("login.failures.per.authid.max", 0, MAX_VALUE),
+                        settings.getInt("login.throttle.delay.max.s", 1, MAX_VALUE),
+                        settings.getInt("login.throttle.entries.max", 1, MAX_VALUE)),
                 new RealmAutoCreateLimiter.Limits(
                         settings.getBoolean("realms.auto.create"),
                         autoCreatePrototype(settings),
                         settings.getInt("realms.auto.max", 1, MAX_AUTO_CREATED_REALMS),
-                        settings.getInt("realms.auto.address.max", 1, MAX_AUTO_CREATED_REALMS)),
+                        settings.getInt("realms.auto.per.address.max", 1, MAX_AUTO_CREATED_REALMS)),
                 new AuthProcedureClient.Limits(
                         settings.getInt("dynamic.calls.max", 1, MAX_VALUE),
                         settings.getInt("dynamic.timeout.ms", 1, MAX_VALUE)),
                 new DynamicAuthorizer.CacheSettings(
-                        settings.getInt("dynamic.answers.max", 1, MAX_VALUE),
-                        settings.getInt("dynamic.answers.s", 0, MAX_VALUE)),
+                        settings.getInt("authorizer.cache.max", 1, MAX_VALUE),
+                        settings.getInt("authorizer.cache.ttl.s", 0, MAX_VALUE)),
                 new TicketSettings(
                         ticketMethods(settings),
                         settings.getInt("ticket.lifetime.s", 1, MAX_VALUE),
-                        settings.getInt("ticket.user.max", 1, MAX_VALUE)),
+                        settings.getInt("tickets.per.user.max", 1, MAX_VALUE)),
                 new OAuthSettings(
                         settings.getInt("oauth2.access.lifetime.s", 1, MAX_VALUE),
                         settings.getInt("oauth2.refresh.lifetime.s", 1, MAX_VALUE),
-                        settings.getInt("oauth2.user.max", 1, MAX_VALUE)));
+                        settings.getInt("oauth2.grants.per.user.max", 1, MAX_VALUE)));
     }
 
     private static Optional<Uri> autoCreatePrototype(Settings settings) {

@@ -42,17 +42,17 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
     @interface Config {
         @AttributeDefinition(
                 description = "Directory of the store files, relative to the base directory")
-        String folder() default "data/store";
+        String data_dir() default "data/store";
 
         @AttributeDefinition(description = "Maximum size of a value, in bytes")
         int value_limit_bytes() default 4 << 20;
 
         @AttributeDefinition(description = "Maximum size of the write queue, in bytes")
-        long waiting_limit_bytes() default 64 << 20;
+        long write_queue_limit_bytes() default 64 << 20;
 
         @AttributeDefinition(
                 description = "Directory of the backups, relative to the base directory")
-        String backup_folder() default "data/backup";
+        String backup_dir() default "data/backup";
 
         @AttributeDefinition(
                 description = "File with the backup encryption key, as 64 hexadecimal digits")

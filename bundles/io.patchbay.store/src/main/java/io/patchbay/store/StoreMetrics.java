@@ -28,7 +28,7 @@ final class StoreMetrics {
                 store.liveBytes());
         sink.gauge("patchbay_store_file_bytes", "Size of the data file", store.fileBytes());
         sink.gauge(
-                "patchbay_store_damaged_records",
+                "patchbay_store_corrupt_records",
                 "Corrupt records in quarantine",
                 store.corruptCount());
         sink.counter(
@@ -65,7 +65,8 @@ final class StoreMetrics {
                 "patchbay_store_overloaded_total",
                 "Commits rejected because the write queue was full",
                 counters.overloaded.sum());
-        sink.gauge("patchbay_store_waiting_bytes", "Size of the write queue", store.queuedBytes());
+        sink.gauge(
+                "patchbay_store_write_queue_bytes", "Size of the write queue", store.queuedBytes());
         sink.counter(
                 "patchbay_store_compactions_total",
                 "Compactions of the data file",

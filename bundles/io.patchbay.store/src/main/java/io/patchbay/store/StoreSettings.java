@@ -23,8 +23,8 @@ record StoreSettings(
         long writeQueueLimit,
         Path backupDirectory,
         Optional<BackupKey> backupKey) {
-    private static final String DATA_DIR = "folder";
-    private static final String BACKUP_DIR = "backup.folder";
+    private static final String DATA_DIR = "data.dir";
+    private static final String BACKUP_DIR = "backup.dir";
     private static final String KEY_FILE = "backup.key.file";
     private static final int MIN_LIMIT = 1024;
 
@@ -46,7 +46,7 @@ record StoreSettings(
         return new StoreSettings(
                 base.resolve(directory),
                 settings.getInt("value.limit.bytes", MIN_LIMIT, MAX_VALUE_LIMIT),
-                settings.getLong("waiting.limit.bytes", MIN_LIMIT, MAX_WRITE_QUEUE_LIMIT),
+                settings.getLong("write.queue.limit.bytes", MIN_LIMIT, MAX_WRITE_QUEUE_LIMIT),
                 base.resolve(
                         settings.getPath(BACKUP_DIR)
                                 .orElseThrow(() -> settings.invalid(BACKUP_DIR, "a path"))),

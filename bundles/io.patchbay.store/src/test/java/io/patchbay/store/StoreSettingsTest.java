@@ -34,11 +34,11 @@ class StoreSettingsTest {
         var settings =
                 StoreSettings.of(
                         Map.of(
-                                "folder",
+                                "data.dir",
                                 base.resolve("elsewhere").toString(),
                                 "value.limit.bytes",
                                 " 2048 ",
-                                "waiting.limit.bytes",
+                                "write.queue.limit.bytes",
                                 4096L,
                                 "backup.key.file",
                                 "key"),
@@ -52,12 +52,12 @@ class StoreSettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "folder,              '',            a path",
+        "data.dir,              '',            a path",
         "value.limit.bytes,   big,           an integer from 1024 to 67108864",
         "value.limit.bytes,   1023,          an integer from 1024",
         "value.limit.bytes,   67108865,      an integer from 1024 to 67108864",
-        "waiting.limit.bytes, -1,            an integer from 1024 to 1099511627776",
-        "waiting.limit.bytes, 1099511627777, an integer from 1024 to 1099511627776",
+        "write.queue.limit.bytes, -1,            an integer from 1024 to 1099511627776",
+        "write.queue.limit.bytes, 1099511627777, an integer from 1024 to 1099511627776",
         "backup.key.file,     missing,       a readable file with a key: ",
     })
     void reportsInvalidValueWithKeyAndExpectation(String key, String value, String expected) {
@@ -66,7 +66,7 @@ class StoreSettingsTest {
 
     @Test
     void rejectsInvalidPath() {
-        assertInvalid("folder", "a\0b", "a path");
+        assertInvalid("data.dir", "a\0b", "a path");
         assertInvalid("backup.key.file", "a\0b", "a path");
     }
 

@@ -148,7 +148,7 @@ class StoreToolTest {
 
     private DurableStore open() throws IOException {
         Map<String, Object> properties =
-                Map.of("folder", directory.toString(), "backup.key.file", "key");
+                Map.of("data.dir", directory.toString(), "backup.key.file", "key");
         return DurableStore.open(StoreSettings.of(properties, base));
     }
 

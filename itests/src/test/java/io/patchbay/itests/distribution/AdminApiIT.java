@@ -182,7 +182,7 @@ class AdminApiIT {
                         "\"procedure\":\"bondy.user.add\"",
                         "\"outcome\":\"done\"",
                         "\"authid\":\"admin\"",
-                        "\"members\":[\"password\",\"username\"]")
+                        "\"fields\":[\"password\",\"username\"]")
                 .doesNotContain(PASSWORD);
     }
 

@@ -348,7 +348,7 @@ class AdminPathsIT {
         expect(401, admin.send("GET", REALM, "admin:wrong horse", null));
 
         assertThat(router.metric("patchbay_passwords_hashed_total") - before).isLessThan(3);
-        assertThat(router.metric("patchbay_passwords_recalled_total")).isGreaterThan(8);
+        assertThat(router.metric("patchbay_password_cache_hits_total")).isGreaterThan(8);
     }
 
     @Test

@@ -100,7 +100,7 @@ class ApiManagementIT {
             assertThat(Caller.dict(admin.result(API + "info", ID)))
                     .containsEntry("revision", 2L)
                     .containsEntry("author", "admin")
-                    .containsEntry("served", true);
+                    .containsEntry("active", true);
             assertThat(admin.result(API + "list").toString()).contains(ID);
             assertThat((List<?>) admin.result(API + "history", ID)).hasSize(2);
 

@@ -78,8 +78,8 @@ class BridgeClusterIT {
                 int published = round;
                 eventually().until(() -> server.hooks().size() >= 2 * published);
                 assertThat(server.bodies()).hasSize(2 * published).doesNotHaveDuplicates();
-                assertThat(status(admin1)).containsEntry("in", (long) published);
-                assertThat(status(admin2)).containsEntry("in", (long) published);
+                assertThat(status(admin1)).containsEntry("received", (long) published);
+                assertThat(status(admin2)).containsEntry("received", (long) published);
             }
             n1.process().kill();
 
@@ -95,7 +95,7 @@ class BridgeClusterIT {
                 RouterProcess.in(folder.resolve(name))
                         .withEnv("PATCHBAY_NODE_NAME", name)
                         .withEnv("PATCHBAY_CLUSTER_SEEDS", seeds);
-        Files.writeString(node.etc("io.patchbay.bridge.cfg"), "takeover.timeout.ms = 1000\n");
+        Files.writeString(node.etc("io.patchbay.bridge.cfg"), "failover.timeout.ms = 1000\n");
         Files.writeString(
                 node.etc("bridges.json"),
                 """
@@ -123,7 +123,7 @@ class BridgeClusterIT {
             try (var publisher = new NumberPublisher(n1)) {
                 publisher.publishAtRate(5000, 0, 100).join();
             }
-            eventually().until(() -> n1.metric("patchbay_bridge_unfollowed_bytes") == 0);
+            eventually().until(() -> n1.metric("patchbay_bridge_unreplicated_bytes") == 0);
 
             n1.kill();
             server.respondWith(204);
@@ -132,8 +132,8 @@ class BridgeClusterIT {
             assertThat(server.bodies()).hasSize(100).doesNotHaveDuplicates();
             NumberPublisher.assertInOrder(server.bodies());
             assertThat(
-                            n2.metric("patchbay_bridge_taken_over_total")
-                                    + n3.metric("patchbay_bridge_taken_over_total"))
+                            n2.metric("patchbay_bridge_failover_events_total")
+                                    + n3.metric("patchbay_bridge_failover_events_total"))
                     .isEqualTo(100);
         }
     }

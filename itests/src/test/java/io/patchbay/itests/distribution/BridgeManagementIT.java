@@ -108,7 +108,7 @@ class BridgeManagementIT {
             Map<String, Object> mapping = mapping("people", "web", "{{event.args |> last}}");
             assertThat(admin.result("bondy.bridge.check", mapping, Map.of("args", List.of("joe"))))
                     .asString()
-                    .contains("value=joe", "topic=people", "sent=true");
+                    .contains("value=joe", "topic=people", "would_send=true");
 
             watcher.subscribe("bondy.bridge.added");
             admin.result("bondy.bridge.add", mapping);
@@ -180,7 +180,7 @@ class BridgeManagementIT {
                             () ->
                                     assertThat(status(admin, "letters"))
                                             .containsEntry("dead_letters", 0L)
-                                            .containsEntry("out", 1L)
+                                            .containsEntry("delivered", 1L)
                                             .containsEntry("failed", 2L));
             admin.result("bondy.bridge.remove", "letters");
         } finally {

@@ -60,7 +60,7 @@ class ClusterManagementIT {
             assertThat(watcher.event().args()).containsExactly("n2");
             assertThat(Caller.dict(admin.result("bondy.cluster.info")))
                     .containsEntry("nodename", "n1")
-                    .containsEntry("missing", List.of("n2"));
+                    .containsEntry("unreachable", List.of("n2"));
             admin.result("bondy.cluster.forget", "n2");
             assertThat(Caller.list(admin.result("bondy.cluster.connections"))).isEmpty();
             assertRejected(admin, "bondy.error.not_found", "name", "bondy.cluster.forget", "n2");

@@ -94,10 +94,10 @@ class GatewaySecurityIT {
         router = RouterProcess.in(folder);
         Files.writeString(router.etc("realms.json"), REALMS);
         Files.writeString(router.etc("apis.json"), API);
-        Files.writeString(router.etc("io.patchbay.gateway.cfg"), "sessions.reuse.s = 1\n");
+        Files.writeString(router.etc("io.patchbay.gateway.cfg"), "session.cache.ttl.s = 1\n");
         Files.writeString(
                 router.etc("io.patchbay.security.cfg"),
-                "failures.address = 0\nfailures.authid = 0\n");
+                "login.failures.per.address.max = 0\nlogin.failures.per.authid.max = 0\n");
         Files.writeString(
                 router.etc("io.patchbay.http-public.cfg"),
                 """

@@ -261,7 +261,7 @@ class HotDeployByFilesIT {
         assertThat(router.get("/ping").statusCode()).isEqualTo(204);
         assertThat(router.get("/ready").statusCode()).isEqualTo(204);
         assertThat(router.metric("patchbay_sessions")).isGreaterThanOrEqualTo(1);
-        assertThat(router.metric("patchbay_bugs_total")).isZero();
+        assertThat(router.metric("patchbay_internal_errors_total")).isZero();
         assertThat(router.log()).doesNotContain("LEAK");
     }
 }

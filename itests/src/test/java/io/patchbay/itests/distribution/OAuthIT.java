@@ -73,7 +73,7 @@ class OAuthIT {
         Files.writeString(router.etc("realms.json"), REALMS);
         Files.writeString(
                 router.etc("io.patchbay.security.cfg"),
-                "failures.address = 0\nfailures.authid = 0\n");
+                "login.failures.per.address.max = 0\nlogin.failures.per.authid.max = 0\n");
         Files.writeString(
                 router.etc("io.patchbay.login-shop.cfg"), "realm = com.shop\nbase.path = /shop\n");
         Files.writeString(router.etc("apis.json"), API);

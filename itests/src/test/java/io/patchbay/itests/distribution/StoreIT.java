@@ -76,15 +76,15 @@ class StoreIT {
             router.awaitLog("ERROR", SETTINGS, "value.limit.bytes = big", "expected a whole");
             assertThat(router.get("/ready").body()).contains(SETTINGS, "value.limit.bytes = big");
 
-            Files.writeString(router.etc(SETTINGS), "folder = data/records\n");
+            Files.writeString(router.etc(SETTINGS), "data.dir = data/records\n");
             awaitReady(router);
             assertThat(router.base().resolve("data/records/store.mark")).exists();
             assertThat(router.base().resolve("data/store")).doesNotExist();
 
-            Files.writeString(router.etc(SETTINGS), "waiting.limit.bytes = 0\n");
+            Files.writeString(router.etc(SETTINGS), "write.queue.limit.bytes = 0\n");
             router.awaitLog(
-                    "ERROR", "waiting.limit.bytes = 0", "keeping the previous configuration");
-            Files.writeString(router.etc(SETTINGS), "folder = data/others\n");
+                    "ERROR", "write.queue.limit.bytes = 0", "keeping the previous configuration");
+            Files.writeString(router.etc(SETTINGS), "data.dir = data/others\n");
             router.awaitLog("WARN", "io.patchbay.store: another folder", "after a restart");
             awaitReady(router); // components that depend on the store may still be starting
         }
@@ -96,7 +96,7 @@ class StoreIT {
         try (var first = RouterProcess.in(folder).start();
                 var second = RouterProcess.in(other)) {
             Path shared = first.base().resolve("data/store");
-            Files.writeString(second.etc(SETTINGS), "folder = " + shared + "\n");
+            Files.writeString(second.etc(SETTINGS), "data.dir = " + shared + "\n");
 
             second.startExpectingNotReady();
 

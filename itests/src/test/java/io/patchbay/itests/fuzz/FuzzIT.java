@@ -183,7 +183,7 @@ class FuzzIT {
                                     .isEqualTo(canaries.size());
                             assertThat(router.metric("patchbay_transport_connections"))
                                     .isEqualTo(canaries.size());
-                            assertThat(router.metric("patchbay_connections_served"))
+                            assertThat(router.metric("patchbay_connections_active"))
                                     .isEqualTo(canaries.size());
                             assertThat(router.metric("patchbay_realm_registrations"))
                                     .isEqualTo(canaries.size() + BUILT_IN_REGISTRATIONS);
@@ -205,7 +205,7 @@ class FuzzIT {
                 canary.call();
             }
         }
-        assertThat(router.metric("patchbay_bugs_total")).isZero();
+        assertThat(router.metric("patchbay_internal_errors_total")).isZero();
         assertThat(router.log()).doesNotContain("LEAK", "ERROR", "Exception");
     }
 

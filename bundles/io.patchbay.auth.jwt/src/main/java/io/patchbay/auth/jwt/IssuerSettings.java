@@ -66,15 +66,15 @@ record IssuerSettings(
                 settings.getString("roles.claim"),
                 rolesMap(settings),
                 settings.getInt("clock.skew.s", 0, 600),
-                settings.getInt("keys.lifetime.s", 1, MAX_DURATION_S),
+                settings.getInt("jwks.cache.ttl.s", 1, MAX_DURATION_S),
                 rateLimitInterval(settings),
                 settings.getInt("fetch.timeout.ms", 1, MAX_TIMEOUT_MS));
     }
 
     private static int rateLimitInterval(Settings settings) {
-        int intervalS = settings.getInt("keys.pause.s", 1, MAX_DURATION_S);
-        if (intervalS >= settings.getInt("keys.lifetime.s", 1, MAX_DURATION_S)) {
-            throw settings.invalid("keys.pause.s", "less than keys.lifetime.s");
+        int intervalS = settings.getInt("jwks.rate.limit.interval.s", 1, MAX_DURATION_S);
+        if (intervalS >= settings.getInt("jwks.cache.ttl.s", 1, MAX_DURATION_S)) {
+            throw settings.invalid("jwks.rate.limit.interval.s", "less than jwks.cache.ttl.s");
         }
         return intervalS;
     }

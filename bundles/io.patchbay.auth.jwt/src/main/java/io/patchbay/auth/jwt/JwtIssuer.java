@@ -82,10 +82,10 @@ public final class JwtIssuer {
         int clock_skew_s() default 30;
 
         @AttributeDefinition(description = "Time to live of the JWKS cache, in seconds")
-        int keys_lifetime_s() default 300;
+        int jwks_cache_ttl_s() default 300;
 
         @AttributeDefinition(description = "Rate limit interval for JWKS fetches, in seconds")
-        int keys_pause_s() default 30;
+        int jwks_rate_limit_interval_s() default 30;
 
         @AttributeDefinition(description = "Timeout for requests to the issuer, in milliseconds")
         int fetch_timeout_ms() default 2000;

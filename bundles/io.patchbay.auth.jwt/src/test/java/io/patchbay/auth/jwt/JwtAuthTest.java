@@ -385,7 +385,7 @@ class JwtAuthTest {
 
     @Test
     void rateLimitsFetchesForUnknownKeyIds() {
-        addIssuer("keys.pause.s", "3600", "keys.lifetime.s", "7200");
+        addIssuer("jwks.rate.limit.interval.s", "3600", "jwks.cache.ttl.s", "7200");
         for (int i = 0; i < 20; i++) {
             assertRejected(signed(claims(), JWSAlgorithm.ES256, "none" + i, signer(ec("x"))));
         }
@@ -456,8 +456,8 @@ class JwtAuthTest {
         "roles.map, admins",
         "roles.map, =ops",
         "clock.skew.s, -1",
-        "keys.pause.s, 0",
-        "keys.pause.s, 300",
+        "jwks.rate.limit.interval.s, 0",
+        "jwks.rate.limit.interval.s, 300",
         "fetch.timeout.ms, x"
     })
     void keepsPreviousConfigurationWhenUpdateIsInvalid(String key, String value) {

@@ -39,14 +39,14 @@ public record BridgeSettings(
 
         @AttributeDefinition(
                 description = "Directory for the queues, relative to the base directory")
-        String folder() default "data/bridge";
+        String data_dir() default "data/bridge";
 
         @AttributeDefinition(
                 description =
                         "Milliseconds that a node must be unreachable before another"
                                 + " node sends its queued events; 0 disables failover and queue"
                                 + " replication")
-        int takeover_timeout_ms() default 5_000;
+        int failover_timeout_ms() default 5_000;
     }
 
     private static final String PREFIX = "broker_bridge.";
@@ -58,8 +58,8 @@ public record BridgeSettings(
         Settings settings = Settings.of(PID, Config.class, properties);
         return new BridgeSettings(
                 base.resolve(settings.getPath("file").orElse(Path.of("etc/bridges.json"))),
-                base.resolve(settings.getPath("folder").orElse(Path.of("data/bridge"))),
-                Duration.ofMillis(settings.getInt("takeover.timeout.ms", 0, Integer.MAX_VALUE)),
+                base.resolve(settings.getPath("data.dir").orElse(Path.of("data/bridge"))),
+                Duration.ofMillis(settings.getInt("failover.timeout.ms", 0, Integer.MAX_VALUE)),
                 parseLinks(properties));
     }
 

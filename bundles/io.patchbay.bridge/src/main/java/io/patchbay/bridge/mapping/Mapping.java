@@ -260,9 +260,9 @@ public abstract class Mapping implements AutoCloseable {
         status.put("name", spec.name());
         status.put("bridge", spec.link());
         status.put("state", state());
-        status.put("trouble", currentError());
-        status.put("in", stats.received.sum());
-        status.put("out", stats.delivered.sum());
+        status.put("error", currentError());
+        status.put("received", stats.received.sum());
+        status.put("delivered", stats.delivered.sum());
         status.put("retried", stats.retried.sum());
         status.put("failed", stats.failed.sum());
         status.put("filtered", stats.filtered.sum());
@@ -272,11 +272,11 @@ public abstract class Mapping implements AutoCloseable {
                 Map.of(
                         "full",
                         stats.droppedFull.sum(),
-                        "old",
+                        "expired",
                         stats.droppedExpired.sum(),
-                        "once",
+                        "at_most_once",
                         stats.droppedAtMostOnce.sum(),
-                        "dead",
+                        "dead_letter_overflow",
                         deadLetters.dropped()));
         status.put("dead_letters", (long) deadLetters.size());
         status.put("queued", depth.size());
@@ -285,9 +285,9 @@ public abstract class Mapping implements AutoCloseable {
         status.put("lag", lag());
         QueueReplicator.ReplicationStatus replication = context.replicator().status(spec.name());
         status.put("follower", replication.follower());
-        status.put("follower_lacks_bytes", replication.unreplicatedBytes());
-        status.put("followed", replication.replicaBytes());
-        status.put("taken_over", stats.takenOver.sum());
+        status.put("replication_lag_bytes", replication.unreplicatedBytes());
+        status.put("replicas", replication.replicaBytes());
+        status.put("failover_events", stats.takenOver.sum());
         MappingStats.ErrorInfo last = stats.lastError();
         status.put("last_error", last == null ? "" : last.cause());
         status.put("last_error_time", last == null ? 0L : last.time());

@@ -62,7 +62,7 @@ public final class RejectionReporter {
         counts.forEach(
                 (reason, count) ->
                         sink.counter(
-                                "patchbay_cluster_refused_total",
+                                "patchbay_cluster_handshakes_rejected_total",
                                 "Inbound cluster connections that were rejected",
                                 (double) count.sum(),
                                 "reason",

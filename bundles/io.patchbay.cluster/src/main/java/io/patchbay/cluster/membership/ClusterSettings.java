@@ -57,7 +57,7 @@ public record ClusterSettings(
     public static ClusterSettings of(Settings settings, Path base) {
         int port = settings.getInt("port", -1, PORT_MAX);
         return new ClusterSettings(
-                settings.getString("cluster"),
+                settings.getString("cluster.name"),
                 port < 0 ? Optional.empty() : Optional.of(listener(settings, port, base)),
                 port < 0 ? "" : advertisedAddress(settings, Addresses.localInterfaceAddresses()),
                 seeds(settings, base),
@@ -69,8 +69,9 @@ public record ClusterSettings(
                 new PartitionMonitor.Quorum(
                         settings.getInt("nodes.min", 0, NODES_MAX),
                         millis(settings, "nodes.min.timeout.ms")),
-                Duration.ofSeconds(settings.getInt("absence.limit.s", 0, Integer.MAX_VALUE)),
-                Duration.ofMillis(settings.getInt("search.timeout.ms", 0, DAY_MS)),
+                Duration.ofSeconds(
+                        settings.getInt("node.eviction.timeout.s", 0, Integer.MAX_VALUE)),
+                Duration.ofMillis(settings.getInt("discovery.timeout.ms", 0, DAY_MS)),
                 settings.getBoolean("bootstrap.force"));
     }
 
@@ -120,7 +121,7 @@ public record ClusterSettings(
      * @param localAddresses the addresses of this machine
      */
     public static String advertisedAddress(Settings settings, List<String> localAddresses) {
-        String configured = settings.getString("address");
+        String configured = settings.getString("advertised.address");
         if (!configured.isEmpty()) {
             return configured;
         }
@@ -132,7 +133,7 @@ public record ClusterSettings(
             return localAddresses.getFirst();
         }
         throw settings.invalid(
-                "address",
+                "advertised.address",
                 "one of "
                         + localAddresses
                         + " to advertise to other nodes, because host is "

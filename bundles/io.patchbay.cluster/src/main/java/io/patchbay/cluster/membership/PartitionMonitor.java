@@ -137,7 +137,7 @@ public final class PartitionMonitor implements ReachabilityTracker {
                 "Reachable nodes, including this one",
                 view.reachableNodes().size());
         sink.gauge(
-                "patchbay_cluster_split",
+                "patchbay_cluster_partitioned",
                 "Whether this node may be on the minority side of a network partition",
                 partitioned ? 1 : 0);
         sink.gauge(

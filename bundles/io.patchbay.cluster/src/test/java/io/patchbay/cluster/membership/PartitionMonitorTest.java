@@ -87,14 +87,14 @@ class PartitionMonitorTest {
         monitor.onMembershipChanged(Set.of(A, B, C), 3);
         monitor.onMembershipChanged(Set.of(A, B), 3);
         advanceSeconds(60);
-        assertThat(metric("patchbay_cluster_split")).isZero();
+        assertThat(metric("patchbay_cluster_partitioned")).isZero();
 
         monitor.onMembershipChanged(Set.of(A), 3);
         advanceSeconds(60);
-        assertThat(metric("patchbay_cluster_split")).isOne();
+        assertThat(metric("patchbay_cluster_partitioned")).isOne();
 
         monitor.onMembershipChanged(Set.of(A, C), 3);
         advanceSeconds(60);
-        assertThat(metric("patchbay_cluster_split")).isZero();
+        assertThat(metric("patchbay_cluster_partitioned")).isZero();
     }
 }

@@ -92,15 +92,15 @@ public final class RouterCounters {
                         + " exceeded its maximum message size",
                 eventsDropped.sum());
         sink.counter(
-                "patchbay_retentions_refused_total",
+                "patchbay_retained_events_rejected_total",
                 "Events not retained because of the realm's retention limits",
                 retainedEventsRejected.sum());
         sink.counter(
-                "patchbay_publishes_refused_total",
+                "patchbay_publishes_rejected_total",
                 "Unacknowledged publications rejected without an ERROR",
                 publishesRejected.sum());
         sink.counter(
-                "patchbay_calls_overflowed_total",
+                "patchbay_invocations_rejected_total",
                 "Invocations not sent because the callee was overloaded",
                 invocationsRejected.sum());
         sink.counter(
@@ -108,28 +108,28 @@ public final class RouterCounters {
                 "Calls timed out by the router",
                 callsTimedOut.sum());
         sink.counter(
-                "patchbay_registrations_outdone_total",
+                "patchbay_registrations_superseded_total",
                 "Registrations revoked in favor of a conflicting registration",
                 registrationsSuperseded.sum());
         sink.counter(
-                "patchbay_node_events_dropped_total",
+                "patchbay_cluster_events_dropped_total",
                 "Events not forwarded to another node because the channel was"
                         + " overloaded or the event was too large",
                 nodeEventsDropped.sum());
         sink.counter(
-                "patchbay_calls_returned_total",
+                "patchbay_cluster_calls_undeliverable_total",
                 "Calls forwarded by other nodes for which no local callee was available",
                 callsUndeliverable.sum());
         sink.counter(
-                "patchbay_nodes_silent_total",
+                "patchbay_cluster_query_timeouts_total",
                 "Meta queries to other nodes that timed out",
                 queryTimeouts.sum());
         sink.counter(
-                "patchbay_entries_refused_total",
+                "patchbay_cluster_routes_rejected_total",
                 "Remote registrations and subscriptions rejected because of local pattern limits",
                 routesRejected.sum());
         sink.counter(
-                "patchbay_nodes_misknown_total",
+                "patchbay_cluster_route_resyncs_total",
                 "Routing table resyncs triggered by a digest mismatch",
                 routeResyncs.sum());
         sink.gauge(
@@ -141,11 +141,11 @@ public final class RouterCounters {
                 "Progressive results dropped because the caller did not request them",
                 resultsDropped.sum());
         sink.counter(
-                "patchbay_sessions_too_slow_total",
+                "patchbay_slow_consumer_disconnects_total",
                 "Sessions closed as slow consumers",
                 sessionsTooSlow.sum());
         sink.counter(
-                "patchbay_bugs_total",
+                "patchbay_internal_errors_total",
                 "Internal errors in sessions and routing channels",
                 internalErrors.sum());
         collectByLabel(

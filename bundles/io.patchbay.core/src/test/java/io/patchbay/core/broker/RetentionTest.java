@@ -297,7 +297,7 @@ class RetentionTest {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
-                        "\"features_off\": [\"event_retention\"], \"authmethods\""));
+                        "\"disabled_features\": [\"event_retention\"], \"authmethods\""));
 
         publisher.publish(TOPIC, RETAIN.with("acknowledge", true), Payload.EMPTY);
         publisher.next(Message.Published.class);

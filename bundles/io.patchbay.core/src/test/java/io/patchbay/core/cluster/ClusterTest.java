@@ -468,7 +468,7 @@ class ClusterTest {
                 .realms(
                         RouterKit.OPEN_REALM.replace(
                                 "\"authmethods\"",
-                                "\"features_off\": [\"" + PASSTHRU + "\"], \"authmethods\""));
+                                "\"disabled_features\": [\"" + PASSTHRU + "\"], \"authmethods\""));
         callee.send(
                 new Message.Yield(invocation, Dict.of("ppt_scheme", "x_mine"), Payload.of("?")));
 

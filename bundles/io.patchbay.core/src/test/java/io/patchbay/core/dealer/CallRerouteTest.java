@@ -189,7 +189,7 @@ class CallRerouteTest {
     void forwardsErrorIfFeatureIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
-                        "\"grants\"", "\"features_off\": [\"call_reroute\"], \"grants\""));
+                        "\"grants\"", "\"disabled_features\": [\"call_reroute\"], \"grants\""));
         register("first", 2);
         TestClient caller = kit.join();
         caller.call(PROCEDURE);

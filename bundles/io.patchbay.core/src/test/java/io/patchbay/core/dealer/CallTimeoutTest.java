@@ -94,7 +94,7 @@ class CallTimeoutTest {
     void sendsNoInterruptIfCancelingIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
-                        "\"grants\"", "\"features_off\": [\"call_canceling\"], \"grants\""));
+                        "\"grants\"", "\"disabled_features\": [\"call_canceling\"], \"grants\""));
         TestClient callee = callee(1);
         TestClient caller = kit.join();
         call(caller, 100);

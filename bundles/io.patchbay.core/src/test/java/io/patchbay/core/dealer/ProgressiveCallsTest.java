@@ -240,7 +240,7 @@ class ProgressiveCallsTest {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"grants\"",
-                        "\"features_off\": [\"progressive_call_invocations\"], \"grants\""));
+                        "\"disabled_features\": [\"progressive_call_invocations\"], \"grants\""));
         TestClient caller = kit.join();
 
         startCall(caller);

@@ -81,7 +81,8 @@ class ShardedRegistrationTest {
     void rejectsPartitionedCallIfFeatureIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
-                        "\"grants\"", "\"features_off\": [\"sharded_registration\"], \"grants\""));
+                        "\"grants\"",
+                        "\"disabled_features\": [\"sharded_registration\"], \"grants\""));
         registerShards(1);
         TestClient caller = kit.join();
 

@@ -186,7 +186,7 @@ class ReflectionTest {
     void hidesProceduresIfFeatureIsDisabled() {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
-                        "\"grants\"", "\"features_off\": [\"reflection\"], \"grants\""));
+                        "\"grants\"", "\"disabled_features\": [\"reflection\"], \"grants\""));
 
         assertThat(callExpectingError(kit.join(), "wamp.reflection.topic.list").error())
                 .isEqualTo(WampError.NO_SUCH_PROCEDURE);

@@ -288,7 +288,7 @@ class RegistrationMetaTest {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
-                        "\"features_off\": [\"registration_meta_api\"], \"authmethods\""));
+                        "\"disabled_features\": [\"registration_meta_api\"], \"authmethods\""));
         alice.subscribe("wamp.registration.on_create");
         alice.register(PROCEDURE);
 

@@ -517,7 +517,7 @@ class SessionMetaTest {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
-                        "\"features_off\": [\"session_meta_api\"], \"authmethods\""));
+                        "\"disabled_features\": [\"session_meta_api\"], \"authmethods\""));
         TestClient alice = join("alice", "anonymous");
         alice.subscribe("wamp.session.on_join");
 

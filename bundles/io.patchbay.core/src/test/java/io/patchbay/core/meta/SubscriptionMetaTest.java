@@ -311,7 +311,7 @@ class SubscriptionMetaTest {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
-                        "\"features_off\": [\"subscription_meta_api\"], \"authmethods\""));
+                        "\"disabled_features\": [\"subscription_meta_api\"], \"authmethods\""));
         subscribe(alice, "wamp.subscription.", "prefix");
         alice.subscribe(TOPIC);
 

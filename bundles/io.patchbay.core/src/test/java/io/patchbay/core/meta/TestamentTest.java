@@ -206,7 +206,7 @@ class TestamentTest {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
-                        "\"features_off\": [\"payload_passthru_mode\"], \"authmethods\""));
+                        "\"disabled_features\": [\"payload_passthru_mode\"], \"authmethods\""));
 
         other.disconnect();
 

@@ -37,7 +37,7 @@ class FeatureTest {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
-                        "\"features_off\": [\"" + feature + "\"], \"authmethods\""));
+                        "\"disabled_features\": [\"" + feature + "\"], \"authmethods\""));
     }
 
     @Test
@@ -140,7 +140,7 @@ class FeatureTest {
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
                         """
-                        "features_off": ["publisher_identification", "caller_identification"],
+                        "disabled_features": ["publisher_identification", "caller_identification"],
                         "publisher_disclosure": "always", "caller_disclosure": "always",
                         "authmethods\""""));
         TestClient client = kit.join();

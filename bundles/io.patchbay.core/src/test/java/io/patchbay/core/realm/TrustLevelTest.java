@@ -97,7 +97,7 @@ class TrustLevelTest {
     @Test
     void omitsLevelIfFeaturesAreDisabled() {
         configureRealm(
-                "\"features_off\": [\"call_trustlevels\", \"publication_trustlevels\"],"
+                "\"disabled_features\": [\"call_trustlevels\", \"publication_trustlevels\"],"
                         + "\"trust_levels\": [{\"uri\": \"\", \"level\": 3}],");
         TestClient other = kit.join(1);
         other.register("com.example");

@@ -209,7 +209,7 @@ class PassthruTest {
         kit.realms(
                 RouterKit.OPEN_REALM.replace(
                         "\"authmethods\"",
-                        "\"features_off\": [\"payload_passthru_mode\"], \"authmethods\""));
+                        "\"disabled_features\": [\"payload_passthru_mode\"], \"authmethods\""));
         TestClient publisher = join();
 
         publisher.publish(TOPIC, OPAQUE, BYTES);

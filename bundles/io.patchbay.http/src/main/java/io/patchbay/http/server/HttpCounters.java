@@ -58,7 +58,7 @@ final class HttpCounters {
         rejections.forEach(
                 (status, count) ->
                         sink.counter(
-                                "patchbay_http_refusals_total",
+                                "patchbay_http_requests_rejected_total",
                                 "HTTP requests rejected by the listener without a"
                                         + " response from a route",
                                 (double) count.sum(),
@@ -73,7 +73,7 @@ final class HttpCounters {
                 "listener",
                 listener);
         sink.counter(
-                "patchbay_http_broken_responses_total",
+                "patchbay_http_responses_aborted_total",
                 "HTTP responses aborted because the body publisher failed",
                 (double) abortedResponses.sum(),
                 "listener",

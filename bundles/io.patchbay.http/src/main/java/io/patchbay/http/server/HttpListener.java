@@ -95,7 +95,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
         int body_limit_bytes() default 1_048_576;
 
         @AttributeDefinition(description = "Memory limit for all buffered request bodies")
-        long bodies_limit_bytes() default 67_108_864;
+        long body_memory_limit_bytes() default 67_108_864;
 
         @AttributeDefinition(description = "Timeout for receiving a complete request")
         int request_timeout_ms() default 10_000;
@@ -103,7 +103,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
         @AttributeDefinition(
                 description =
                         "Timeout for a route to respond, and for the client to read the response")
-        int answer_timeout_ms() default 60_000;
+        int response_timeout_ms() default 60_000;
 
         @AttributeDefinition(description = "Keep-alive timeout between requests")
         int idle_timeout_ms() default 60_000;
@@ -286,7 +286,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
                 "listener",
                 name());
         sink.gauge(
-                "patchbay_http_bodies_bytes",
+                "patchbay_http_body_memory_bytes",
                 "Memory used by buffered request bodies",
                 (double) budget.used(),
                 "listener",
@@ -295,13 +295,13 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
 
     private void collect(Listener activeListener, Sink sink) {
         sink.counter(
-                "patchbay_http_dropped_total",
+                "patchbay_http_connections_rejected_total",
                 "Connections closed immediately because of a connection limit",
                 (double) activeListener.dropped(),
                 "listener",
                 name());
         sink.counter(
-                "patchbay_http_strangers_total",
+                "patchbay_http_untrusted_connections_total",
                 "Connections closed because of an untrusted source or an invalid PROXY header",
                 (double) activeListener.untrusted(),
                 "listener",

@@ -47,7 +47,7 @@ record HttpSettings(
                         ? listener
                         : listener.withAlpnProtocols(ProtocolNegotiator.ALPN_PROTOCOLS),
                 limits,
-                settings.getLong("bodies.limit.bytes", 0, Long.MAX_VALUE),
+                settings.getLong("body.memory.limit.bytes", 0, Long.MAX_VALUE),
                 new ForwardedHeaders(listener.proxies(), useRfc7239),
                 headers(settings, listener.tls().isPresent()));
     }
@@ -67,7 +67,7 @@ record HttpSettings(
                 settings.getInt("http2.streams.max", 0, 10_000),
                 settings.getInt("compression.min.bytes", 0, 1 << 30),
                 millis(settings, "request.timeout.ms"),
-                millis(settings, "answer.timeout.ms"),
+                millis(settings, "response.timeout.ms"),
                 millis(settings, "idle.timeout.ms"));
     }
 

@@ -201,7 +201,7 @@ final class HttpWampEndpoint implements HttpRoute {
     }
 
     private CompletionStage<HttpResponse> rejectCsrf() {
-        return reject("forged", TransportResponses.error(403, "csrf_validation_failed"));
+        return reject("csrf", TransportResponses.error(403, "csrf_validation_failed"));
     }
 
     private CompletionStage<HttpResponse> open(HttpRequest request) {

@@ -60,7 +60,7 @@ class HttpFuzzTest {
         await().until(
                         () ->
                                 new MetricSnapshot(fixture.listener())
-                                                .get("patchbay_http_bodies_bytes")
+                                                .get("patchbay_http_body_memory_bytes")
                                         == 0);
         assertThat(log.list).filteredOn(event -> event.getLevel() == Level.ERROR).isEmpty();
     }

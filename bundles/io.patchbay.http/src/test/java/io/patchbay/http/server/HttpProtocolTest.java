@@ -311,19 +311,19 @@ class HttpProtocolTest {
 
     @Test
     void enforcesSharedBodyMemoryLimit() throws Exception {
-        configure("bodies.limit.bytes", 1000);
+        configure("body.memory.limit.bytes", 1000);
         fixture.mountEcho("/echo");
         String post = "POST /echo HTTP/1.1\r\nhost: x\r\ncontent-length: 800\r\n\r\n";
 
         try (RawHttpClient first = fixture.connect();
                 RawHttpClient second = fixture.connect()) {
             first.send(post + "a".repeat(799));
-            await().until(() -> metric("patchbay_http_bodies_bytes") >= 799);
+            await().until(() -> metric("patchbay_http_body_memory_bytes") >= 799);
             second.send(post + "b".repeat(800));
 
             assertThat(second.readToEnd()).startsWith("HTTP/1.1 503 ");
             assertThat(first.send("a").readResponse()).endsWith("aaa");
-            await().until(() -> metric("patchbay_http_bodies_bytes") == 0);
+            await().until(() -> metric("patchbay_http_body_memory_bytes") == 0);
         }
     }
 
@@ -383,7 +383,7 @@ class HttpProtocolTest {
 
     @Test
     void respondsWith503WhenRouteTimesOut() throws Exception {
-        configure("answer.timeout.ms", 100);
+        configure("response.timeout.ms", 100);
         var promise = new CompletableFuture<HttpResponse>();
         fixture.mount("/never", request -> promise);
 
@@ -419,7 +419,7 @@ class HttpProtocolTest {
 
     @Test
     void pausesReadingWhileClientDoesNotRead() throws Exception {
-        configure("answer.timeout.ms", 60_000);
+        configure("response.timeout.ms", 60_000);
         var handledPaths = new LinkedBlockingQueue<String>();
         byte[] big = new byte[256 * 1024];
         fixture.mount(

@@ -149,7 +149,9 @@ class HttpResponseProcessingTest {
                 .startsWith("HTTP/1.1 431 ");
         assertThat(fixture.exchange("GET /x" + REQUEST_SUFFIX + "a: 1\r\n\r\n"))
                 .startsWith("HTTP/1.1 204 ");
-        assertThat(new MetricSnapshot(fixture.listener()).get("patchbay_http_refusals_total"))
+        assertThat(
+                        new MetricSnapshot(fixture.listener())
+                                .get("patchbay_http_requests_rejected_total"))
                 .isEqualTo(1);
     }
 }

@@ -223,7 +223,9 @@ class HttpStreamTest {
 
             assertThat(client.readChunks()).isEqualTo(bytes);
             sending.get(60, TimeUnit.SECONDS);
-            assertThat(new MetricSnapshot(fixture.listener()).get("patchbay_http_bodies_bytes"))
+            assertThat(
+                            new MetricSnapshot(fixture.listener())
+                                    .get("patchbay_http_body_memory_bytes"))
                     .isZero();
         }
     }
@@ -377,7 +379,7 @@ class HttpStreamTest {
         assertThat(response).endsWith("4\r\nhalf\r\n").doesNotContain("secret");
         assertThat(
                         new MetricSnapshot(fixture.listener())
-                                .get("patchbay_http_broken_responses_total"))
+                                .get("patchbay_http_responses_aborted_total"))
                 .isEqualTo(1);
     }
 

@@ -22,7 +22,7 @@ import java.util.function.Function;
 public final class ListenerFixture implements AutoCloseable {
     static final Map<String, Object> PUBLIC = Map.of(HttpRoute.LISTENER, "public");
 
-    private final EventLoops loops = new EventLoops(Map.of("loops", 2));
+    private final EventLoops loops = new EventLoops(Map.of("io.threads", 2));
     private final HttpListener listener;
 
     static {

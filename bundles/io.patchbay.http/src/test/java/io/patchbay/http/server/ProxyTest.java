@@ -146,7 +146,7 @@ class ProxyTest {
         await().until(
                         () ->
                                 new MetricSnapshot(fixture.listener())
-                                                .get("patchbay_http_strangers_total")
+                                                .get("patchbay_http_untrusted_connections_total")
                                         == 1);
     }
 

@@ -484,7 +484,7 @@ public final class RealmLink {
         var status = new LinkedHashMap<String, Object>();
         status.put("uri", realm.uri().toString());
         status.put("state", state.name().toLowerCase(Locale.ROOT));
-        status.put("trouble", currentError());
+        status.put("error", currentError());
         status.put("calls_out", counters.callsOut.sum());
         status.put("calls_in", counters.callsIn.sum());
         status.put("events_out", counters.eventsOut.sum());

@@ -162,18 +162,19 @@ public final class AuthProcedureClient {
 
     public void collect(MetricSource.Sink sink) {
         sink.counter(
-                "patchbay_decisions_asked_total",
+                "patchbay_dynamic_auth_requests_total",
                 "Calls to dynamic authenticators and authorizers",
                 requests.sum());
         sink.counter(
-                "patchbay_decisions_failed_total",
+                "patchbay_dynamic_auth_errors_total",
                 "Dynamic auth calls that failed or timed out",
                 errors.sum());
         sink.counter(
-                "patchbay_decisions_refused_total",
+                "patchbay_dynamic_auth_overloaded_total",
                 "Dynamic auth calls rejected because too many were in flight",
                 overloaded.sum());
-        sink.gauge("patchbay_decisions_awaited", "Dynamic auth calls in flight", inFlight.get());
+        sink.gauge(
+                "patchbay_dynamic_auth_in_flight", "Dynamic auth calls in flight", inFlight.get());
     }
 
     /** Returns the number of calls in flight. */

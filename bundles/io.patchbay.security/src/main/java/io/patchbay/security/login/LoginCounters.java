@@ -14,7 +14,7 @@ final class LoginCounters {
         sink.counter("patchbay_logins_failed_total", "Failed login attempts", failed.sum());
         String throttled = "patchbay_logins_throttled_total";
         String help = "Login attempts rejected because of too many earlier failures";
-        sink.counter(throttled, help, throttledByAddress.sum(), "by", "address");
-        sink.counter(throttled, help, throttledByAuthid.sum(), "by", "authid");
+        sink.counter(throttled, help, throttledByAddress.sum(), "scope", "address");
+        sink.counter(throttled, help, throttledByAuthid.sum(), "scope", "authid");
     }
 }

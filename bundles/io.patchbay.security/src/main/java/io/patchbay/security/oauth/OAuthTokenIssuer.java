@@ -217,7 +217,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
 
     private String signRefreshToken(Uri realm, StoredGrant stored, SigningKey key) {
         Map<String, Object> claims = commonClaims(realm, stored, key);
-        claims.put("turn", stored.generation());
+        claims.put("generation", stored.generation());
         claims.put("exp", stored.expiresAt());
         return Jws.sign(key, claims);
     }
@@ -227,7 +227,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
      */
     private String signCode(Uri realm, StoredGrant stored, CodeBinding binding, SigningKey key) {
         Map<String, Object> claims = commonClaims(realm, stored, key);
-        claims.put("turn", stored.generation());
+        claims.put("generation", stored.generation());
         claims.put("exp", stored.expiresAt());
         claims.putAll(TokenClaims.bindingClaims(binding));
         return Jws.sign(key, claims);

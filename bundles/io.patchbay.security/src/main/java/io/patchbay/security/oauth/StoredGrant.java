@@ -38,7 +38,7 @@ record StoredGrant(
                 json.get("username").asString(),
                 json.get("client").asString(),
                 json.get("device").asString(),
-                json.get("turn").asLong(),
+                json.getRenamed("generation", "turn").asLong(),
                 json.get("issued_at").asLong(),
                 json.get("expires_at").asLong(),
                 json.get("refreshable").asBoolean(false),
@@ -48,7 +48,7 @@ record StoredGrant(
 
     Map<String, Object> toJson() {
         Map<String, Object> json = view();
-        json.put("turn", generation);
+        json.put("generation", generation);
         binding.write(json);
         json.put("client_account", clientAccount);
         return json;

@@ -40,7 +40,9 @@ record TokenClaims(
                 claims.get("iat").asLong(),
                 claims.get("exp").asLong(),
                 claims.has("auth") ? claims.get("auth").get("scope").asString() : "",
-                claims.has("turn") ? Optional.of(claims.get("turn").asLong()) : Optional.empty(),
+                (claims.has("generation") || claims.has("turn"))
+                        ? Optional.of(claims.getRenamed("generation", "turn").asLong())
+                        : Optional.empty(),
                 claims.has(CHALLENGE)
                         ? Optional.of(
                                 new CodeBinding(

@@ -136,15 +136,15 @@ public final class PasswordHashExecutor implements AutoCloseable {
         sink.counter(
                 "patchbay_passwords_hashed_total", "Passwords hashed or verified", hashCount.sum());
         sink.counter(
-                "patchbay_passwords_recalled_total",
+                "patchbay_password_cache_hits_total",
                 "Password verifications served from the cache",
                 cacheHits.sum());
         sink.counter(
-                "patchbay_passwords_refused_total",
+                "patchbay_password_hash_overloaded_total",
                 "Password hashing tasks rejected because the queue was full",
                 overloaded.sum());
         sink.gauge(
-                "patchbay_passwords_waiting",
+                "patchbay_password_hash_queue_size",
                 "Queued password hashing tasks",
                 workers.getQueue().size());
     }

@@ -27,6 +27,11 @@ public record JsonCursor(String document, String pointer, @Nullable Object value
         return new JsonCursor(document, pointer + "/" + escaped, object().get(key));
     }
 
+    /** Returns a renamed field, falling back to the name that older records and tokens use. */
+    public JsonCursor getRenamed(String key, String legacyKey) throws InvalidRecordException {
+        return get(!has(key) && has(legacyKey) ? legacyKey : key);
+    }
+
     public boolean has(String key) throws InvalidRecordException {
         return object().get(key) != null;
     }

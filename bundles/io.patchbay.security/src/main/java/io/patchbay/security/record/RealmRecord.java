@@ -64,7 +64,7 @@ public record RealmRecord(
                     "dynamic_authenticators",
                     "dynamic_authorizer",
                     "uri_rule",
-                    "features_off",
+                    "disabled_features",
                     "caller_disclosure",
                     "publisher_disclosure",
                     "retention",

@@ -31,7 +31,7 @@ final class RealmRulesCodec {
     static RealmRules read(JsonCursor realm) throws InvalidRecordException {
         return new RealmRules(
                 uriRule(realm.get("uri_rule")),
-                features(realm.get("features_off")),
+                features(realm.getRenamed("disabled_features", "features_off")),
                 disclosure(realm.get("caller_disclosure")),
                 disclosure(realm.get("publisher_disclosure")),
                 realm.has("retention") ? retention(realm.get("retention")) : Retention.DEFAULT,
@@ -113,7 +113,7 @@ final class RealmRulesCodec {
         Retention retention = rules.retention();
         json.put("uri_rule", lowerCase(rules.uriRule()));
         json.put(
-                "features_off",
+                "disabled_features",
                 rules.disabledFeatures().stream().map(Feature::wireName).sorted().toList());
         json.put("caller_disclosure", lowerCase(rules.callerDisclosure()));
         json.put("publisher_disclosure", lowerCase(rules.publisherDisclosure()));

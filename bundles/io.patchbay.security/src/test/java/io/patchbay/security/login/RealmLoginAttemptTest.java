@@ -232,7 +232,7 @@ class RealmLoginAttemptTest {
         assertThat(login("com.scram", "joe", LOOPBACK).rejection()).isEmpty();
         assertThat(metrics())
                 .containsEntry("patchbay_logins_failed_total[]", 6.0)
-                .containsEntry("patchbay_logins_throttled_total[by, authid]", 4.0);
+                .containsEntry("patchbay_logins_throttled_total[scope, authid]", 4.0);
     }
 
     private static void assertThrottled(JoinDecision.Rejected rejected) {
@@ -250,7 +250,7 @@ class RealmLoginAttemptTest {
         assertThat(login("com.scram", "joe", LOOPBACK).rejection()).isPresent();
         assertThat(login("com.realm", "joe", REMOTE_ADDRESS).rejection()).isEmpty();
         assertThat(login(null).rejection()).isEmpty();
-        assertThat(metrics()).containsEntry("patchbay_logins_throttled_total[by, address]", 2.0);
+        assertThat(metrics()).containsEntry("patchbay_logins_throttled_total[scope, address]", 2.0);
     }
 
     @Test

@@ -236,7 +236,7 @@ class OAuthTokenIssuerTest {
         assertThat(tokens.lookUp(REALM, "app", refreshToken(response)).orElseThrow())
                 .containsEntry("username", "joe")
                 .containsEntry("client", "app")
-                .doesNotContainKeys("credentials", "turn");
+                .doesNotContainKeys("credentials", "generation");
         assertThat(tokens.lookUp(REALM, "other", refreshToken(response))).isEmpty();
         assertThat(response.toString()).doesNotContain(response.accessToken());
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** The long-poll transport on an HTTP listener with a free port and its own event loops. */
 final class LongPollTestServer implements AutoCloseable {
-    private final EventLoops loops = new EventLoops(Map.of("loops", 2));
+    private final EventLoops loops = new EventLoops(Map.of("io.threads", 2));
     private final HttpListener listener;
     private final HttpTransport transport;
     private HttpRoute route;

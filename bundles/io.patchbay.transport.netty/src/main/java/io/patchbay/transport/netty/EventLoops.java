@@ -46,8 +46,8 @@ public final class EventLoops implements MetricSource {
     public static final String PID = "io.patchbay.transport.netty";
 
     private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
-    private static final String LOOPS = "loops";
-    private static final String NATIVE = "native";
+    private static final String LOOPS = "io.threads";
+    private static final String NATIVE = "io.transport";
     private static final String UNAUTHENTICATED_LIMIT = "unauthenticated.limit.bytes";
     private static final long UNAUTHENTICATED_LIMIT_MIN = 1 << 20;
     private static final int DEFAULT_MEMORY_DIVISOR = 6;
@@ -58,7 +58,7 @@ public final class EventLoops implements MetricSource {
     @ObjectClassDefinition(name = "Event loops")
     public @interface Config {
         @AttributeDefinition(description = "Number of event loops; 0 = one per processor")
-        int loops() default 0;
+        int io_threads() default 0;
 
         @AttributeDefinition(
                 description = "I/O transport; auto = epoll if available, otherwise nio",
@@ -67,7 +67,7 @@ public final class EventLoops implements MetricSource {
                     @Option(label = "epoll", value = "epoll"),
                     @Option(label = "nio", value = "nio")
                 })
-        String native$() default "auto";
+        String io_transport() default "auto";
 
         @AttributeDefinition(
                 description = "Memory for all unauthenticated peers; 0 = one sixth of the heap")

@@ -83,7 +83,7 @@ public final class TransportCounters {
         rejected.forEach(
                 (reason, count) ->
                         sink.counter(
-                                "patchbay_transport_connections_refused_total",
+                                "patchbay_transport_connections_rejected_total",
                                 "Connections rejected during the handshake",
                                 (double) (count.sum() + (reason.equals(DROP_REASON) ? dropped : 0)),
                                 concat(labels, List.of("reason", reason))));

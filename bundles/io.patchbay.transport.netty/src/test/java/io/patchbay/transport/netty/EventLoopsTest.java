@@ -19,7 +19,7 @@ class EventLoopsTest {
     @Test
     void defaultsToOneLoopPerProcessor() {
         var defaults = new EventLoops(Map.of());
-        var three = new EventLoops(Map.of("loops", "3", "native", "nio"));
+        var three = new EventLoops(Map.of("io.threads", "3", "io.transport", "nio"));
 
         assertThat(defaults.count()).isEqualTo(Runtime.getRuntime().availableProcessors());
         assertThat(three.count()).isEqualTo(3);
@@ -29,7 +29,7 @@ class EventLoopsTest {
 
     @Test
     void returnsStableIndexedWrapperPerEventLoop() {
-        var loops = new EventLoops(Map.of("loops", 2));
+        var loops = new EventLoops(Map.of("io.threads", 2));
         EventLoop first = loops.workers().next();
         EventLoop second = loops.workers().next();
 
@@ -42,7 +42,7 @@ class EventLoopsTest {
 
     @Test
     void selectsLoopsRoundRobin() {
-        var loops = new EventLoops(Map.of("loops", 2));
+        var loops = new EventLoops(Map.of("io.threads", 2));
 
         assertThat(loops.next()).isNotSameAs(loops.next());
         loops.close();
@@ -50,7 +50,7 @@ class EventLoopsTest {
 
     @Test
     void runsScheduledTasksOnLoopUnlessCanceled() throws Exception {
-        var loops = new EventLoops(Map.of("loops", 1));
+        var loops = new EventLoops(Map.of("io.threads", 1));
         NettyLoop loop = loops.loop(loops.workers().next());
         var ran = new CompletableFuture<Boolean>();
         var never = new CompletableFuture<Boolean>();
@@ -66,8 +66,8 @@ class EventLoopsTest {
 
     @Test
     void fallsBackToDefaultsOnInvalidSettings() {
-        var loops = new EventLoops(Map.of("loops", "many"));
-        var invalidTransport = new EventLoops(Map.of("loops", "1", "native", "kqueue"));
+        var loops = new EventLoops(Map.of("io.threads", "many"));
+        var invalidTransport = new EventLoops(Map.of("io.threads", "1", "io.transport", "kqueue"));
 
         assertThat(loops.count()).isEqualTo(Runtime.getRuntime().availableProcessors());
         assertThat(invalidTransport.count()).isEqualTo(Runtime.getRuntime().availableProcessors());
@@ -77,10 +77,10 @@ class EventLoopsTest {
 
     @Test
     void keepsLoopsRunningAfterReconfiguration() {
-        var loops = new EventLoops(Map.of("loops", 1));
+        var loops = new EventLoops(Map.of("io.threads", 1));
 
-        loops.modified(Map.of("loops", "many"));
-        loops.modified(Map.of("loops", 2));
+        loops.modified(Map.of("io.threads", "many"));
+        loops.modified(Map.of("io.threads", 2));
 
         assertThat(loops.count()).isEqualTo(1);
         assertThat(loops.workers().isShuttingDown()).isFalse();

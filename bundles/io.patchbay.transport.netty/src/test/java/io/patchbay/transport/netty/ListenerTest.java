@@ -31,7 +31,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 @Timeout(60)
 class ListenerTest {
-    private final EventLoops loops = new EventLoops(Map.of("loops", 2));
+    private final EventLoops loops = new EventLoops(Map.of("io.threads", 2));
     private final Queue<Boolean> accepted = new ConcurrentLinkedQueue<>();
 
     @AfterEach
@@ -93,7 +93,7 @@ class ListenerTest {
         try (var socket = new ServerSocket(0)) {
             port = socket.getLocalPort();
         }
-        var ownLoops = new EventLoops(Map.of("native", transport));
+        var ownLoops = new EventLoops(Map.of("io.transport", transport));
         Listener listener = open(ownLoops, 0, 0, port);
         for (int i = 0; i < 500; i++) {
             listener.stopAccepting();

@@ -133,7 +133,7 @@ class SlowPeerTest {
         if (authenticated) {
             connection.markAuthenticated();
         }
-        var loops = new EventLoops(Map.of("loops", 1));
+        var loops = new EventLoops(Map.of("io.threads", 1));
         TrafficCounters.PerLoop traffic = new TrafficCounters(loops).forLoop(loop);
         loops.close();
         channel.pipeline()

@@ -44,9 +44,9 @@ class CountersTest {
         await().until(() -> value("connections") == 0);
 
         assertThat(value("connections_accepted_total")).isEqualTo(3);
-        assertThat(value("connections_refused_total not_raw_socket")).isEqualTo(1);
-        assertThat(value("connections_refused_total too_many_connections")).isEqualTo(1);
-        assertThat(value("connections_refused_total timeout")).isZero();
+        assertThat(value("connections_rejected_total not_raw_socket")).isEqualTo(1);
+        assertThat(value("connections_rejected_total too_many_connections")).isEqualTo(1);
+        assertThat(value("connections_rejected_total timeout")).isZero();
         assertThat(value("violations_total")).isEqualTo(1);
         assertThat(value("frames_received_total")).isEqualTo(1);
         assertThat(value("frames_sent_total")).isEqualTo(1);

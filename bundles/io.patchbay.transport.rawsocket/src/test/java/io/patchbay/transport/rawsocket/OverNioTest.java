@@ -4,6 +4,6 @@ package io.patchbay.transport.rawsocket;
 class OverNioTest extends RawSocketTransportTest {
     @Override
     String[] settings() {
-        return new String[] {"native", "nio"};
+        return new String[] {"io.transport", "nio"};
     }
 }

@@ -95,7 +95,7 @@ class OverUnixSocketTest extends RawSocketTransportTest {
 
     private String[] settings(String io, String file) {
         return new String[] {
-            "native", io, "port", "-1", "unix.path", directory.resolve(file).toString()
+            "io.transport", io, "port", "-1", "unix.path", directory.resolve(file).toString()
         };
     }
 }

@@ -40,7 +40,7 @@ class RawSocketClientTest {
 
     @BeforeAll
     static void start() throws Exception {
-        loops = new EventLoops(Map.of("loops", 2));
+        loops = new EventLoops(Map.of("io.threads", 2));
         server = TestCertificate.create(directory, "server");
         otherCa = TestCertificate.create(directory, "stranger");
     }

@@ -20,8 +20,8 @@ final class RawSocketTestServer implements AutoCloseable {
      */
     RawSocketTestServer(ConnectionAcceptor acceptor, String... settings) {
         properties = properties(settings);
-        String io = properties.getOrDefault("native", "auto").toString();
-        loops = new EventLoops(Map.of("loops", 2, "native", io));
+        String io = properties.getOrDefault("io.transport", "auto").toString();
+        loops = new EventLoops(Map.of("io.threads", 2, "io.transport", io));
         transport = new RawSocketTransport(loops, acceptor, properties);
     }
 

@@ -101,7 +101,7 @@ class OpeningHandshakeTest {
             assertThat(readAll(client)).startsWith("HTTP/1.1 400 ").contains("wamp.2.json");
         }
         assertThat(router.queuedHandlers()).isZero();
-        assertThat(metric("patchbay_transport_connections_refused_total")).isEqualTo(2);
+        assertThat(metric("patchbay_transport_connections_rejected_total")).isEqualTo(2);
     }
 
     @ParameterizedTest

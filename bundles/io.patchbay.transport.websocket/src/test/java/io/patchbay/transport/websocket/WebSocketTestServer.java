@@ -18,7 +18,7 @@ import java.util.Map;
 
 /** The WebSocket endpoint on an HTTP listener with a free port and its own event loops. */
 final class WebSocketTestServer implements AutoCloseable {
-    private final EventLoops loops = new EventLoops(Map.of("loops", 2));
+    private final EventLoops loops = new EventLoops(Map.of("io.threads", 2));
     private final HttpListener listener;
     private final WebSocketTransport transport;
     private final Map<String, Object> properties = new HashMap<>();

@@ -1,0 +1,62 @@
+package io.patchbay.security.oauth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.security.realm.CredentialBinding;
+import io.patchbay.security.record.JsonCursor;
+import io.patchbay.security.record.RealmRecord;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Stored records and issued tokens remain readable after a field has been renamed. */
+class LegacyFieldNamesTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"generation", "turn"})
+    void readsGrantGeneration(String field) throws Exception {
+        var grant =
+                new StoredGrant(
+                        "id",
+                        "joe",
+                        "app",
+                        "phone",
+                        7,
+                        1,
+                        2,
+                        true,
+                        new CredentialBinding("digest", null),
+                        "app");
+        var json = new HashMap<>(grant.toJson());
+        json.put(field, json.remove("generation"));
+
+        assertThat(StoredGrant.read(JsonCursor.root("grant", json))).isEqualTo(grant);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"generation", "turn"})
+    void refreshTokenIsNotMistakenForAccessToken(String field) throws Exception {
+        Map<String, Object> json =
+                Map.of(
+                        "id", "id", "sub", "joe", "iss", "app", "device", "phone", "iat", 1L, "exp",
+                        2L, field, 7L);
+
+        TokenClaims claims = TokenClaims.read(JsonCursor.root("token", json));
+
+        assertThat(claims.generation()).contains(7L);
+        assertThat(claims.isAccessToken()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"disabled_features", "features_off"})
+    void readsDisabledFeatures(String field) throws Exception {
+        Map<String, Object> json = Map.of("uri", "com.example", field, List.of("reflection"));
+
+        assertThat(RealmRecord.read(JsonCursor.root("realm", json)).toJson())
+                .containsEntry("disabled_features", List.of("reflection"))
+                .doesNotContainKey("features_off");
+    }
+}
