@@ -92,7 +92,7 @@
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.expression</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.security</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.netty</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.net</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.rawsocket</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.transport.websocket</artifactId><version>${project.version}</version></dependency>
@@ -112,23 +112,23 @@
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.trust</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.tls</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.jwt</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.login</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.rpc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.endpoints</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.outbound</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.relay</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.login.oauth2</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.login.oidc</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.oauth2server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.identity.oidcclient</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.ticket</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.cookie</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.auth.oauth2</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.management</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.admin</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.management.wamp</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.management.rest</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.gateway.rest</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.metrics</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.http</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.replication</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.webhook</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.store.replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.launcher</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.bridge.kafka</artifactId><version>${project.version}</version></dependency>

@@ -22,7 +22,7 @@
     <module>io.patchbay.testkit</module>
     <module>io.patchbay.security</module>
     <module>io.patchbay.core</module>
-    <module>io.patchbay.transport.netty</module>
+    <module>io.patchbay.net</module>
     <module>io.patchbay.http</module>
     <module>io.patchbay.transport.rawsocket</module>
     <module>io.patchbay.transport.websocket</module>
@@ -45,21 +45,21 @@
     <module>io.patchbay.auth.ticket</module>
     <module>io.patchbay.auth.cookie</module>
     <module>io.patchbay.auth.oauth2</module>
-    <module>io.patchbay.login</module>
-    <module>io.patchbay.login.oauth2</module>
-    <module>io.patchbay.login.oidc</module>
-    <module>io.patchbay.rpc</module>
-    <module>io.patchbay.management</module>
-    <module>io.patchbay.admin</module>
-    <module>io.patchbay.gateway</module>
+    <module>io.patchbay.identity.endpoints</module>
+    <module>io.patchbay.identity.oauth2server</module>
+    <module>io.patchbay.identity.oidcclient</module>
+    <module>io.patchbay.gateway.outbound</module>
+    <module>io.patchbay.management.wamp</module>
+    <module>io.patchbay.management.rest</module>
+    <module>io.patchbay.gateway.rest</module>
     <module>io.patchbay.metrics</module>
     <module>io.patchbay.store</module>
     <module>io.patchbay.cluster</module>
     <module>io.patchbay.bridge</module>
-    <module>io.patchbay.bridge.http</module>
+    <module>io.patchbay.bridge.webhook</module>
     <module>io.patchbay.bridge.kafka</module>
     <module>io.patchbay.bridge.mqtt</module>
-    <module>io.patchbay.replication</module>
+    <module>io.patchbay.store.replication</module>
     <module>io.patchbay.relay</module>
     <module>io.patchbay.launcher</module>
   </modules>

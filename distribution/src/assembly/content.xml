@@ -81,12 +81,12 @@
         <include>io.patchbay:io.patchbay.transport.longpoll</include>
         <include>io.patchbay:io.patchbay.transport.sse</include>
         <include>io.patchbay:io.patchbay.auth.*</include>
-        <include>io.patchbay:io.patchbay.login*</include>
-        <include>io.patchbay:io.patchbay.rpc</include>
+        <include>io.patchbay:io.patchbay.identity.*</include>
+        <include>io.patchbay:io.patchbay.gateway.outbound</include>
         <include>io.patchbay:io.patchbay.relay</include>
-        <include>io.patchbay:io.patchbay.management</include>
-        <include>io.patchbay:io.patchbay.admin</include>
-        <include>io.patchbay:io.patchbay.gateway</include>
+        <include>io.patchbay:io.patchbay.management.wamp</include>
+        <include>io.patchbay:io.patchbay.management.rest</include>
+        <include>io.patchbay:io.patchbay.gateway.rest</include>
         <include>io.patchbay:io.patchbay.metrics</include>
         <include>io.patchbay:io.patchbay.bridge.*</include>
       </includes>
@@ -122,11 +122,11 @@
         <exclude>io.patchbay:io.patchbay.transport.longpoll</exclude>
         <exclude>io.patchbay:io.patchbay.transport.sse</exclude>
         <exclude>io.patchbay:io.patchbay.auth.*</exclude>
-        <exclude>io.patchbay:io.patchbay.login*</exclude>
-        <exclude>io.patchbay:io.patchbay.rpc</exclude>
+        <exclude>io.patchbay:io.patchbay.identity.*</exclude>
+        <exclude>io.patchbay:io.patchbay.gateway.outbound</exclude>
         <exclude>io.patchbay:io.patchbay.relay</exclude>
-        <exclude>io.patchbay:io.patchbay.admin</exclude>
-        <exclude>io.patchbay:io.patchbay.gateway</exclude>
+        <exclude>io.patchbay:io.patchbay.management.rest</exclude>
+        <exclude>io.patchbay:io.patchbay.gateway.rest</exclude>
         <exclude>io.patchbay:io.patchbay.metrics</exclude>
         <exclude>io.patchbay:io.patchbay.bridge.*</exclude>
       </excludes>

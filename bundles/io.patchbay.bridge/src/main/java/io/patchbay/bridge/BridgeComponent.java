@@ -26,6 +26,7 @@ import io.patchbay.bridge.config.BridgeSpecRepository;
 import io.patchbay.bridge.config.FileSecretProvider;
 import io.patchbay.bridge.config.LinkSecretResolver;
 import io.patchbay.bridge.convert.ConversionException;
+import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.Mapping;
 import io.patchbay.bridge.mapping.ShardAssignment;
@@ -34,7 +35,6 @@ import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.spec.SpecNames;
 import io.patchbay.bridge.support.BlockingIoLoop;
-import io.patchbay.bridge.takeover.QueueReplicator;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

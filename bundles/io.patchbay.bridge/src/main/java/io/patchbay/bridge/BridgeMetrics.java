@@ -1,9 +1,9 @@
 package io.patchbay.bridge;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.Mapping;
 import io.patchbay.bridge.support.MappingStats;
-import io.patchbay.bridge.takeover.QueueReplicator;
 
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;

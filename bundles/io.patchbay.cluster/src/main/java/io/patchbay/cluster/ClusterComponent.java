@@ -16,9 +16,9 @@ import io.patchbay.cluster.membership.ClusterSettings;
 import io.patchbay.cluster.membership.Membership;
 import io.patchbay.cluster.membership.MembershipListeners;
 import io.patchbay.cluster.membership.MembershipListeners.View;
-import io.patchbay.transport.netty.EventLoops;
-import io.patchbay.transport.netty.ListenerSettings;
-import io.patchbay.transport.netty.NettyLoop;
+import io.patchbay.net.EventLoops;
+import io.patchbay.net.ListenerSettings;
+import io.patchbay.net.NettyLoop;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

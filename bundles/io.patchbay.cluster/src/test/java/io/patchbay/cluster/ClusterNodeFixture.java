@@ -8,7 +8,7 @@ import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
-import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.net.EventLoops;
 
 import java.nio.file.Path;
 import java.time.Duration;

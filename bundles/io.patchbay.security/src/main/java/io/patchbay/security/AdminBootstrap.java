@@ -1,7 +1,7 @@
 package io.patchbay.security;
 
 import io.patchbay.api.store.StoreException;
-import io.patchbay.security.login.RealmPasswordHasher;
+import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.operation.MasterRealm;
 import io.patchbay.security.password.Kdf;
 import io.patchbay.security.password.PasswordHashExecutor;

@@ -1,10 +1,10 @@
 package io.patchbay.security;
 
 import io.patchbay.api.config.Settings;
+import io.patchbay.security.authentication.LoginService;
+import io.patchbay.security.authentication.RealmAutoCreateLimiter;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
-import io.patchbay.security.login.LoginService;
-import io.patchbay.security.login.RealmAutoCreateLimiter;
 import io.patchbay.security.oauth.OAuthSettings;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.VerifiedPasswordCache;

@@ -8,7 +8,7 @@ import ch.qos.logback.core.read.ListAppender;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
-import io.patchbay.security.login.RealmPasswordHasher;
+import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.operation.MasterRealm;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.RealmOperations;

@@ -1,9 +1,9 @@
 package io.patchbay.security;
 
+import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
-import io.patchbay.security.login.LoginService;
 import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.password.PasswordHashExecutor;
 

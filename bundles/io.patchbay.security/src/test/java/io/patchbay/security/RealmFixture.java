@@ -1,9 +1,9 @@
 package io.patchbay.security;
 
 import io.patchbay.api.session.Identity;
+import io.patchbay.security.authentication.LoginService;
+import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.file.RealmFileWatcher;
-import io.patchbay.security.login.LoginService;
-import io.patchbay.security.login.RealmPasswordHasher;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
 import io.patchbay.security.record.BlockingPasswordHasher;

@@ -37,7 +37,7 @@ class DependencyDirectionTest {
             List.of(
                     "io.patchbay.json",
                     "io.patchbay.expression",
-                    "io.patchbay.transport.netty",
+                    "io.patchbay.net",
                     "io.patchbay.http");
 
     private static final List<String> BUNDLES =
@@ -48,7 +48,7 @@ class DependencyDirectionTest {
                     "io.patchbay.expression",
                     "io.patchbay.core",
                     "io.patchbay.security",
-                    "io.patchbay.transport.netty",
+                    "io.patchbay.net",
                     "io.patchbay.http",
                     "io.patchbay.transport.rawsocket",
                     "io.patchbay.transport.websocket",
@@ -68,25 +68,25 @@ class DependencyDirectionTest {
                     "io.patchbay.auth.trust",
                     "io.patchbay.auth.tls",
                     "io.patchbay.auth.jwt",
-                    "io.patchbay.login",
-                    "io.patchbay.rpc",
+                    "io.patchbay.identity.endpoints",
+                    "io.patchbay.gateway.outbound",
                     "io.patchbay.relay",
-                    "io.patchbay.login.oauth2",
-                    "io.patchbay.login.oidc",
+                    "io.patchbay.identity.oauth2server",
+                    "io.patchbay.identity.oidcclient",
                     "io.patchbay.auth.ticket",
                     "io.patchbay.auth.cookie",
                     "io.patchbay.auth.oauth2",
-                    "io.patchbay.management",
-                    "io.patchbay.admin",
-                    "io.patchbay.gateway",
+                    "io.patchbay.management.wamp",
+                    "io.patchbay.management.rest",
+                    "io.patchbay.gateway.rest",
                     "io.patchbay.metrics",
                     "io.patchbay.store",
                     "io.patchbay.cluster",
                     "io.patchbay.bridge",
-                    "io.patchbay.bridge.http",
+                    "io.patchbay.bridge.webhook",
                     "io.patchbay.bridge.kafka",
                     "io.patchbay.bridge.mqtt",
-                    "io.patchbay.replication",
+                    "io.patchbay.store.replication",
                     "io.patchbay.launcher",
                     "io.patchbay.testkit",
                     "io.patchbay.itests.brokers");
@@ -125,6 +125,7 @@ class DependencyDirectionTest {
             noClasses()
                     .that()
                     .resideOutsideOfPackages(
+                            "io.patchbay.net..",
                             "io.patchbay.transport..",
                             "io.patchbay.http..",
                             "io.patchbay.cluster..")
@@ -137,6 +138,8 @@ class DependencyDirectionTest {
             noClasses()
                     .that()
                     .resideOutsideOfPackages("io.patchbay.store..", "org.h2..")
+                    .or()
+                    .resideInAPackage("io.patchbay.store.replication..")
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("org.h2..");

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Tests webhook delivery across outages of the web server, the router and the connector. */
 class BridgeIT {
-    private static final String CONNECTOR = "io.patchbay.bridge.http";
+    private static final String CONNECTOR = "io.patchbay.bridge.webhook";
 
     @TempDir private Path folder;
 

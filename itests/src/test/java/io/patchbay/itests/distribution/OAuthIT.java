@@ -75,7 +75,8 @@ class OAuthIT {
                 router.etc("io.patchbay.security.cfg"),
                 "login.failures.per.address.max = 0\nlogin.failures.per.authid.max = 0\n");
         Files.writeString(
-                router.etc("io.patchbay.login-shop.cfg"), "realm = com.shop\nbase.path = /shop\n");
+                router.etc("io.patchbay.identity.endpoints-shop.cfg"),
+                "realm = com.shop\nbase.path = /shop\n");
         Files.writeString(router.etc("apis.json"), API);
         router.start();
         eventually().until(() -> post("token", "app:app secret", JANE).statusCode() == 200);

@@ -1,6 +1,6 @@
 package io.patchbay.itests.distribution;
 
-import io.patchbay.gateway.traffic.BodySchema;
+import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 

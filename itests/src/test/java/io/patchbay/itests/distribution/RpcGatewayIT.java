@@ -61,7 +61,8 @@ public class RpcGatewayIT {
         router = ManagedRouter.start(folder);
         int port = server.getAddress().getPort();
         Files.writeString(
-                router.process().etc("io.patchbay.rpc.cfg"), SETTINGS.formatted(port, port));
+                router.process().etc("io.patchbay.gateway.outbound.cfg"),
+                SETTINGS.formatted(port, port));
         eventually().until(() -> call("com.thing.get", Map.of("id", 1)).error() == null);
     }
 

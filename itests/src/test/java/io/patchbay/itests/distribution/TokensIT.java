@@ -85,7 +85,8 @@ class TokensIT {
         router = RouterProcess.in(folder);
         Files.writeString(router.etc("realms.json"), REALMS);
         Files.writeString(
-                router.etc("io.patchbay.login-api.cfg"), "realm = com.api\nbase.path = /api\n");
+                router.etc("io.patchbay.identity.endpoints-api.cfg"),
+                "realm = com.api\nbase.path = /api\n");
         router.start();
         port = router.port("rawsocket-default");
         eventually().until(TokensIT::issuesTickets);

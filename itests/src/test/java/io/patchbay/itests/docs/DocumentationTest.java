@@ -25,8 +25,8 @@ class DocumentationTest {
                 "io.patchbay.core.Router$Config",
                 "io.patchbay.security.SecurityComponent$Config",
                 "io.patchbay.auth.jwt.JwtIssuer$Config",
-                "io.patchbay.login.LoginMount$Config",
-                "io.patchbay.transport.netty.EventLoops$Config",
+                "io.patchbay.identity.endpoints.LoginMount$Config",
+                "io.patchbay.net.EventLoops$Config",
                 "io.patchbay.transport.rawsocket.RawSocketTransport$Config",
                 "io.patchbay.transport.websocket.WebSocketTransport$Config",
                 "io.patchbay.transport.longpoll.LongPollTransport$Config",
@@ -35,7 +35,7 @@ class DocumentationTest {
                 "io.patchbay.store.StoreComponent$Config",
                 "io.patchbay.cluster.ClusterComponent$Config",
                 "io.patchbay.bridge.config.BridgeSettings$Config",
-                "io.patchbay.gateway.Gateway$Config"
+                "io.patchbay.gateway.rest.Gateway$Config"
             })
     void everySettingIsDocumented(String definition) throws Exception {
         String page = Files.readString(DOCS.resolve("configuration.md"));

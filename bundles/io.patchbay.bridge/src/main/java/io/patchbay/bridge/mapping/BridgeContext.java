@@ -2,8 +2,8 @@ package io.patchbay.bridge.mapping;
 
 import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.LocalSessions;
+import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.FormatLookup;
-import io.patchbay.bridge.takeover.QueueReplicator;
 
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.mapping;
 
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.spec.InvalidSpecException;
@@ -9,7 +10,6 @@ import io.patchbay.bridge.support.Backoff;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
-import io.patchbay.bridge.takeover.QueueReplicator;
 import io.patchbay.wamp.InvalidOptionException;
 
 import org.slf4j.Logger;

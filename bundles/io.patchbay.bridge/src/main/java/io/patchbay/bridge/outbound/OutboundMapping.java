@@ -6,6 +6,7 @@ import io.patchbay.api.bridge.Sink;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.OutboundConverter;
 import io.patchbay.bridge.convert.TemplateContext;
+import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
 import io.patchbay.bridge.mapping.Mapping;
@@ -17,7 +18,6 @@ import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.MappingStats;
-import io.patchbay.bridge.takeover.QueueReplicator;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -6,9 +6,9 @@ import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.LinkInitializer;
-import io.patchbay.transport.netty.Dialer;
-import io.patchbay.transport.netty.EventLoops;
-import io.patchbay.transport.netty.NettyLoop;
+import io.patchbay.net.Dialer;
+import io.patchbay.net.EventLoops;
+import io.patchbay.net.NettyLoop;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.cluster.handshake.HandshakeRequest;
 import io.patchbay.cluster.wire.LinkConnection;
-import io.patchbay.transport.netty.TrafficCounters;
+import io.patchbay.net.TrafficCounters;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -15,9 +15,9 @@ import io.patchbay.cluster.handshake.NodeDialer;
 import io.patchbay.cluster.link.Link.ChannelKey;
 import io.patchbay.cluster.wire.HandshakeAttributes;
 import io.patchbay.cluster.wire.LinkConnection;
-import io.patchbay.transport.netty.EventLoops;
-import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.TrafficCounters;
+import io.patchbay.net.EventLoops;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.TrafficCounters;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -6,8 +6,8 @@ import io.patchbay.api.config.Settings;
 import io.patchbay.cluster.config.Addresses;
 import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.config.Seeds;
-import io.patchbay.transport.netty.ListenerSettings;
-import io.patchbay.transport.netty.TlsSettings;
+import io.patchbay.net.ListenerSettings;
+import io.patchbay.net.TlsSettings;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -22,12 +22,12 @@ import io.patchbay.cluster.link.Links;
 import io.patchbay.cluster.swim.Swim;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.LinkInitializer;
-import io.patchbay.transport.netty.Dialer;
-import io.patchbay.transport.netty.EventLoops;
-import io.patchbay.transport.netty.Listener;
-import io.patchbay.transport.netty.ListenerSettings;
-import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.Tls;
+import io.patchbay.net.Dialer;
+import io.patchbay.net.EventLoops;
+import io.patchbay.net.Listener;
+import io.patchbay.net.ListenerSettings;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.Tls;
 import io.patchbay.wamp.WampError;
 
 import org.slf4j.Logger;

@@ -5,10 +5,10 @@ import io.netty.channel.Channel;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.cluster.config.LinkSettings;
-import io.patchbay.transport.netty.Heartbeat;
-import io.patchbay.transport.netty.NettyConnection;
-import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.TrafficCounters;
+import io.patchbay.net.Heartbeat;
+import io.patchbay.net.NettyConnection;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.TrafficCounters;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

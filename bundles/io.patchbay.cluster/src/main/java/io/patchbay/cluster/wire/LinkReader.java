@@ -5,8 +5,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.patchbay.api.transport.ConnectionHandler;
-import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.ShutdownEvent;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.ShutdownEvent;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

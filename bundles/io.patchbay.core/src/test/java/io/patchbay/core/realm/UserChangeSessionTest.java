@@ -8,7 +8,7 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.ScriptedAuth;
-import io.patchbay.security.login.RealmPasswordHasher;
+import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.operation.GroupOperations;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.SessionCloser;

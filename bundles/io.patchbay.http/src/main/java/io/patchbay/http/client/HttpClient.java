@@ -4,8 +4,8 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.transport.netty.Dialer;
-import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.net.Dialer;
+import io.patchbay.net.EventLoops;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;

@@ -3,7 +3,7 @@ package io.patchbay.http.message;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.NetUtil;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.transport.netty.TrustedProxies;
+import io.patchbay.net.TrustedProxies;
 
 import org.jspecify.annotations.Nullable;
 

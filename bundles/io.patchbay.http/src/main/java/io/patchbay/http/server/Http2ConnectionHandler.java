@@ -17,7 +17,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.ReadBufferCopyHandler;
-import io.patchbay.transport.netty.ShutdownEvent;
+import io.patchbay.net.ShutdownEvent;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

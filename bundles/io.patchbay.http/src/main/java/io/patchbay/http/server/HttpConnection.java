@@ -27,8 +27,8 @@ import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.InboundQueue;
 import io.patchbay.http.stream.OutgoingBody;
-import io.patchbay.transport.netty.ChannelMemory;
-import io.patchbay.transport.netty.ShutdownEvent;
+import io.patchbay.net.ChannelMemory;
+import io.patchbay.net.ShutdownEvent;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -8,9 +8,9 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.stream.BodyBudget;
-import io.patchbay.transport.netty.EventLoops;
-import io.patchbay.transport.netty.Listener;
-import io.patchbay.transport.netty.ListenerSettings;
+import io.patchbay.net.EventLoops;
+import io.patchbay.net.Listener;
+import io.patchbay.net.ListenerSettings;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;

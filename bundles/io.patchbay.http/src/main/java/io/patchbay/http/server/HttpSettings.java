@@ -3,7 +3,7 @@ package io.patchbay.http.server;
 import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.http.message.ForwardedHeaders;
-import io.patchbay.transport.netty.ListenerSettings;
+import io.patchbay.net.ListenerSettings;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;

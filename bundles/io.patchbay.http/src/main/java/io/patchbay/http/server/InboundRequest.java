@@ -17,7 +17,7 @@ import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.IncomingBody;
 import io.patchbay.http.stream.RequestBody;
 import io.patchbay.http.stream.RequestMemory;
-import io.patchbay.transport.netty.ChannelMemory;
+import io.patchbay.net.ChannelMemory;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.http.message.ForwardedHeaders;
 import io.patchbay.http.stream.BodyBudget;
-import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.net.EventLoops;
 
 import java.util.Map;
 import java.util.function.Function;

@@ -8,7 +8,7 @@ import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.patchbay.http.stream.Deadline;
-import io.patchbay.transport.netty.ShutdownEvent;
+import io.patchbay.net.ShutdownEvent;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -13,7 +13,7 @@ import io.patchbay.http.message.RequestHead;
 import io.patchbay.http.message.ResponseHead;
 import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.OutgoingBody;
-import io.patchbay.transport.netty.ChannelMemory;
+import io.patchbay.net.ChannelMemory;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -5,7 +5,7 @@ import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.http.stream.IncomingBody;
 import io.patchbay.http.stream.RequestMemory;
-import io.patchbay.transport.netty.ChannelMemory;
+import io.patchbay.net.ChannelMemory;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

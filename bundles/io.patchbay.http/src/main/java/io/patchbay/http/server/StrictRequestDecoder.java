@@ -15,7 +15,7 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.util.AsciiString;
 import io.netty.util.ByteProcessor;
 import io.patchbay.http.stream.RequestMemory;
-import io.patchbay.transport.netty.ChannelMemory;
+import io.patchbay.net.ChannelMemory;
 
 import java.util.List;
 

@@ -4,7 +4,7 @@ import io.netty.channel.ChannelHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
-import io.patchbay.transport.netty.ShutdownEvent;
+import io.patchbay.net.ShutdownEvent;
 
 import org.osgi.annotation.versioning.ConsumerType;
 

@@ -3,7 +3,7 @@ package io.patchbay.http.stream;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.util.ReferenceCountUtil;
-import io.patchbay.transport.netty.ChannelMemory;
+import io.patchbay.net.ChannelMemory;
 
 import java.util.ArrayDeque;
 import java.util.Queue;

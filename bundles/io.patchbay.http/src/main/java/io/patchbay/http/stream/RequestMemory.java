@@ -7,7 +7,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.patchbay.http.message.RequestHead;
 import io.patchbay.http.message.RequestTarget;
-import io.patchbay.transport.netty.MemoryBudget;
+import io.patchbay.net.MemoryBudget;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import java.util.Iterator;

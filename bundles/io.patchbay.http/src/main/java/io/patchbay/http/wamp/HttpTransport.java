@@ -5,7 +5,7 @@ import io.patchbay.api.config.Settings;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionAcceptor;
-import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.net.EventLoops;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

@@ -13,8 +13,8 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
-import io.patchbay.transport.netty.EventLoops;
-import io.patchbay.transport.netty.TransportCounters;
+import io.patchbay.net.EventLoops;
+import io.patchbay.net.TransportCounters;
 
 import org.jspecify.annotations.Nullable;
 

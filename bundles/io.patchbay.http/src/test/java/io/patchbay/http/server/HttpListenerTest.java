@@ -10,7 +10,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.http.spi.HttpUpgrade;
-import io.patchbay.transport.netty.ShutdownEvent;
+import io.patchbay.net.ShutdownEvent;
 import io.patchbay.wamp.WampError;
 
 import org.assertj.core.api.Assertions;

@@ -7,7 +7,7 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.RequestHandling;
-import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.net.EventLoops;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.auth.AccessTokens.Grant;
 import io.patchbay.api.auth.AccessTokens.TokenResponse;
 import io.patchbay.security.RealmFixture;
-import io.patchbay.security.login.TokenSubject;
+import io.patchbay.security.authentication.TokenSubject;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.SigningKeys;
 import io.patchbay.security.record.RecordId;

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.security.LoginFixture;
 import io.patchbay.security.RealmFixture;
+import io.patchbay.security.authentication.LoginService;
+import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.key.SigningKey;
-import io.patchbay.security.login.LoginService;
-import io.patchbay.security.login.RealmPasswordHasher;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.AfterEach;

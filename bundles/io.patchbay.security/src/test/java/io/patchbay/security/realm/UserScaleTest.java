@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.store.Change;
 import io.patchbay.security.LoginFixture;
+import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
-import io.patchbay.security.login.LoginService;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.PasswordOptions;
 import io.patchbay.security.record.JsonTree;

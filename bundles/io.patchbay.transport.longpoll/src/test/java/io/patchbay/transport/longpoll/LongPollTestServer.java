@@ -4,7 +4,7 @@ import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.http.server.HttpListener;
 import io.patchbay.http.wamp.HttpTransport;
-import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.net.EventLoops;
 
 import java.net.SocketAddress;
 import java.util.HashMap;

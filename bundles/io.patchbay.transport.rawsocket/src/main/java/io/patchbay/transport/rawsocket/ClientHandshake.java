@@ -5,7 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
-import io.patchbay.transport.netty.NettyLoop;
+import io.patchbay.net.NettyLoop;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,11 +7,11 @@ import io.patchbay.api.transport.ConnectOptions;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.transport.netty.Dialer;
-import io.patchbay.transport.netty.EventLoops;
-import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.Tls;
-import io.patchbay.transport.netty.TransportCounters;
+import io.patchbay.net.Dialer;
+import io.patchbay.net.EventLoops;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.Tls;
+import io.patchbay.net.TransportCounters;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

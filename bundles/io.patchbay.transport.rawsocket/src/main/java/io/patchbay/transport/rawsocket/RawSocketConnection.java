@@ -3,10 +3,10 @@ package io.patchbay.transport.rawsocket;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.transport.netty.NettyConnection;
-import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.TrafficCounters;
-import io.patchbay.transport.netty.TransportCounters;
+import io.patchbay.net.NettyConnection;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.TrafficCounters;
+import io.patchbay.net.TransportCounters;
 
 /** An established RawSocket connection. Confined to the event loop. */
 final class RawSocketConnection extends NettyConnection {

@@ -5,11 +5,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionHandler;
-import io.patchbay.transport.netty.FrameHandler;
-import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.ShutdownEvent;
-import io.patchbay.transport.netty.TrafficCounters;
-import io.patchbay.transport.netty.TransportCounters;
+import io.patchbay.net.FrameHandler;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.ShutdownEvent;
+import io.patchbay.net.TrafficCounters;
+import io.patchbay.net.TransportCounters;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,11 +5,11 @@ import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.ConnectionAcceptor;
-import io.patchbay.transport.netty.EventLoops;
-import io.patchbay.transport.netty.Listener;
-import io.patchbay.transport.netty.ListenerSettings;
-import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.TransportCounters;
+import io.patchbay.net.EventLoops;
+import io.patchbay.net.Listener;
+import io.patchbay.net.ListenerSettings;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.TransportCounters;
 import io.patchbay.wamp.WampError;
 
 import org.slf4j.Logger;

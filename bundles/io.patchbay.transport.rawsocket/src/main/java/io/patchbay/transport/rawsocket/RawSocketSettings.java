@@ -3,7 +3,7 @@ package io.patchbay.transport.rawsocket;
 import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.transport.ConnectOptions;
-import io.patchbay.transport.netty.ListenerSettings;
+import io.patchbay.net.ListenerSettings;
 
 import java.time.Duration;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.Transport;
-import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.net.EventLoops;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;

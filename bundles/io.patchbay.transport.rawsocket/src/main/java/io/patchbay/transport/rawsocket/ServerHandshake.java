@@ -9,8 +9,8 @@ import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
-import io.patchbay.transport.netty.Listener;
-import io.patchbay.transport.netty.ShutdownEvent;
+import io.patchbay.net.Listener;
+import io.patchbay.net.ShutdownEvent;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectOptions;
 import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.net.EventLoops;
 import io.patchbay.testkit.OpaqueSerializer;
 import io.patchbay.testkit.RecordingConnectionHandler;
 import io.patchbay.testkit.RecordingRouter;
 import io.patchbay.testkit.TestCertificate;
-import io.patchbay.transport.netty.EventLoops;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -1,7 +1,7 @@
 package io.patchbay.transport.rawsocket;
 
 import io.patchbay.api.transport.ConnectionAcceptor;
-import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.net.EventLoops;
 
 import java.net.SocketAddress;
 import java.util.HashMap;

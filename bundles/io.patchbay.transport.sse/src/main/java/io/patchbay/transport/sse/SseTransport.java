@@ -5,7 +5,7 @@ import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.http.wamp.HttpTransport;
-import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.net.EventLoops;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;

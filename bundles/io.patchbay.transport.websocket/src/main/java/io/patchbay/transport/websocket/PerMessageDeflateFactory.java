@@ -1,6 +1,6 @@
 package io.patchbay.transport.websocket;
 
-import io.patchbay.transport.netty.NettyLoop;
+import io.patchbay.net.NettyLoop;
 
 import java.util.concurrent.atomic.AtomicReferenceArray;
 

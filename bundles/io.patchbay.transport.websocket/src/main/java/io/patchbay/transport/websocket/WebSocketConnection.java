@@ -6,10 +6,10 @@ import io.patchbay.api.serializer.BatchWriter;
 import io.patchbay.api.serializer.Subprotocol;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.transport.netty.NettyConnection;
-import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.TrafficCounters;
-import io.patchbay.transport.netty.TransportCounters;
+import io.patchbay.net.NettyConnection;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.TrafficCounters;
+import io.patchbay.net.TransportCounters;
 
 import org.jspecify.annotations.Nullable;
 

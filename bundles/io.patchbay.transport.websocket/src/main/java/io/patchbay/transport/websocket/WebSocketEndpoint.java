@@ -8,10 +8,10 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.spi.RouterCookies;
-import io.patchbay.transport.netty.ChannelTracker;
-import io.patchbay.transport.netty.EventLoops;
-import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.TransportCounters;
+import io.patchbay.net.ChannelTracker;
+import io.patchbay.net.EventLoops;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.TransportCounters;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 

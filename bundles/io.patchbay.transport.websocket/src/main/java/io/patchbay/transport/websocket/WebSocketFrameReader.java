@@ -4,10 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
 import io.patchbay.api.transport.CloseReason;
-import io.patchbay.transport.netty.FrameHandler;
-import io.patchbay.transport.netty.NettyLoop;
-import io.patchbay.transport.netty.ShutdownEvent;
-import io.patchbay.transport.netty.TrafficCounters;
+import io.patchbay.net.FrameHandler;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.ShutdownEvent;
+import io.patchbay.net.TrafficCounters;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,7 +6,7 @@ import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.http.spi.HttpUpgrade;
-import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.net.EventLoops;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

@@ -5,7 +5,7 @@ import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.http.server.HttpListener;
 import io.patchbay.http.spi.HttpUpgrade;
-import io.patchbay.transport.netty.EventLoops;
+import io.patchbay.net.EventLoops;
 
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;

@@ -90,7 +90,7 @@ class OpenIdIT {
         Files.writeString(etc.resolve("apis.json"), API);
         Files.writeString(etc.resolve("realms.json"), REALMS.formatted(issuer));
         Files.writeString(
-                etc.resolve("io.patchbay.login-shop.cfg"),
+                etc.resolve("io.patchbay.identity.endpoints-shop.cfg"),
                 "realm = com.shop\ntype = oidc\nbase.path = /shop\n");
         try (HttpClient client = HttpClient.newHttpClient()) {
             await().atMost(TIMEOUT)

@@ -1,0 +1,168 @@
+package io.patchbay.bridge.failover;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.bridge.queue.JournalRecord;
+import io.patchbay.wamp.format.ByteSink;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** A message of the queue replication protocol. */
+sealed interface QueueMessage {
+    /** The space reserved for the fields of a message other than its records. */
+    int MESSAGE_OVERHEAD_BYTES = 2048;
+
+    int RECORD_OVERHEAD_BYTES = Long.BYTES + Integer.BYTES;
+
+    /** Advertises the mappings for which the sender can act as a follower. */
+    record Mappings(Set<String> names) implements QueueMessage {}
+
+    /**
+     * Records from a leader to its follower, which replies with {@link Progress}.
+     *
+     * @param acknowledgedPosition the position before which all events are acknowledged
+     * @param startPosition the position that the replica must have reached to append these records
+     */
+    record Records(
+            QueueId queue,
+            long acknowledgedPosition,
+            long startPosition,
+            List<JournalRecord> records)
+            implements QueueMessage {}
+
+    /**
+     * The state of the sender's replica of a queue.
+     *
+     * @param acknowledgedPosition the position before which all events are acknowledged or taken
+     *     over
+     * @param end the position of the next record
+     */
+    record Progress(QueueId queue, long acknowledgedPosition, long end) implements QueueMessage {}
+
+    /**
+     * Instructs a node to stop following a queue.
+     *
+     * @param canDiscard whether the replica can be deleted; otherwise its events must be taken over
+     *     first
+     */
+    record Release(QueueId queue, boolean canDiscard) implements QueueMessage {}
+
+    default byte[] encode() {
+        var sink = new ByteSink();
+        switch (this) {
+            case Mappings mappings -> {
+                sink.put(1);
+                sink.putInt(mappings.names.size());
+                mappings.names.forEach(name -> writeString(sink, name));
+            }
+            case Records records -> {
+                writeHeader(sink, 2, records.queue);
+                sink.putLong(records.acknowledgedPosition);
+                sink.putLong(records.startPosition);
+                sink.putInt(records.records.size());
+                for (JournalRecord record : records.records) {
+                    sink.putLong(record.position());
+                    writeBytes(sink, record.bytes());
+                }
+            }
+            case Progress progress -> {
+                writeHeader(sink, 3, progress.queue);
+                sink.putLong(progress.acknowledgedPosition);
+                sink.putLong(progress.end);
+            }
+            case Release release -> {
+                writeHeader(sink, 4, release.queue);
+                sink.put(release.canDiscard ? 1 : 0);
+            }
+        }
+        return Arrays.copyOf(sink.array(), sink.length());
+    }
+
+    /**
+     * Decodes a message, or returns empty for an unknown type from a newer version.
+     *
+     * @throws IllegalArgumentException if the message is malformed
+     */
+    static Optional<QueueMessage> decode(byte[] data, int offset, int length) {
+        var buffer = ByteBuffer.wrap(data, offset, length);
+        try {
+            return Optional.ofNullable(
+                    switch (buffer.get()) {
+                        case 1 -> readMappings(buffer);
+                        case 2 -> readRecords(buffer);
+                        case 3 ->
+                                new Progress(
+                                        readQueueId(buffer), buffer.getLong(), buffer.getLong());
+                        case 4 -> new Release(readQueueId(buffer), buffer.get() != 0);
+                        default -> null;
+                    });
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("truncated message", e);
+        }
+    }
+
+    private static Mappings readMappings(ByteBuffer buffer) {
+        var names = new TreeSet<String>();
+        for (int remaining = buffer.getInt(); remaining > 0; remaining--) {
+            names.add(readString(buffer));
+        }
+        return new Mappings(names);
+    }
+
+    private static Records readRecords(ByteBuffer buffer) {
+        QueueId queue = readQueueId(buffer);
+        long acknowledgedPosition = buffer.getLong();
+        long startPosition = buffer.getLong();
+        var records = new ArrayList<JournalRecord>();
+        for (int remaining = buffer.getInt(); remaining > 0; remaining--) {
+            records.add(new JournalRecord(buffer.getLong(), readBytes(buffer)));
+        }
+        return new Records(queue, acknowledgedPosition, startPosition, records);
+    }
+
+    private static void writeHeader(ByteSink sink, int type, QueueId queue) {
+        sink.put(type);
+        writeString(sink, queue.node());
+        writeString(sink, queue.mapping());
+        sink.putLong(queue.journalId());
+    }
+
+    private static QueueId readQueueId(ByteBuffer buffer) {
+        return new QueueId(readString(buffer), readString(buffer), buffer.getLong());
+    }
+
+    private static void writeString(ByteSink sink, String text) {
+        writeBytes(sink, text.getBytes(UTF_8));
+    }
+
+    private static String readString(ByteBuffer buffer) {
+        return new String(readBytes(buffer), UTF_8);
+    }
+
+    private static void writeBytes(ByteSink sink, byte[] bytes) {
+        sink.putInt(bytes.length);
+        sink.put(bytes, 0, bytes.length);
+    }
+
+    private static byte[] readBytes(ByteBuffer buffer) {
+        int length = buffer.getInt();
+        if (length < 0 || length > buffer.remaining()) {
+            throw new IllegalArgumentException(
+                    "invalid field length "
+                            + length
+                            + " with "
+                            + buffer.remaining()
+                            + " bytes remaining");
+        }
+        byte[] bytes = new byte[length];
+        buffer.get(bytes);
+        return bytes;
+    }
+}

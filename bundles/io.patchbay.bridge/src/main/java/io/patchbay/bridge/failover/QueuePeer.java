@@ -1,0 +1,136 @@
+package io.patchbay.bridge.failover;
+
+import io.patchbay.api.cluster.Node;
+import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.wamp.Uri;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A peer node and its queue replication channel. Confined to the {@link QueueReplicator} loop,
+ * except for the channel callbacks.
+ */
+final class QueuePeer implements ConnectionHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(QueuePeer.class);
+
+    /** The amount of unsent data at which replication to this peer pauses. */
+    private static final long MAX_UNSENT_BYTES = 8L << 20;
+
+    /** Channel callbacks, invoked on the channel's event loop. */
+    interface Listener {
+        void onMessage(QueuePeer peer, QueueMessage message);
+
+        /** Signals that the channel is writable again. */
+        void onDrained();
+
+        void onClosed(QueuePeer peer);
+    }
+
+    private final Connection connection;
+    private final Node node;
+    private final Listener listener;
+    private final Set<QueueId> replicaIds = new HashSet<>();
+    private Set<String> mappings = Set.of();
+
+    /** Bytes scheduled on the event loop but not yet written to the channel. */
+    private final AtomicLong scheduledBytes = new AtomicLong();
+
+    private volatile long channelPendingBytes;
+
+    QueuePeer(Connection connection, Node node, Listener listener) {
+        this.connection = connection;
+        this.node = node;
+        this.listener = listener;
+    }
+
+    Node node() {
+        return node;
+    }
+
+    /** Sets the mappings for which the peer can act as a follower. */
+    void follows(Set<String> names) {
+        mappings = names;
+    }
+
+    boolean follows(String mapping) {
+        return mappings.contains(mapping);
+    }
+
+    /** Records that the peer holds a replica of a local queue. */
+    void addReplica(QueueId queue) {
+        replicaIds.add(queue);
+    }
+
+    /** Returns the peer's replicas of the mapping's local queues. */
+    List<QueueId> replicasOf(String mapping) {
+        return replicaIds.stream().filter(queue -> queue.mapping().equals(mapping)).toList();
+    }
+
+    /** Instructs the peer to stop following a queue. */
+    void release(QueueId queue, boolean canDiscard) {
+        replicaIds.remove(queue);
+        send(new QueueMessage.Release(queue, canDiscard));
+    }
+
+    int maxMessageBytes() {
+        return connection.maxMessageBytes();
+    }
+
+    /** Returns whether the unsent data is below the limit. */
+    boolean isWritable() {
+        return scheduledBytes.get() + channelPendingBytes < MAX_UNSENT_BYTES;
+    }
+
+    void send(QueueMessage message) {
+        byte[] encoded = message.encode();
+        scheduledBytes.addAndGet(encoded.length);
+        connection.loop().execute(() -> send(encoded));
+    }
+
+    private void send(byte[] encoded) {
+        connection.send(encoded, encoded.length, encoded, 0, 0);
+        channelPendingBytes = connection.pendingBytes();
+        scheduledBytes.addAndGet(-encoded.length);
+    }
+
+    @Override
+    public void receive(byte[] data, int offset, int length) {
+        try {
+            QueueMessage.decode(data, offset, length)
+                    .ifPresent(message -> listener.onMessage(this, message));
+        } catch (IllegalArgumentException e) {
+            LOG.warn(
+                    "Malformed queue replication message from node {}: {}; closing the channel",
+                    node,
+                    e.getMessage());
+            connection.close(CloseReason.PROTOCOL_VIOLATION);
+        }
+    }
+
+    @Override
+    public void onProtocolViolation(String reason) {}
+
+    @Override
+    public void drained() {
+        channelPendingBytes = 0;
+        listener.onDrained();
+    }
+
+    @Override
+    public void shutDown(Uri reason) {
+        connection.close(CloseReason.NORMAL);
+    }
+
+    @Override
+    public void closed() {
+        listener.onClosed(this);
+    }
+}

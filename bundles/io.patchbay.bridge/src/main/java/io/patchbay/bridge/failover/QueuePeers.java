@@ -1,0 +1,79 @@
+package io.patchbay.bridge.failover;
+
+import io.patchbay.api.cluster.Cluster;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The peers available for queue replication. Thread-safe. */
+final class QueuePeers {
+    private final Map<String, QueuePeer> connected = new ConcurrentHashMap<>();
+    private volatile @Nullable Cluster cluster;
+    private volatile String localNodeName = "";
+
+    void connect(Cluster newCluster) {
+        localNodeName = newCluster.self().name();
+        cluster = newCluster;
+    }
+
+    void disconnect(Cluster removed) {
+        if (cluster == removed) {
+            cluster = null;
+        }
+    }
+
+    /**
+     * Returns the name of this node. It remains set after the cluster is unbound, because channels
+     * may still be open.
+     */
+    String localNodeName() {
+        return localNodeName;
+    }
+
+    /** Returns whether the node has an open channel or is a reachable cluster member. */
+    boolean isReachable(String node) {
+        Cluster current = cluster;
+        return connected.containsKey(node)
+                || (current != null
+                        && current.reachableNodes().stream()
+                                .anyMatch(it -> it.name().equals(node)));
+    }
+
+    /**
+     * Returns whether an unreachable node can be presumed failed, which requires that this node is
+     * neither discovering nor isolated.
+     */
+    boolean canDetectFailures() {
+        Cluster current = cluster;
+        return current != null && !current.isDiscovering() && !current.isIsolated();
+    }
+
+    void add(QueuePeer peer) {
+        connected.put(peer.node().name(), peer);
+    }
+
+    void remove(QueuePeer peer) {
+        connected.remove(peer.node().name(), peer);
+    }
+
+    /** Returns the peers with an open channel. */
+    Collection<QueuePeer> all() {
+        return connected.values();
+    }
+
+    Optional<QueuePeer> find(String name) {
+        return Optional.ofNullable(connected.get(name));
+    }
+
+    boolean isEmpty() {
+        return connected.isEmpty();
+    }
+
+    void broadcast(QueueMessage message) {
+        connected.values().forEach(peer -> peer.send(message));
+    }
+}

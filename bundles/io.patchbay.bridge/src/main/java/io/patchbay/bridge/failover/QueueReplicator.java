@@ -1,0 +1,328 @@
+package io.patchbay.bridge.failover;
+
+import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.cluster.ClusterProtocol;
+import io.patchbay.api.cluster.Node;
+import io.patchbay.api.cluster.NodeRemovalListener;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.bridge.queue.DurableOutbox;
+import io.patchbay.bridge.queue.EventCodec;
+import io.patchbay.bridge.queue.FormatLookup;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Replicates each local queue to one other node, and takes over the queues that this node follows
+ * when their leader fails. The work runs on a dedicated loop that may block on disk I/O.
+ * Thread-safe.
+ */
+public final class QueueReplicator implements ClusterProtocol, NodeRemovalListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueReplicator.class);
+
+    /**
+     * Delay for batching changes. Many events are acknowledged within it and need no replication.
+     */
+    private static final Duration PUSH_DELAY = Duration.ofMillis(10);
+
+    private final EventLoopExecutor loop;
+    private final QueuePeers peers = new QueuePeers();
+    private final Map<String, LocalQueue> localQueues = new ConcurrentHashMap<>();
+    private final QueueReplicaStore replicas;
+    private final Follower follower;
+    private final boolean isEnabled;
+    private final AtomicBoolean isPushScheduled = new AtomicBoolean();
+
+    /** Mappings whose replicas could not be written on this node. Confined to the loop. */
+    private final Set<String> failedMappings = new HashSet<>();
+
+    /** The replication of an open local queue. Thread-safe. */
+    public interface ReplicationHandle extends AutoCloseable {
+        /** Returns whether the previous follower has yet to report which events it took over. */
+        boolean isAwaitingFollower();
+
+        /**
+         * Returns a stage that completes when the queued events are replicated or no follower is
+         * available.
+         */
+        CompletionStage<Void> whenReplicated();
+
+        /** Stops replication. Must be called before the queue is closed. */
+        @Override
+        void close();
+    }
+
+    /**
+     * The replication status of a mapping.
+     *
+     * @param follower the follower's node name, or an empty string if there is none
+     * @param unreplicatedBytes the number of queued bytes that exist only on this node
+     * @param replicaBytes the sizes of the replicas held by this node, by leader name
+     */
+    public record ReplicationStatus(
+            String follower, long unreplicatedBytes, Map<String, Long> replicaBytes) {}
+
+    private record LocalQueue(Leader leader, FailoverTarget failoverTarget) {}
+
+    /**
+     * Opens the existing replicas.
+     *
+     * @param directory the replica directory
+     * @param failoverTimeout how long a node must be unreachable before its queues are taken over;
+     *     zero disables replication
+     * @param loop an executor that may block on disk I/O
+     */
+    public QueueReplicator(
+            Path directory,
+            FormatLookup formats,
+            Duration failoverTimeout,
+            EventLoopExecutor loop) {
+        this.loop = loop;
+        this.isEnabled = !failoverTimeout.isZero();
+        this.replicas = new QueueReplicaStore(directory, loop.nanoTime());
+        this.follower =
+                new Follower(
+                        replicas,
+                        peers,
+                        this::findFailoverTarget,
+                        new EventCodec(formats),
+                        failoverTimeout,
+                        loop);
+    }
+
+    private Optional<FailoverTarget> findFailoverTarget(String mapping) {
+        return Optional.ofNullable(localQueues.get(mapping)).map(LocalQueue::failoverTarget);
+    }
+
+    /** Sets the cluster that this router has joined. */
+    public void connect(Cluster cluster) {
+        peers.connect(cluster);
+    }
+
+    public void disconnect(Cluster cluster) {
+        peers.disconnect(cluster);
+    }
+
+    /**
+     * Starts replicating a mapping's queue.
+     *
+     * @param directory the queue directory
+     */
+    public ReplicationHandle replicate(
+            String mapping, DurableOutbox outbox, Path directory, FailoverTarget failoverTarget)
+            throws IOException {
+        var leader = new Leader(mapping, outbox, directory.resolve("follower"), peers, loop);
+        var localQueue = new LocalQueue(leader, failoverTarget);
+        if (isEnabled) {
+            localQueues.put(mapping, localQueue);
+            outbox.setListener(this::schedulePush);
+            advertiseMappings();
+            schedulePush();
+        }
+        return new ReplicationHandle() {
+            @Override
+            public boolean isAwaitingFollower() {
+                return isEnabled && leader.isAwaitingFollower();
+            }
+
+            @Override
+            public CompletionStage<Void> whenReplicated() {
+                if (!isEnabled || peers.isEmpty()) {
+                    return CompletableFuture.completedFuture(null);
+                }
+                CompletionStage<Void> replicated = leader.whenReplicated();
+                loop.execute(() -> push(localQueue));
+                return replicated;
+            }
+
+            @Override
+            public void close() {
+                if (localQueues.remove(mapping, localQueue)) {
+                    long acknowledgedPosition = outbox.acknowledgedPosition();
+                    boolean isEmpty = outbox.size() == 0;
+                    execute(() -> leader.onQueueClosed(acknowledgedPosition, isEmpty));
+                    advertiseMappings();
+                }
+            }
+        };
+    }
+
+    /** A task that performs blocking file I/O. */
+    private interface IoTask {
+        void run() throws IOException;
+    }
+
+    private void execute(IoTask task) {
+        loop.execute(() -> runLoggingErrors(task));
+    }
+
+    private static void runLoggingErrors(IoTask task) {
+        try {
+            task.run();
+        } catch (IOException | RuntimeException e) {
+            LOG.error("Queue replication failed", e);
+        }
+    }
+
+    /** Broadcasts the mappings for which this node can act as a follower. */
+    private void advertiseMappings() {
+        if (!peers.isEmpty()) {
+            execute(() -> peers.broadcast(mappings()));
+        }
+    }
+
+    private QueueMessage.Mappings mappings() {
+        var names = new HashSet<>(localQueues.keySet());
+        names.removeAll(failedMappings);
+        return new QueueMessage.Mappings(names);
+    }
+
+    private void schedulePush() {
+        if (!peers.isEmpty() && isPushScheduled.compareAndSet(false, true)) {
+            loop.schedule(this::push, PUSH_DELAY);
+        }
+    }
+
+    private void push() {
+        isPushScheduled.set(false);
+        localQueues.values().forEach(QueueReplicator::push);
+    }
+
+    private static void push(LocalQueue queue) {
+        runLoggingErrors(queue.leader::push);
+    }
+
+    /** Checks for failed nodes and pushes pending changes. Must be called every second. */
+    public void tick() {
+        if (!peers.isEmpty() || !replicas.all().isEmpty()) {
+            loop.execute(follower::checkFailover);
+            loop.execute(this::push);
+        }
+    }
+
+    @Override
+    public String name() {
+        return "bridges";
+    }
+
+    @Override
+    public ConnectionHandler open(Connection channel, Node node, int index) {
+        var peer = new QueuePeer(channel, node, new PeerListener());
+        loop.execute(
+                () -> {
+                    peers.add(peer);
+                    peer.send(mappings());
+                    follower.onPeerConnected(peer);
+                });
+        return peer;
+    }
+
+    /** Dispatches channel callbacks to the replicator loop. */
+    private final class PeerListener implements QueuePeer.Listener {
+        @Override
+        public void onMessage(QueuePeer peer, QueueMessage message) {
+            execute(() -> handle(peer, message));
+        }
+
+        @Override
+        public void onDrained() {
+            schedulePush();
+        }
+
+        @Override
+        public void onClosed(QueuePeer peer) {
+            loop.execute(
+                    () -> {
+                        peers.remove(peer);
+                        peer.follows(Set.of());
+                        push();
+                    });
+        }
+    }
+
+    private void handle(QueuePeer peer, QueueMessage message) throws IOException {
+        switch (message) {
+            case QueueMessage.Mappings mappings -> {
+                peer.follows(mappings.names());
+                push();
+            }
+            case QueueMessage.Records records -> applyRecords(peer, records);
+            case QueueMessage.Progress progress -> {
+                if (progress.queue().node().equals(peers.localNodeName())) {
+                    peer.addReplica(progress.queue());
+                    handle(peer, progress);
+                } else {
+                    follower.onPeerProgress(peer, progress);
+                }
+            }
+            case QueueMessage.Release release -> follower.release(release);
+        }
+    }
+
+    private void handle(QueuePeer peer, QueueMessage.Progress progress) throws IOException {
+        LocalQueue queue = localQueues.get(progress.queue().mapping());
+        if (queue != null) {
+            queue.leader.onProgress(peer, progress);
+            push(queue);
+        }
+    }
+
+    /**
+     * Writes records to a replica. On failure, withdraws the mapping so that the leader selects
+     * another follower.
+     */
+    private void applyRecords(QueuePeer peer, QueueMessage.Records records) {
+        try {
+            follower.applyRecords(peer, records);
+        } catch (IOException e) {
+            LOG.error(
+                    "Failed to write the replica of {}; this node no longer acts as a"
+                            + " follower for the mapping",
+                    records.queue(),
+                    e);
+            failedMappings.add(records.queue().mapping());
+            peers.broadcast(mappings());
+        }
+    }
+
+    @Override
+    public void onNodeRemoved(String node) {
+        loop.execute(() -> follower.onNodeRemoved(node));
+    }
+
+    public ReplicationStatus status(String mapping) {
+        LocalQueue queue = localQueues.get(mapping);
+        var replicaBytes = new TreeMap<String, Long>();
+        for (QueueReplica replica : replicas.all()) {
+            if (replica.queue.mapping().equals(mapping)) {
+                long bytes = replica.outbox.end() - replica.outbox.acknowledgedPosition();
+                replicaBytes.merge(replica.queue.node(), bytes, Long::sum);
+            }
+        }
+        return queue == null
+                ? new ReplicationStatus("", 0, replicaBytes)
+                : new ReplicationStatus(
+                        queue.leader.follower(), queue.leader.unreplicatedBytes(), replicaBytes);
+    }
+
+    /** Closes the replicas. Must be called after all queues are closed. */
+    @Override
+    public void close() {
+        loop.execute(replicas::close);
+    }
+}

@@ -1,0 +1,239 @@
+package io.patchbay.bridge.failover;
+
+import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.cluster.Node;
+import io.patchbay.bridge.queue.DurableOutbox;
+import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.testkit.ManualLoop;
+import io.patchbay.testkit.MemoryChannel;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** A simulated cluster with one mapping to one broker. It uses real files and a manual clock. */
+final class SimulatedCluster {
+    static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final String MAPPING = "orders";
+    private static final FormatLookup NO_FORMATS = name -> Optional.empty();
+
+    private final Path directory;
+    private final Iterator<ManualLoop> loops = ManualLoop.group(100).iterator();
+    private final Map<String, Member> members = new LinkedHashMap<>();
+    private final Map<Set<String>, MemoryChannel> channels = new HashMap<>();
+    private final ManualLoop clock = loops.next();
+    private long bootCount;
+
+    /** The IDs of the events received by the broker. */
+    final List<String> ids = new ArrayList<>();
+
+    final List<Long> received = new ArrayList<>();
+
+    SimulatedCluster(Path directory) {
+        this.directory = directory;
+    }
+
+    /** A node from its start until it stops or crashes. */
+    final class Member implements Cluster {
+        private final Node self;
+        private final ManualLoop loop = loops.next();
+        private final QueueReplicator replicator;
+        private final DurableOutbox outbox;
+        private final QueueReplicator.ReplicationHandle replication;
+        private boolean isFull;
+
+        private Member(String name) throws IOException {
+            self = new Node(name, ++bootCount);
+            Path nodeDirectory = directory.resolve(name);
+            Path queue = nodeDirectory.resolve("queue");
+            replicator =
+                    new QueueReplicator(
+                            nodeDirectory.resolve("replicas"), NO_FORMATS, FAILOVER_TIMEOUT, loop);
+            replicator.connect(this);
+            outbox = new DurableOutbox(queue, NO_FORMATS);
+            replication = replicator.replicate(MAPPING, outbox, queue, this::takeOver);
+        }
+
+        private CompletableFuture<Void> takeOver(List<QueuedEvent> events) {
+            if (isFull) {
+                return CompletableFuture.failedFuture(new IOException("full"));
+            }
+            try {
+                outbox.add(events);
+                return CompletableFuture.completedFuture(null);
+            } catch (IOException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        }
+
+        /** Sets whether the node rejects events during failover. */
+        void setFull(boolean full) {
+            isFull = full;
+        }
+
+        void publish(long... numbers) throws IOException {
+            for (long number : numbers) {
+                var payload = Payload.of("event " + number);
+                outbox.add(List.of(new QueuedEvent("topic", number, 1000, Dict.EMPTY, payload)));
+            }
+        }
+
+        /** Sends up to the given number of events, unless the node is waiting for its follower. */
+        void send(int maxEvents) throws IOException {
+            for (int i = 0; i < maxEvents && !replication.isAwaitingFollower(); i++) {
+                Outbox.Entry next = outbox.next();
+                if (next == null) {
+                    break;
+                }
+                ids.add(next.id());
+                received.add(next.event().publication());
+                outbox.acknowledge(next);
+            }
+            outbox.checkpoint();
+        }
+
+        QueueReplicator.ReplicationHandle replication() {
+            return replication;
+        }
+
+        QueueReplicator replicator() {
+            return replicator;
+        }
+
+        QueueReplicator.ReplicationStatus replicationStatus() {
+            return replicator.status(MAPPING);
+        }
+
+        /** Shuts the node down gracefully. */
+        void stop() throws IOException {
+            replication.close();
+            outbox.close();
+            replicator.close();
+            advance(Duration.ofMillis(20));
+            kill(self.name());
+        }
+
+        @Override
+        public Node self() {
+            return self;
+        }
+
+        @Override
+        public Set<Node> reachableNodes() {
+            var reachable = new HashSet<Node>();
+            for (Member member : members.values()) {
+                if (member == this
+                        || channels.containsKey(endpoints(self.name(), member.self.name()))) {
+                    reachable.add(member.self);
+                }
+            }
+            return reachable;
+        }
+
+        @Override
+        public boolean isDiscovering() {
+            return false;
+        }
+
+        @Override
+        public void shutdownNode(String reason) {
+            throw new AssertionError(reason);
+        }
+
+        @Override
+        public boolean isIsolated() {
+            return false;
+        }
+
+        @Override
+        public ListenerRegistration watch(Listener listener) {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    /** Starts a node and connects it to all others. */
+    Member start(String name) throws IOException {
+        var member = new Member(name);
+        members.put(name, member);
+        members.keySet().forEach(other -> connect(name, other));
+        advance(Duration.ofMillis(20));
+        return member;
+    }
+
+    Optional<Member> running(String name) {
+        return Optional.ofNullable(members.get(name));
+    }
+
+    /** Simulates a crash. */
+    void kill(String name) {
+        members.remove(name);
+        List.copyOf(channels.keySet()).stream()
+                .filter(endpoints -> endpoints.contains(name))
+                .forEach(this::closeChannel);
+    }
+
+    private void closeChannel(Set<String> endpoints) {
+        channels.remove(endpoints).disconnect();
+    }
+
+    /** Simulates the loss of a stopped node's disk. */
+    void wipeDisk(String name) throws IOException {
+        Files.move(directory.resolve(name), directory.resolve("lost" + ++bootCount));
+    }
+
+    private static Set<String> endpoints(String nodeA, String nodeB) {
+        return new HashSet<>(List.of(nodeA, nodeB));
+    }
+
+    void connect(String nodeA, String nodeB) {
+        if (!nodeA.equals(nodeB) && !channels.containsKey(endpoints(nodeA, nodeB))) {
+            Member first = members.get(nodeA);
+            Member second = members.get(nodeB);
+            channels.put(
+                    endpoints(nodeA, nodeB),
+                    MemoryChannel.open(
+                            first.loop,
+                            first.replicator,
+                            first.self,
+                            second.loop,
+                            second.replicator,
+                            second.self,
+                            0));
+        }
+    }
+
+    /** Disconnects two nodes from each other. */
+    void partition(String nodeA, String nodeB) {
+        if (channels.containsKey(endpoints(nodeA, nodeB))) {
+            closeChannel(endpoints(nodeA, nodeB));
+        }
+    }
+
+    void advance(Duration time) {
+        clock.advance(time);
+    }
+
+    /** Advances the clock, running each node's periodic check once per second. */
+    void advanceSeconds(int count) {
+        for (int i = 0; i < count; i++) {
+            members.values().forEach(member -> member.replicator.tick());
+            advance(Duration.ofSeconds(1));
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.patchbay.gateway.outbound;
+
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.LocalSessions;
+import io.patchbay.gateway.outbound.ServiceSpec.Procedure;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Registers the procedures of one service in their realms whenever those realms exist. Thread-safe.
+ */
+final class ServiceRegistrations implements LocalSessions.RealmListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistrations.class);
+    private static final Identity GATEWAY_IDENTITY =
+            new Identity("rpc-gateway", Identity.TRUSTED, "local", "patchbay", Dict.EMPTY);
+
+    private final LocalSessions sessions;
+    private final ServiceSpec service;
+    private final HttpServiceInvoker invoker;
+    private final Map<Uri, LocalSession> sessionsByRealm = new HashMap<>();
+    private final LocalSessions.ListenerRegistration realmRegistration;
+    private boolean isClosed;
+
+    @SuppressWarnings("this-escape") // the listener is called immediately for existing realms
+    ServiceRegistrations(LocalSessions sessions, ServiceSpec service, HttpServiceInvoker invoker) {
+        this.sessions = sessions;
+        this.service = service;
+        this.invoker = invoker;
+        this.realmRegistration = sessions.watch(this);
+    }
+
+    @Override
+    public synchronized void opened(Uri realm) {
+        boolean hasProcedures =
+                service.procedures().stream()
+                        .anyMatch(procedure -> procedure.realm().equals(realm));
+        if (hasProcedures && !isClosed && !sessionsByRealm.containsKey(realm)) {
+            sessions.open(realm, GATEWAY_IDENTITY)
+                    .ifPresent(
+                            session -> {
+                                sessionsByRealm.put(realm, session);
+                                service.procedures().stream()
+                                        .filter(procedure -> procedure.realm().equals(realm))
+                                        .forEach(procedure -> register(session, procedure));
+                            });
+        }
+    }
+
+    private void register(LocalSession session, Procedure procedure) {
+        session.register(
+                        procedure.uri(),
+                        HttpServiceInvoker.REGISTER_OPTIONS,
+                        invoker.handler(procedure))
+                .whenComplete(
+                        (handle, failure) -> {
+                            if (failure != null) {
+                                LOG.error(
+                                        "Failed to register procedure {} of service {}"
+                                                + " in realm {}: {}",
+                                        procedure.uri(),
+                                        service.name(),
+                                        procedure.realm(),
+                                        failure.toString());
+                            }
+                        });
+    }
+
+    @Override
+    public synchronized void closed(Uri realm) {
+        LocalSession session = sessionsByRealm.remove(realm);
+        if (session != null) {
+            session.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        realmRegistration.close();
+        synchronized (this) {
+            isClosed = true;
+            sessionsByRealm.values().forEach(LocalSession::close);
+            sessionsByRealm.clear();
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.patchbay.gateway.outbound;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.patchbay.api.config.Secrets;
+import io.patchbay.api.session.LocalSession.CallHandler;
+import io.patchbay.api.session.WampException;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.http.HttpClient;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+@Timeout(30)
+class HttpServiceInvokerTest {
+    private static final String COMPLETE_RESPONSE = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
+    private static final String STALLED_RESPONSE =
+            "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf";
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final BlockingQueue<String> requestHeads = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Socket> closedByClient = new LinkedBlockingQueue<>();
+    private volatile String response = COMPLETE_RESPONSE;
+    private ServerSocket server;
+
+    @BeforeEach
+    void startServer() throws IOException {
+        server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        Thread.startVirtualThread(this::accept);
+    }
+
+    @AfterEach
+    void stopServer() throws IOException {
+        server.close();
+        http.shutdownNow();
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket client = server.accept();
+                Thread.startVirtualThread(() -> handleConnection(client));
+            }
+        } catch (IOException e) {
+            // the server socket was closed
+        }
+    }
+
+    /** Responds to each request until the client closes the connection. */
+    private void handleConnection(Socket client) {
+        try (client) {
+            var in = new BufferedReader(new InputStreamReader(client.getInputStream(), ISO_8859_1));
+            var head = new StringBuilder();
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                head.append(line).append('\n');
+                if (line.isEmpty()) {
+                    requestHeads.add(head.toString());
+                    head.setLength(0);
+                    client.getOutputStream().write(response.getBytes(ISO_8859_1));
+                }
+            }
+        } catch (IOException e) {
+            // a reset also counts as a close by the client
+        }
+        closedByClient.add(client);
+    }
+
+    private String url() {
+        return "http://127.0.0.1:" + server.getLocalPort();
+    }
+
+    private CallHandler procedure(Map<String, Object> settings) {
+        var spec = new HashMap<>(settings);
+        spec.put("base_url", url());
+        spec.put("procedures", Map.of("get", Map.of("realm", "com.acme", "uri", "com.thing.get")));
+        ServiceSpec service =
+                ServiceSpec.read("things", new ServiceSpecReader("things", spec, new Secrets()));
+        return new HttpServiceInvoker(http, service).handler(service.procedures().getFirst());
+    }
+
+    private static Payload call(CallHandler procedure, Map<String, Object> kwargs) {
+        return procedure
+                .onCall(Dict.EMPTY, Payload.of(List.of(), kwargs))
+                .toCompletableFuture()
+                .orTimeout(10, TimeUnit.SECONDS)
+                .join();
+    }
+
+    private static WampException callExpectingFailure(
+            CallHandler procedure, Map<String, Object> kwargs) {
+        try {
+            throw new AssertionError("expected a failure but got: " + call(procedure, kwargs));
+        } catch (CompletionException e) {
+            return (WampException) e.getCause();
+        } catch (WampException e) {
+            return e;
+        }
+    }
+
+    @Test
+    void timesOutStalledResponse() throws InterruptedException {
+        CallHandler procedure = procedure(Map.of("timeout", "300ms", "pool", Map.of("size", 1)));
+        response = STALLED_RESPONSE;
+
+        assertThat(callExpectingFailure(procedure, Map.of()).error()).isEqualTo(WampError.TIMEOUT);
+
+        assertThat(closedByClient.take()).isNotNull();
+        response = COMPLETE_RESPONSE;
+        assertThat(call(procedure, Map.of()).kwargs()).containsEntry("status", 200);
+    }
+
+    @Test
+    void closesConnectionWhenCallIsCanceled() throws InterruptedException {
+        CallHandler procedure = procedure(Map.of("pool", Map.of("size", 1)));
+        response = STALLED_RESPONSE;
+        CompletableFuture<Payload> canceled =
+                procedure.onCall(Dict.EMPTY, Payload.EMPTY).toCompletableFuture();
+        requestHeads.take();
+
+        canceled.cancel(false);
+
+        assertThat(closedByClient.take()).isNotNull();
+        response = COMPLETE_RESPONSE;
+        assertThat(call(procedure, Map.of()).kwargs()).containsEntry("status", 200);
+    }
+
+    @Test
+    void abortsOversizedResponseWithoutRetry() throws InterruptedException {
+        response = "HTTP/1.1 200 OK\r\nContent-Length: 30000000\r\n\r\n" + "x".repeat(25_000_001);
+
+        WampException failure = callExpectingFailure(procedure(Map.of()), Map.of());
+
+        assertThat(failure.error()).isEqualTo(Uri.of("bondy.error.bad_gateway"));
+        assertThat(failure.payload().args())
+                .containsExactly("the response body exceeds 25000000 bytes");
+        assertThat(closedByClient.take()).isNotNull();
+        assertThat(requestHeads).as("the request is not retried").hasSize(1);
+    }
+
+    @Test
+    void omitsNullParametersAndHeaders() throws InterruptedException {
+        var kwargs = new HashMap<String, Object>();
+        kwargs.put("none", null);
+        kwargs.put("some", Arrays.asList("a", null, "b"));
+        kwargs.put("_headers", Collections.singletonMap("x-none", null));
+
+        call(procedure(Map.of()), kwargs);
+
+        assertThat(requestHeads.take())
+                .startsWith("GET /?some=a&some=b HTTP")
+                .doesNotContain("x-none");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Connection",
+                "Content-Length",
+                "Host",
+                "Keep-Alive",
+                "Proxy-Authorization",
+                "Proxy-Connection",
+                "TE",
+                "Trailer",
+                "Transfer-Encoding",
+                "Upgrade"
+            })
+    void rejectsRestrictedHeaders(String header) {
+        Map<String, Object> kwargs = Map.of("_headers", Map.of(header, "chunked"));
+
+        assertThat(callExpectingFailure(procedure(Map.of()), kwargs).error())
+                .isEqualTo(WampError.INVALID_ARGUMENT);
+        assertThat(requestHeads).isEmpty();
+    }
+}

@@ -1,0 +1,235 @@
+package io.patchbay.gateway.rest;
+
+import static io.patchbay.api.management.ManagementProcedure.onMaster;
+
+import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.gateway.rest.ApiSpecRepository.SpecRevision;
+import io.patchbay.gateway.rest.openapi.OpenApiExporter;
+import io.patchbay.gateway.rest.openapi.OpenApiImporter;
+import io.patchbay.gateway.rest.spec.Api;
+import io.patchbay.gateway.rest.spec.ApiVersion;
+import io.patchbay.gateway.rest.spec.InvalidSpecException;
+import io.patchbay.wamp.Payload;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Implements the {@code bondy.http_gateway.api.*} management procedures. */
+final class ApiProcedures {
+    private static final Logger LOG = LoggerFactory.getLogger(ApiProcedures.class);
+    private static final String PREFIX = "http_gateway.api.";
+    private static final String ID = "id";
+    private static final String SPEC = "spec";
+    private static final String REVISION = "revision";
+    private static final String VERSION = "version";
+    private static final String WARNINGS = "warnings";
+
+    private final ApiRegistry registry;
+    private final ApiSpecRepository repository;
+    private final RealmTracker realmTracker;
+
+    ApiProcedures(ApiRegistry registry, ApiSpecRepository repository, RealmTracker realmTracker) {
+        this.registry = registry;
+        this.repository = repository;
+        this.realmTracker = realmTracker;
+    }
+
+    Collection<ManagementProcedure> all() {
+        return List.of(
+                onMaster(PREFIX + "load", this::load, SPEC),
+                onMaster(PREFIX + "validate", this::validate, SPEC),
+                onMaster(PREFIX + "get", this::get, ID),
+                onMaster(PREFIX + "info", this::info, ID),
+                onMaster(PREFIX + "openapi", this::exportOpenApi, ID).withOptionalArgs(VERSION),
+                onMaster(PREFIX + "list", this::list),
+                onMaster(PREFIX + "delete", this::delete, ID),
+                onMaster(PREFIX + "history", this::history, ID),
+                onMaster(PREFIX + "rollback", this::rollback, ID, REVISION));
+    }
+
+    private CompletionStage<Payload> load(ManagementCall call) {
+        return load(specification(call), call.caller().identity().authid());
+    }
+
+    /**
+     * Returns the specification argument, converting it first if it is an OpenAPI document with
+     * {@code x-wamp-*} extensions.
+     */
+    private static Map<String, Object> specification(ManagementCall call) {
+        Map<String, Object> document = call.dictArg(SPEC);
+        try {
+            return document.containsKey("openapi")
+                    ? new OpenApiImporter(document).specification()
+                    : document;
+        } catch (InvalidSpecException e) {
+            throw invalidSpec(e);
+        }
+    }
+
+    private CompletionStage<Payload> load(Map<String, Object> spec, String author) {
+        Api api = compileAndValidate(spec);
+        return store(api, spec, author, WriteOrigin.USER)
+                .thenApply(
+                        stored -> {
+                            Map<String, Object> summary = stored.summary();
+                            summary.put(WARNINGS, warnings(api));
+                            return Payload.of(summary);
+                        });
+    }
+
+    /** Stores a new revision. The API is active on this node when the returned stage completes. */
+    CompletionStage<SpecRevision> store(
+            Api api, Map<String, Object> spec, String author, WriteOrigin origin) {
+        warnings(api).forEach(warning -> LOG.warn("API {}: {}", api.id(), warning));
+        return repository
+                .put(api.id(), spec, author, origin)
+                .thenApply(
+                        stored -> {
+                            registry.refresh(false);
+                            return stored;
+                        });
+    }
+
+    private static List<String> warnings(Api api) {
+        return api.unknownFields().stream()
+                .map(pointer -> "ignoring unknown field " + pointer)
+                .toList();
+    }
+
+    private Api compileAndValidate(Map<String, Object> spec) {
+        try {
+            Api api = registry.validate(spec);
+            realmTracker.requireRealm(api);
+            return api;
+        } catch (InvalidSpecException e) {
+            throw invalidSpec(e);
+        }
+    }
+
+    private static RuntimeException invalidSpec(InvalidSpecException cause) {
+        return ManagementError.exception(
+                ManagementError.INVALID_VALUE, String.valueOf(cause.getMessage()), cause.pointer());
+    }
+
+    private CompletionStage<Payload> validate(ManagementCall call) {
+        Api api = compileAndValidate(specification(call));
+        var paths = new ArrayList<String>();
+        api.versions()
+                .forEach(
+                        version ->
+                                version.resources()
+                                        .forEach(
+                                                resource ->
+                                                        paths.add(
+                                                                version.basePaths()
+                                                                                .getFirst()
+                                                                                .toString()
+                                                                        + resource.path())));
+        return CompletableFuture.completedStage(
+                Payload.of(
+                        Map.of(
+                                ID,
+                                api.id(),
+                                "valid",
+                                true,
+                                "paths",
+                                paths,
+                                WARNINGS,
+                                warnings(api))));
+    }
+
+    private CompletionStage<Payload> get(ManagementCall call) {
+        return CompletableFuture.completedStage(
+                Payload.of(requireApi(call.stringArg(ID)).source()));
+    }
+
+    private SpecRevision requireApi(String id) {
+        return repository.get(id).orElseThrow(() -> notFound("API '" + id + "' not found"));
+    }
+
+    private static RuntimeException notFound(String message) {
+        return ManagementError.exception(ManagementError.NOT_FOUND, message, ID);
+    }
+
+    /** Exports an API version as an OpenAPI document that can be imported again. */
+    private CompletionStage<Payload> exportOpenApi(ManagementCall call) {
+        Api api = compileAndValidate(requireApi(call.stringArg(ID)).spec());
+        ApiVersion selected =
+                api.versions().stream()
+                        .filter(
+                                version ->
+                                        !call.has(VERSION)
+                                                || version.name().equals(call.stringArg(VERSION)))
+                        .findFirst()
+                        .orElseThrow(() -> notFound("API version not found"));
+        return CompletableFuture.completedStage(
+                Payload.of(new OpenApiExporter(api, selected, true).document()));
+    }
+
+    private CompletionStage<Payload> info(ManagementCall call) {
+        String id = call.stringArg(ID);
+        return CompletableFuture.completedStage(Payload.of(statusEntry(id, requireApi(id))));
+    }
+
+    private CompletionStage<Payload> list(ManagementCall call) {
+        var all = new TreeMap<String, Object>();
+        for (String id : repository.all().keySet()) {
+            repository.get(id).ifPresent(stored -> all.put(id, statusEntry(id, stored)));
+        }
+        return CompletableFuture.completedStage(call.listResult(List.copyOf(all.values())));
+    }
+
+    private Map<String, Object> statusEntry(String id, SpecRevision stored) {
+        var entry = new LinkedHashMap<>(stored.summary());
+        String error = registry.errors().get(id);
+        entry.put("active", error == null);
+        if (error != null) {
+            entry.put("error", error);
+        }
+        return entry;
+    }
+
+    private CompletionStage<Payload> delete(ManagementCall call) {
+        String id = call.stringArg(ID);
+        requireApi(id);
+        return repository
+                .remove(id)
+                .thenApply(
+                        done -> {
+                            registry.refresh(false);
+                            return Payload.EMPTY;
+                        });
+    }
+
+    private CompletionStage<Payload> history(ManagementCall call) {
+        List<Map<String, Object>> entries =
+                repository.history(call.stringArg(ID)).stream().map(SpecRevision::summary).toList();
+        if (entries.isEmpty()) {
+            throw notFound("no history found for API '" + call.stringArg(ID) + "'");
+        }
+        return CompletableFuture.completedStage(Payload.of((Object) entries));
+    }
+
+    /** Reloads an earlier revision as a new revision. */
+    private CompletionStage<Payload> rollback(ManagementCall call) {
+        long revision = call.idArg(REVISION);
+        SpecRevision target =
+                repository.history(call.stringArg(ID)).stream()
+                        .filter(stored -> stored.revision() == revision)
+                        .findFirst()
+                        .orElseThrow(() -> notFound("revision " + revision + " not found"));
+        return load(target.spec(), call.caller().identity().authid());
+    }
+}

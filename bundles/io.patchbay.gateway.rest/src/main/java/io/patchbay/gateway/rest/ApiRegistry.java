@@ -1,0 +1,257 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.http.HttpHandler;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.LoginEndpoints;
+import io.patchbay.api.http.RequestHandling;
+import io.patchbay.gateway.rest.ApiSpecRepository.SpecRevision;
+import io.patchbay.gateway.rest.openapi.OpenApiExporter;
+import io.patchbay.gateway.rest.route.ApiRouteTable;
+import io.patchbay.gateway.rest.route.Endpoint;
+import io.patchbay.gateway.rest.route.PathPattern;
+import io.patchbay.gateway.rest.spec.Api;
+import io.patchbay.gateway.rest.spec.ApiCompiler;
+import io.patchbay.gateway.rest.spec.ApiVersion;
+import io.patchbay.gateway.rest.spec.InvalidSpecException;
+import io.patchbay.gateway.rest.spec.Resource;
+import io.patchbay.gateway.rest.spec.SecurityScheme;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Compiles the stored specifications into a route table. A change builds a new table and swaps it
+ * in atomically; in-flight requests continue with the old one. A specification that cannot be
+ * deployed on this node is logged and remains stored. Reads are thread-safe, and updates are
+ * serialized.
+ */
+final class ApiRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(ApiRegistry.class);
+
+    private final ApiSpecRepository repository;
+    private final Supplier<Map<String, ActionType>> actionTypes;
+    private final Supplier<Collection<LoginEndpoints>> loginProviders;
+    private final GatewayExchange.Services services;
+    private final IntSupplier nodeCount;
+    private final Consumer<Boolean> setRouteEnabled;
+    private Map<String, CompileResult> compiled = Map.of();
+    private volatile ApiRouteTable routeTable = new ApiRouteTable();
+    private volatile Map<String, String> errors = Map.of();
+
+    /**
+     * @param api the compiled API, or {@code null} if compilation failed
+     */
+    private record CompileResult(byte[] source, @Nullable Api api, String error) {}
+
+    ApiRegistry(
+            ApiSpecRepository repository,
+            Supplier<Map<String, ActionType>> actionTypes,
+            Supplier<Collection<LoginEndpoints>> loginProviders,
+            GatewayExchange.Services services,
+            IntSupplier nodeCount,
+            Consumer<Boolean> setRouteEnabled) {
+        this.repository = repository;
+        this.actionTypes = actionTypes;
+        this.loginProviders = loginProviders;
+        this.services = services;
+        this.nodeCount = nodeCount;
+        this.setRouteEnabled = setRouteEnabled;
+    }
+
+    ApiRouteTable routeTable() {
+        return routeTable;
+    }
+
+    /** Returns the errors of APIs that are not fully deployed on this node, by API ID. */
+    Map<String, String> errors() {
+        return errors;
+    }
+
+    /**
+     * Rebuilds the route table from the store, compiling the specifications that changed.
+     *
+     * @param recompileAll whether to compile unchanged specifications too, for example after the
+     *     action types changed
+     */
+    synchronized void refresh(boolean recompileAll) {
+        var results = new TreeMap<String, CompileResult>();
+        for (Map.Entry<String, byte[]> stored : repository.all().entrySet()) {
+            CompileResult previous = recompileAll ? null : compiled.get(stored.getKey());
+            boolean isUnchanged =
+                    previous != null && Arrays.equals(previous.source, stored.getValue());
+            results.put(
+                    stored.getKey(),
+                    previous != null && isUnchanged ? previous : compileStored(stored));
+        }
+        var newErrors = new HashMap<String, String>();
+        results.forEach(
+                (id, result) -> {
+                    if (result.api == null) {
+                        newErrors.put(id, result.error);
+                    }
+                });
+        routeTable =
+                buildRouteTable(
+                        results.values().stream().map(CompileResult::api).toList(), newErrors);
+        newErrors.forEach(
+                (id, error) -> {
+                    if (!error.equals(errors.get(id))) {
+                        LOG.error("Failed to deploy API {}: {}", id, error);
+                    }
+                });
+        compiled = results;
+        errors = newErrors;
+        setRouteEnabled.accept(results.values().stream().anyMatch(result -> result.api != null));
+    }
+
+    private CompileResult compileStored(Map.Entry<String, byte[]> stored) {
+        try {
+            SpecRevision revision = SpecRevision.decode(stored.getValue());
+            return new CompileResult(stored.getValue(), compile(revision.spec()), "");
+        } catch (InvalidSpecException | InvalidJsonException | RuntimeException e) {
+            return new CompileResult(stored.getValue(), null, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Api compile(Map<String, Object> spec) throws InvalidSpecException {
+        return new ApiCompiler(actionTypes.get(), nodeCount).compile(spec);
+    }
+
+    /** Compiles a specification and checks it for path conflicts with other APIs. */
+    synchronized Api validate(Map<String, Object> spec) throws InvalidSpecException {
+        Api api = compile(spec);
+        var others = new HashMap<>(compiled);
+        others.remove(api.id());
+        var newErrors = new HashMap<String, String>();
+        ApiRouteTable table =
+                buildRouteTable(
+                        others.values().stream().map(CompileResult::api).toList(), new HashMap<>());
+        add(api, table, newErrors);
+        if (!newErrors.isEmpty()) {
+            throw new InvalidSpecException(
+                    "/versions", "in conflict", String.valueOf(newErrors.get(api.id())));
+        }
+        return api;
+    }
+
+    private ApiRouteTable buildRouteTable(
+            Collection<@Nullable Api> apis, Map<String, String> newErrors) {
+        var table = new ApiRouteTable();
+        for (Api api : apis) {
+            if (api != null) {
+                add(api, table, newErrors);
+            }
+        }
+        return table;
+    }
+
+    private void add(Api api, ApiRouteTable table, Map<String, String> newErrors) {
+        boolean isWeighted =
+                api.versions().stream()
+                        .anyMatch(version -> version.source().containsKey("traffic"));
+        var weightedEndpoints = new HashMap<String, WeightedEndpoint>();
+        for (ApiVersion version : api.versions()) {
+            var securitySchemes = new HashSet<SecurityScheme>();
+            for (Resource resource : version.resources()) {
+                resource.operations()
+                        .values()
+                        .forEach(
+                                operation ->
+                                        securitySchemes.add(operation.requestPolicy().security()));
+                var endpoint = new ResourceEndpoint(resource, services);
+                for (PathPattern path : paths(version, resource.patterns())) {
+                    WeightedEndpoint previous = weightedEndpoints.get(path.toString());
+                    if (previous != null) {
+                        previous.add(version, endpoint);
+                        continue;
+                    }
+                    Endpoint served = endpoint;
+                    if (isWeighted) {
+                        var weighted = new WeightedEndpoint();
+                        weighted.add(version, endpoint);
+                        weightedEndpoints.put(path.toString(), weighted);
+                        served = weighted;
+                    }
+                    table.add(api.host(), path, served)
+                            .ifPresent(
+                                    existing ->
+                                            newErrors.put(
+                                                    api.id(), conflictMessage(path, existing)));
+                }
+            }
+            securitySchemes.forEach(security -> addLogin(api, version, security, table, newErrors));
+            addOpenApiRoute(api, version, table);
+        }
+    }
+
+    private static List<PathPattern> paths(ApiVersion version, List<PathPattern> relativePaths) {
+        return relativePaths.stream()
+                .flatMap(path -> version.basePaths().stream().map(base -> base.append(path)))
+                .toList();
+    }
+
+    /** Adds {@code /openapi.json}, unless the API defines that path itself. */
+    private static void addOpenApiRoute(Api api, ApiVersion version, ApiRouteTable table) {
+        byte[] document = Json.write(new OpenApiExporter(api, version, false).document());
+        HttpResponse response = HttpResponse.of(200, "application/json", document);
+        RequestHandling handling =
+                RequestHandling.aggregated(request -> CompletableFuture.completedStage(response));
+        for (PathPattern path : paths(version, PathPattern.parse("/openapi.json"))) {
+            table.add(api.host(), path, (head, bindings) -> handling);
+        }
+    }
+
+    private static String conflictMessage(PathPattern path, PathPattern existing) {
+        return "distinct paths, but " + path + " conflicts with existing route " + existing;
+    }
+
+    /**
+     * Adds the login endpoints of a security scheme. Existing routes are left in place, since all
+     * paths share these endpoints.
+     */
+    private void addLogin(
+            Api api,
+            ApiVersion version,
+            SecurityScheme security,
+            ApiRouteTable table,
+            Map<String, String> newErrors) {
+        for (LoginEndpoints provider : loginProviders.get()) {
+            if (provider.type().equals(security.type())) {
+                try {
+                    provider.endpoints(version.realm(), security.settings())
+                            .forEach(
+                                    (path, handler) ->
+                                            addLogin(api, version, path, handler, table));
+                } catch (IllegalArgumentException e) {
+                    newErrors.put(
+                            api.id(),
+                            "valid security settings, but found an error: " + e.getMessage());
+                }
+            }
+        }
+    }
+
+    private static void addLogin(
+            Api api, ApiVersion version, String path, HttpHandler handler, ApiRouteTable table) {
+        RequestHandling handling = RequestHandling.aggregated(handler);
+        for (PathPattern fullPath : paths(version, PathPattern.parse(path))) {
+            table.add(api.host(), fullPath, (head, bindings) -> handling);
+        }
+    }
+}

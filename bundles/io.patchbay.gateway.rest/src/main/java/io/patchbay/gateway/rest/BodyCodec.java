@@ -1,0 +1,168 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.serializer.Serializer;
+import io.patchbay.json.Json;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.DecodeLimitException;
+import io.patchbay.wamp.format.MalformedDocumentException;
+import io.patchbay.wamp.format.ValueReader;
+import io.patchbay.wamp.format.ValueWriter;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Encodes and decodes HTTP bodies, using the registered serializers for JSON, MessagePack and CBOR.
+ * Thread-safe.
+ */
+final class BodyCodec {
+    static final String FORM = "application/x-www-form-urlencoded";
+
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
+
+    private static final Map<String, String> FORMATS =
+            Map.of(
+                    "application/json", "json",
+                    "application/msgpack", "msgpack",
+                    "application/x-msgpack", "msgpack",
+                    "application/vnd.msgpack", "msgpack",
+                    "application/cbor", "cbor");
+
+    private final Supplier<Collection<Serializer>> serializers;
+
+    BodyCodec(Supplier<Collection<Serializer>> serializers) {
+        this.serializers = serializers;
+    }
+
+    /**
+     * Returns whether bodies of this media type are validated by decoding, and therefore must be
+     * aggregated.
+     */
+    static boolean requiresDecoding(String type) {
+        return type.equals(FORM)
+                || type.startsWith("text/")
+                || type.endsWith("+json")
+                || FORMATS.containsKey(type);
+    }
+
+    private Optional<Serializer> serializer(String type) {
+        String format = type.endsWith("+json") ? "json" : FORMATS.get(type);
+        for (Serializer candidate : serializers.get()) {
+            if (candidate.name().equals(format)) {
+                return Optional.of(candidate);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * What a body says. Of a type that is none of the above it is text or, if it is no text,
+     * binary.
+     *
+     * @param type without its parameters
+     * @throws GatewayException if it is not of its type
+     * @throws DecodeLimitException if the decoded body exceeds the budget
+     */
+    @Nullable Object decode(String type, byte[] body, DecodeBudget budget) {
+        if (body.length == 0) {
+            return "";
+        }
+        if (type.equals(FORM)) {
+            return decodeForm(decodeUtf8(body), budget);
+        }
+        Optional<Serializer> serializer = serializer(type);
+        if (serializer.isPresent()) {
+            return decode(serializer.get(), body, type, budget);
+        }
+        if (!type.startsWith("text/")) {
+            return body;
+        }
+        budget.charge(body.length);
+        return decodeUtf8(body);
+    }
+
+    private static @Nullable Object decode(
+            Serializer serializer, byte[] body, String type, DecodeBudget budget) {
+        try {
+            ValueReader reader = serializer.newReader();
+            reader.reset(body, 0, body.length);
+            Object value = reader.read(budget);
+            reader.end();
+            return value;
+        } catch (DecodeLimitException e) {
+            throw e;
+        } catch (MalformedDocumentException e) {
+            throw new GatewayException(
+                    400, GatewayException.INVALID_DATA, "request body is not valid " + type);
+        }
+    }
+
+    private static String decodeUtf8(byte[] body) {
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
+        } catch (CharacterCodingException e) {
+            throw new GatewayException(
+                    400, GatewayException.INVALID_DATA, "request body is not valid UTF-8");
+        }
+    }
+
+    private static Map<String, Object> decodeForm(String text, DecodeBudget budget) {
+        var values = new LinkedHashMap<String, Object>();
+        try {
+            for (int start = 0; start < text.length(); ) {
+                int separator = text.indexOf('&', start);
+                int end = separator < 0 ? text.length() : separator;
+                if (end > start) {
+                    String[] parts = text.substring(start, end).split("=", 2);
+                    String value = parts.length == 2 ? parts[1] : "";
+                    budget.chargeEntry(parts[0]);
+                    budget.chargeValue(value);
+                    values.put(urlDecode(parts[0]), urlDecode(value));
+                }
+                start = end + 1;
+            }
+        } catch (IllegalArgumentException e) {
+            throw new GatewayException(
+                    400,
+                    GatewayException.INVALID_DATA,
+                    "request body is not valid URL-encoded form data");
+        }
+        return values;
+    }
+
+    private static String urlDecode(String part) {
+        String decoded = URLDecoder.decode(part, StandardCharsets.UTF_8);
+        if (decoded.indexOf(REPLACEMENT_CHARACTER) >= 0) {
+            throw new IllegalArgumentException("invalid UTF-8");
+        }
+        return decoded;
+    }
+
+    /** Encodes a value in the given media type. An empty string yields an empty body. */
+    byte[] encode(String type, @Nullable Object value) {
+        if (value instanceof byte[] binary) {
+            return binary;
+        }
+        Optional<Serializer> serializer = serializer(type);
+        if (value instanceof String text && (text.isEmpty() || serializer.isEmpty())) {
+            return text.getBytes(StandardCharsets.UTF_8);
+        }
+        if (serializer.isEmpty()) {
+            return Json.write(value);
+        }
+        ValueWriter writer = serializer.get().newWriter();
+        writer.reset();
+        writer.write(value);
+        return Arrays.copyOf(writer.buffer(), writer.length());
+    }
+}

@@ -1,0 +1,67 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.gateway.rest.traffic.BodySchema;
+import io.patchbay.json.Json;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A gateway error that is returned to the client as RFC 9457 problem details, with the additional
+ * Bondy fields {@code code}, {@code message} and {@code description}. Has no stack trace.
+ */
+final class GatewayException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    static final String INVALID_DATA = "bondy.error.invalid_data";
+
+    private final int status;
+    private final String code;
+    private final String challenge;
+    private final transient List<Object> errors = new ArrayList<>();
+
+    GatewayException(int status, String code, String message) {
+        this(status, code, message, "");
+    }
+
+    private GatewayException(int status, String code, String message, String challenge) {
+        super(message, null, false, false);
+        this.status = status;
+        this.code = code;
+        this.challenge = challenge;
+    }
+
+    /** Creates a 401 error with a {@code WWW-Authenticate} challenge (RFC 9110 section 11). */
+    static GatewayException unauthorized(String scheme, String code, String message) {
+        return new GatewayException(401, code, message, scheme);
+    }
+
+    /** Creates a 400 error that lists the schema violations of a request body. */
+    static GatewayException schemaViolation(List<BodySchema.Violation> violations) {
+        var exception =
+                new GatewayException(400, INVALID_DATA, "request body does not match the schema");
+        for (BodySchema.Violation violation : violations) {
+            exception.errors.add(
+                    Map.of("pointer", violation.pointer(), "detail", violation.detail()));
+        }
+        return exception;
+    }
+
+    HttpResponse toResponse() {
+        var body = new LinkedHashMap<String, Object>();
+        body.put("status", status);
+        body.put("title", String.valueOf(getMessage()));
+        body.put("code", code);
+        body.put("message", String.valueOf(getMessage()));
+        body.put("description", "");
+        if (!errors.isEmpty()) {
+            body.put("errors", errors);
+        }
+        HttpResponse response =
+                HttpResponse.of(status, "application/problem+json", Json.write(body));
+        return challenge.isEmpty() ? response : response.withHeader("www-authenticate", challenge);
+    }
+}

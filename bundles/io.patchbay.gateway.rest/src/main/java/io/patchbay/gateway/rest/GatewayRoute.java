@@ -1,0 +1,54 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.http.RequestHandling;
+import io.patchbay.gateway.rest.route.ApiRouteTable;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * The catch-all HTTP route that dispatches requests to the loaded APIs.
+ *
+ * @param routeTable supplies the current route table for each request
+ */
+record GatewayRoute(Supplier<ApiRouteTable> routeTable) implements HttpRoute {
+    @Override
+    public String path() {
+        return CATCH_ALL;
+    }
+
+    @Override
+    public RequestHandling handling(HttpRequest head) {
+        try {
+            Optional<ApiRouteTable.Match> match =
+                    routeTable.get().find(head.target().host(), head.target().path());
+            if (match.isPresent()) {
+                return match.get().endpoint().accept(head, match.get().bindings());
+            }
+        } catch (IllegalArgumentException e) {
+            return reject(
+                    new GatewayException(
+                            400,
+                            GatewayException.INVALID_DATA,
+                            "invalid percent-encoding in request path"));
+        }
+        return reject(
+                new GatewayException(
+                        404, "bondy.error.not_found", "no resource found at this path"));
+    }
+
+    private static RequestHandling reject(GatewayException error) {
+        return RequestHandling.streamed(
+                request -> CompletableFuture.completedStage(error.toResponse()));
+    }
+
+    @Override
+    public CompletionStage<HttpResponse> handle(HttpRequest request) {
+        return handling(request).handler().handle(request);
+    }
+}

@@ -1,0 +1,70 @@
+package io.patchbay.gateway.rest;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Media type parsing and content negotiation (RFC 9110 sections 8.3 and 12.5.1). */
+final class MediaType {
+    static final String EVENT_STREAM = "text/event-stream";
+    static final String NDJSON = "application/x-ndjson";
+
+    private MediaType() {}
+
+    private record Range(String type, double quality) {
+        boolean matches(String offered) {
+            return type.equals("*/*")
+                    || type.equals(offered)
+                    || (type.endsWith("/*")
+                            && offered.startsWith(type.substring(0, type.length() - 1)));
+        }
+    }
+
+    /** Returns the media type in lower case and without parameters. */
+    static String baseType(String type) {
+        int end = type.indexOf(';');
+        return (end < 0 ? type : type.substring(0, end)).strip().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the offered type with the highest quality value, or empty if none is acceptable. */
+    static Optional<String> negotiate(List<String> accept, List<String> offered) {
+        if (accept.isEmpty() || (accept.size() == 1 && accept.getFirst().equals("*/*"))) {
+            return offered.isEmpty() ? Optional.empty() : Optional.of(offered.getFirst());
+        }
+        var ranges = new ArrayList<Range>();
+        for (String header : accept) {
+            for (String part : header.split(",")) {
+                ranges.add(new Range(baseType(part), quality(part)));
+            }
+        }
+        ranges.sort(Comparator.comparingDouble(Range::quality).reversed());
+        return ranges.stream()
+                .filter(range -> range.quality > 0)
+                .flatMap(range -> offered.stream().filter(type -> range.matches(baseType(type))))
+                .findFirst();
+    }
+
+    private static double quality(String range) {
+        int index = range.indexOf("q=");
+        if (index < 0) {
+            return 1;
+        }
+        try {
+            return Double.parseDouble(range.substring(index + 2).split(";")[0].strip());
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
+
+    /** Returns whether the {@code Accept} header lists the type itself rather than a wildcard. */
+    static boolean isExplicitlyAccepted(List<String> accept, String type) {
+        for (String header : accept) {
+            if (header.contains(type)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

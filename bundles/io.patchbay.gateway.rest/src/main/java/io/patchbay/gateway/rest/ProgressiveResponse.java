@@ -1,0 +1,78 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.http.BodyWriter;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.transport.BurstBudget;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Streams progressive results as server-sent events ({@code part}, {@code result} and {@code
+ * error}) or as newline-delimited JSON. The first write commits the response. Writes must not be
+ * concurrent.
+ */
+final class ProgressiveResponse {
+    private static final int MAX_BUFFERED_BYTES = 1 << 20;
+
+    private final BodyCodec bodyCodec;
+    private final boolean isSse;
+    private final StreamBuffer buffer = new StreamBuffer(MAX_BUFFERED_BYTES, BurstBudget.SHARED);
+    private final BodyWriter body = buffer.body();
+    private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
+
+    ProgressiveResponse(BodyCodec bodyCodec, String type) {
+        this.bodyCodec = bodyCodec;
+        this.isSse = type.equals(MediaType.EVENT_STREAM);
+    }
+
+    /** Returns a future that completes on the first write. */
+    CompletableFuture<HttpResponse> response() {
+        return response;
+    }
+
+    boolean isCommitted() {
+        return response.isDone();
+    }
+
+    /**
+     * Writes one event.
+     *
+     * @return {@code false} if the client has disconnected or reads too slowly, in which case the
+     *     response is aborted
+     */
+    boolean write(String event, @Nullable Object value) {
+        byte[] json = bodyCodec.encode("application/json", value);
+        var chunk = new ByteArrayOutputStream(json.length + 32);
+        if (isSse) {
+            chunk.writeBytes(("event: " + event + "\ndata: ").getBytes(StandardCharsets.UTF_8));
+        }
+        chunk.writeBytes(json);
+        chunk.writeBytes((isSse ? "\n\n" : "\n").getBytes(StandardCharsets.UTF_8));
+        boolean accepted = buffer.write(chunk.toByteArray());
+        if (!accepted) {
+            body.fail(
+                    new IllegalStateException(
+                            "progressive response aborted: client disconnected or is reading too slowly"));
+        }
+        response.complete(
+                HttpResponse.streamed(200, body)
+                        .withHeader(
+                                "content-type", isSse ? MediaType.EVENT_STREAM : MediaType.NDJSON)
+                        .withHeader("cache-control", "no-store"));
+        return accepted;
+    }
+
+    void end() {
+        body.end();
+    }
+
+    Optional<CompletionStage<?>> backPressure() {
+        return buffer.backPressure();
+    }
+}

@@ -1,0 +1,45 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.session.LocalSessions;
+import io.patchbay.api.session.LocalSessions.RealmListener;
+import io.patchbay.gateway.rest.spec.Api;
+import io.patchbay.gateway.rest.spec.InvalidSpecException;
+import io.patchbay.wamp.Uri;
+
+import java.util.Collection;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Tracks which realms exist. Thread-safe. */
+final class RealmTracker implements AutoCloseable {
+    private final Collection<Uri> openRealms = ConcurrentHashMap.newKeySet();
+    private final LocalSessions.ListenerRegistration registration;
+
+    RealmTracker(LocalSessions sessions) {
+        registration =
+                sessions.watch(
+                        new RealmListener() {
+                            @Override
+                            public void opened(Uri realm) {
+                                openRealms.add(realm);
+                            }
+
+                            @Override
+                            public void closed(Uri realm) {
+                                openRealms.remove(realm);
+                            }
+                        });
+    }
+
+    /** Verifies that the realm of an API exists. */
+    void requireRealm(Api api) throws InvalidSpecException {
+        if (!openRealms.contains(api.realm())) {
+            throw new InvalidSpecException(
+                    "/realm_uri", api.realm().toString(), "an existing realm");
+        }
+    }
+
+    @Override
+    public void close() {
+        registration.close();
+    }
+}

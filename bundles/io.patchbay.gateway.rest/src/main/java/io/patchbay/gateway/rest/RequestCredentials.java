@@ -1,0 +1,112 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.gateway.rest.spec.SecurityScheme;
+import io.patchbay.http.spi.Credentials;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The credentials extracted from a request according to the security scheme of its operation.
+ *
+ * @param connection the connection details, including cookies for the {@code oidc} scheme
+ */
+record RequestCredentials(Credentials credentials, ConnectionInfo connection) {
+    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
+
+    /**
+     * @throws GatewayException if credentials are missing or the CSRF check fails
+     */
+    static RequestCredentials of(Uri realm, SecurityScheme security, HttpRequest request) {
+        ConnectionInfo connection = request.connection();
+        Optional<Credentials> credentials =
+                switch (security.type()) {
+                    case "basic" -> Credentials.basic(request);
+                    case "oauth2", "ticket" -> Credentials.bearer(request);
+                    case "api_key" -> apiKey(security, request);
+                    case "tls" -> Credentials.certificate(request);
+                    case "oidc" -> cookie(realm, request);
+                    default -> Optional.of(Credentials.ANONYMOUS);
+                };
+        return new RequestCredentials(
+                credentials.orElseThrow(() -> unauthorized(realm, security)),
+                security.type().equals("oidc") ? withCookies(request) : connection);
+    }
+
+    /** Returns whether requests have to authenticate. */
+    static boolean isRequired(SecurityScheme security) {
+        return !security.type().equals("none");
+    }
+
+    static GatewayException unauthorized(Uri realm, SecurityScheme security) {
+        String scheme = security.type().equals("basic") ? "Basic" : "Bearer";
+        return GatewayException.unauthorized(
+                scheme + " realm=\"" + realm.toString().replace("\"", "") + "\"",
+                "wamp.error.authentication_failed",
+                "valid credentials of type " + security.type() + " are required");
+    }
+
+    /** Extracts an API key, which is a long-lived, revocable ticket of the realm. */
+    private static Optional<Credentials> apiKey(SecurityScheme security, HttpRequest request) {
+        List<String> values = request.header(security.header());
+        if (values.size() != 1) {
+            return Optional.empty();
+        }
+        String value = values.getFirst().strip();
+        return Credentials.token(value.substring(value.lastIndexOf(' ') + 1));
+    }
+
+    /**
+     * Extracts cookie credentials. Unsafe methods require a double-submit CSRF token: another site
+     * can make the browser send the cookie, but cannot read it.
+     */
+    private static Optional<Credentials> cookie(Uri realm, HttpRequest request) {
+        String expected = request.cookies().getOrDefault(cookie("csrf", realm), "");
+        String actual = String.join(",", request.header("x-csrf-token"));
+        boolean isSafe =
+                SAFE_METHODS.contains(request.method())
+                        || (!expected.isEmpty()
+                                && MessageDigest.isEqual(
+                                        expected.getBytes(StandardCharsets.UTF_8),
+                                        actual.getBytes(StandardCharsets.UTF_8)));
+        if (!isSafe) {
+            throw new GatewayException(
+                    403,
+                    "csrf_validation_failed",
+                    "x-csrf-token header does not match the CSRF cookie");
+        }
+        return request.cookies().containsKey(cookie("ticket", realm))
+                ? Optional.of(new Credentials(Dict.of("authmethods", List.of("cookie")), ""))
+                : Optional.empty();
+    }
+
+    private static String cookie(String kind, Uri realm) {
+        return ConnectionInfo.COOKIE_PREFIX
+                + kind
+                + "_"
+                + realm.toString().toLowerCase(Locale.ROOT);
+    }
+
+    private static ConnectionInfo withCookies(HttpRequest request) {
+        var cookies = new HashMap<>(request.cookies());
+        cookies.keySet().removeIf(name -> !name.startsWith(ConnectionInfo.COOKIE_PREFIX));
+        ConnectionInfo original = request.connection();
+        return new ConnectionInfo(
+                original.transport(),
+                original.listener(),
+                original.remote(),
+                original.secure(),
+                original.peerCertificates(),
+                original.channelBindingData(),
+                cookies);
+    }
+}

@@ -1,0 +1,129 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.gateway.rest.spec.HeaderName;
+import io.patchbay.gateway.rest.spec.StatusCodes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Builds HTTP responses from evaluated {@code response.on_result} and {@code response.on_error}
+ * templates.
+ */
+final class ResponseRenderer {
+    private static final String HEADERS = "headers";
+    private static final String CONTENT_TYPE = "content-type";
+
+    private final BodyCodec bodyCodec;
+
+    /** Thrown when a template evaluates to an invalid HTTP response. Has no stack trace. */
+    static final class InvalidResponseException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private final transient List<String> fieldPath;
+
+        private InvalidResponseException(String message, String... fieldPath) {
+            super(message, null, false, false);
+            this.fieldPath = List.of(fieldPath);
+        }
+
+        /** Returns the path of the invalid field, outermost name first. */
+        List<String> fieldPath() {
+            return fieldPath;
+        }
+    }
+
+    ResponseRenderer(BodyCodec bodyCodec) {
+        this.bodyCodec = bodyCodec;
+    }
+
+    /**
+     * Builds a response.
+     *
+     * @param evaluated a map with {@code headers}, {@code body} and optionally {@code status_code}
+     *     and {@code uri}
+     * @param type the media type of the body, unless overridden by a {@code content-type} header
+     * @param status the default status
+     * @throws InvalidResponseException if the value is not a map, or its status or a header is
+     *     invalid
+     */
+    HttpResponse render(@Nullable Object evaluated, String type, int status) {
+        if (!(evaluated instanceof Map<?, ?> fields)) {
+            throw new InvalidResponseException("response template did not evaluate to an object");
+        }
+        var headers = new LinkedHashMap<String, List<String>>();
+        if (fields.get(HEADERS) instanceof Map<?, ?> headerFields) {
+            headerFields.forEach(
+                    (name, value) -> {
+                        String text = String.valueOf(name);
+                        headers.put(headerName(text), List.of(headerValue(text, value)));
+                    });
+        }
+        String contentType = headers.getOrDefault(CONTENT_TYPE, List.of(type)).getFirst();
+        byte[] body = bodyCodec.encode(MediaType.baseType(contentType), fields.get("body"));
+        Object code = fields.get("status_code");
+        if (body.length > 0) {
+            headers.putIfAbsent(CONTENT_TYPE, List.of(contentType));
+        }
+        var response =
+                new HttpResponse(
+                        code == null ? status(status, body) : status(code),
+                        headers,
+                        body,
+                        Optional.empty());
+        Object uri = fields.get("uri");
+        return uri == null || "".equals(uri)
+                ? response
+                : response.withHeader("location", location(String.valueOf(uri)));
+    }
+
+    private static int status(int defaultStatus, byte[] body) {
+        return defaultStatus == 200 && body.length == 0 ? 204 : defaultStatus;
+    }
+
+    private static int status(Object code) {
+        return StatusCodes.parseStatus(code)
+                .orElseThrow(
+                        () ->
+                                new InvalidResponseException(
+                                        "invalid response status, expected " + StatusCodes.EXPECTED,
+                                        "status_code"));
+    }
+
+    private static String headerName(String name) {
+        if (!HeaderName.isValid(name)) {
+            throw new InvalidResponseException("invalid response header name", HEADERS, name);
+        }
+        return name.toLowerCase(Locale.ROOT);
+    }
+
+    /** Validates a header value to prevent response splitting. */
+    private static String headerValue(String name, @Nullable Object value) {
+        String text = String.valueOf(value);
+        if (text.chars().anyMatch(c -> (c < ' ' && c != '\t') || c == 0x7f || c > 0xff)) {
+            throw new InvalidResponseException("invalid response header value", HEADERS, name);
+        }
+        return text;
+    }
+
+    /** Percent-encodes characters that are not allowed in a URI (RFC 3986 section 2.1). */
+    private static String location(String uri) {
+        var location = new StringBuilder(uri.length());
+        for (byte octet : uri.getBytes(StandardCharsets.UTF_8)) {
+            if (octet > ' ' && octet < 0x7f && "\"<>\\^`{|}".indexOf(octet) < 0) {
+                location.append((char) octet);
+            } else {
+                location.append('%').append(HexFormat.of().withUpperCase().toHexDigits(octet));
+            }
+        }
+        return location.toString();
+    }
+}

@@ -1,0 +1,226 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.LocalSessions;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.http.spi.Credentials;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * A pool of authenticated sessions that avoids a login per request. Requests with the same realm,
+ * credentials, client address and event loop share a session for a limited time; the session runs
+ * on that event loop.
+ *
+ * <p>A session closed by its realm, for example after its user changed, is not reused. A session
+ * does not close when its ticket or token becomes invalid, so these credentials are verified again
+ * after one second. Thread-safe.
+ */
+final class SessionPool implements AutoCloseable {
+    private static final String HMAC = "HmacSHA256";
+    private static final int MAX_SESSIONS = 10_000;
+
+    /** Authentication methods whose credentials can expire or be revoked. */
+    private static final Set<String> TOKEN_METHODS = Set.of("ticket", "cookie", "oauth2", "jwt");
+
+    private static final long TOKEN_TTL_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final LocalSessions sessions;
+    private final long ttlNanos;
+    private final LongSupplier clock;
+    private final SecretKeySpec key = new SecretKeySpec(randomKey(), HMAC);
+    private final Map<PoolKey, PooledSession> pool = new ConcurrentHashMap<>();
+
+    /** Identifies a pooled session. Holds an HMAC of the credentials instead of the secret. */
+    private record PoolKey(
+            Uri realm, String address, String credentialDigest, Optional<EventLoopExecutor> loop) {}
+
+    SessionPool(LocalSessions sessions, Duration ttl, LongSupplier clock) {
+        this.sessions = sessions;
+        this.ttlNanos = ttl.toNanos();
+        this.clock = clock;
+    }
+
+    private static byte[] randomKey() {
+        byte[] bytes = new byte[32];
+        new SecureRandom().nextBytes(bytes);
+        return bytes;
+    }
+
+    /**
+     * Returns a pooled or new session. The caller must call {@link PooledSession#release} when the
+     * request has completed.
+     */
+    PooledSession acquire(
+            Uri realm,
+            Credentials credentials,
+            ConnectionInfo connection,
+            Optional<EventLoopExecutor> loop) {
+        var poolKey =
+                new PoolKey(
+                        realm,
+                        String.valueOf(connection.address()),
+                        digest(credentials, connection),
+                        loop);
+        PooledSession existing = pool.get(poolKey);
+        if (existing != null && existing.tryRetain()) {
+            return existing;
+        }
+        var created =
+                new PooledSession(
+                        poolKey.credentialDigest,
+                        sessions.join(
+                                realm, credentials.hello(), credentials.secret(), connection, loop),
+                        clock.getAsLong() + ttlNanos(credentials));
+        if (pool.size() < MAX_SESSIONS) {
+            PooledSession replaced = pool.put(poolKey, created);
+            if (replaced != null) {
+                replaced.retire();
+            }
+        } else {
+            created.retire();
+        }
+        return created;
+    }
+
+    private long ttlNanos(Credentials credentials) {
+        List<String> methods = credentials.hello().strings("authmethods");
+        return Collections.disjoint(methods, TOKEN_METHODS)
+                ? ttlNanos
+                : Math.min(ttlNanos, TOKEN_TTL_NANOS);
+    }
+
+    private String digest(Credentials credentials, ConnectionInfo connection) {
+        if (credentials == Credentials.ANONYMOUS) {
+            return "";
+        }
+        try {
+            Mac mac = Mac.getInstance(HMAC);
+            mac.init(key);
+            mac.update(String.valueOf(credentials.hello()).getBytes(StandardCharsets.UTF_8));
+            mac.update((byte) 0);
+            mac.update(credentials.secret().getBytes(StandardCharsets.UTF_8));
+            for (String cookie : connection.cookies().values()) {
+                mac.update((byte) 0);
+                mac.update(cookie.getBytes(StandardCharsets.UTF_8));
+            }
+            if (!connection.peerCertificates().isEmpty()) {
+                mac.update(connection.peerCertificates().getFirst().getEncoded());
+            }
+            return Base64.getEncoder().encodeToString(mac.doFinal());
+        } catch (GeneralSecurityException e) {
+            // every JDK provides HmacSHA256, and peer certificates are already encoded
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Evicts expired, failed and closed sessions. */
+    void evictExpired() {
+        for (Iterator<PooledSession> iterator = pool.values().iterator(); iterator.hasNext(); ) {
+            PooledSession pooled = iterator.next();
+            if (!pooled.isReusable()) {
+                iterator.remove();
+                pooled.retire();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        pool.values().forEach(PooledSession::retire);
+        pool.clear();
+    }
+
+    /** A reference-counted session. */
+    final class PooledSession {
+        private final String key;
+        private final CompletionStage<LocalSession> session;
+        private final long expiresAtNanos;
+        private int refCount = 1;
+        private boolean isRetired;
+
+        /**
+         * The rights at login. The realm keeps a session open that changes its own password, so
+         * stale rights force a new login.
+         */
+        private volatile @Nullable SessionPermissions rights;
+
+        PooledSession(String key, CompletionStage<LocalSession> session, long expiresAtNanos) {
+            this.key = key;
+            this.session =
+                    session.thenApply(
+                            joined -> {
+                                rights = joined.permissions();
+                                return joined;
+                            });
+            this.expiresAtNanos = expiresAtNanos;
+        }
+
+        /** Returns a digest that identifies the credentials without revealing them. */
+        String key() {
+            return key;
+        }
+
+        /**
+         * Returns the session. The stage fails with {@code WampException} if the join is rejected,
+         * for example for an unknown user.
+         */
+        CompletionStage<LocalSession> session() {
+            return session;
+        }
+
+        private boolean isReusable() {
+            var joined = session.toCompletableFuture();
+            SessionPermissions atLogin = rights;
+            return clock.getAsLong() - expiresAtNanos < 0
+                    && (atLogin == null || atLogin.isCurrent())
+                    && !joined.isCompletedExceptionally()
+                    && (!joined.isDone() || joined.join().isOpen());
+        }
+
+        private synchronized boolean tryRetain() {
+            if (isRetired || !isReusable()) {
+                return false;
+            }
+            refCount++;
+            return true;
+        }
+
+        synchronized void release() {
+            refCount--;
+            closeIfUnused();
+        }
+
+        private synchronized void retire() {
+            isRetired = true;
+            closeIfUnused();
+        }
+
+        private void closeIfUnused() {
+            if (isRetired && refCount == 0) {
+                session.thenAccept(LocalSession::close);
+            }
+        }
+    }
+}

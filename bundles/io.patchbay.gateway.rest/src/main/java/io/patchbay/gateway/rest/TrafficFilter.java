@@ -1,0 +1,98 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.gateway.rest.spec.TrafficPolicy;
+import io.patchbay.gateway.rest.traffic.RateLimiter;
+import io.patchbay.gateway.rest.traffic.RateLimiter.Decision;
+import io.patchbay.gateway.rest.traffic.RateLimiter.Scope;
+import io.patchbay.gateway.rest.traffic.ResponseCache;
+
+import java.net.InetAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Applies the rate limit, response cache and concurrency limit of an operation. Requests pass
+ * straight through if none is configured.
+ */
+record TrafficFilter(TrafficPolicy policy) {
+    private static final String TOO_MANY_REQUESTS = "bondy.error.too_many_requests";
+    private static final String UNAVAILABLE = "wamp.error.unavailable";
+
+    CompletionStage<HttpResponse> filter(
+            HttpRequest request, Supplier<CompletionStage<HttpResponse>> next) {
+        if (policy.isPassThrough()) {
+            return next.get();
+        }
+        if (policy.rate().isEmpty() || !appliesBeforeAuthentication(policy.rate().get().scope())) {
+            return applyCache(request, next);
+        }
+        RateLimiter rateLimiter = policy.rate().get();
+        String key =
+                rateLimiter.scope() == Scope.ADDRESS
+                        ? request.connection().address().map(InetAddress::getHostAddress).orElse("")
+                        : "";
+        Decision decision = rateLimiter.tryAcquire(key);
+        return decision.isAllowed()
+                ? applyCache(request, next)
+                        .thenApply(result -> withRateLimitHeaders(result, rateLimiter, decision))
+                : CompletableFuture.completedStage(tooManyRequests(rateLimiter, decision));
+    }
+
+    /**
+     * Returns whether the rate limit key is available before authentication, which is not the case
+     * for users and API keys.
+     */
+    static boolean appliesBeforeAuthentication(Scope scope) {
+        return scope == Scope.ADDRESS || scope == Scope.ROUTE;
+    }
+
+    static HttpResponse withRateLimitHeaders(
+            HttpResponse result, RateLimiter rateLimiter, Decision decision) {
+        return result.withHeader("ratelimit-policy", rateLimiter.policyHeader())
+                .withHeader(
+                        "ratelimit",
+                        "\"default\";r=" + decision.remaining() + ";t=" + decision.resetSeconds());
+    }
+
+    static HttpResponse tooManyRequests(RateLimiter rateLimiter, Decision decision) {
+        HttpResponse result =
+                new GatewayException(429, TOO_MANY_REQUESTS, "too many requests").toResponse();
+        return withRateLimitHeaders(result, rateLimiter, decision)
+                .withHeader("retry-after", Long.toString(decision.resetSeconds()));
+    }
+
+    private CompletionStage<HttpResponse> applyCache(
+            HttpRequest request, Supplier<CompletionStage<HttpResponse>> next) {
+        if (policy.cache().isEmpty() || !request.method().equals("GET")) {
+            return applyConcurrencyLimit(next);
+        }
+        ResponseCache cache = policy.cache().get();
+        HttpResponse cached = cache.get(request);
+        CompletionStage<HttpResponse> result =
+                cached != null
+                        ? CompletableFuture.completedStage(cached)
+                        : applyConcurrencyLimit(next)
+                                .thenApply(response -> cache.put(request, response));
+        return result.thenApply(response -> ResponseCache.applyIfNoneMatch(request, response));
+    }
+
+    private CompletionStage<HttpResponse> applyConcurrencyLimit(
+            Supplier<CompletionStage<HttpResponse>> next) {
+        if (policy.concurrency().isPresent() && !policy.concurrency().get().tryAcquire()) {
+            return CompletableFuture.completedStage(unavailable("too many concurrent requests"));
+        }
+        return next.get()
+                .whenComplete(
+                        (result, failure) ->
+                                policy.concurrency().ifPresent(limiter -> limiter.release()));
+    }
+
+    static HttpResponse unavailable(String message) {
+        return new GatewayException(503, UNAVAILABLE, message)
+                .toResponse()
+                .withHeader("retry-after", "1");
+    }
+}

@@ -1,0 +1,390 @@
+package io.patchbay.gateway.rest.action;
+
+import io.patchbay.api.gateway.ActionRequest;
+import io.patchbay.api.gateway.ActionResult;
+import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.session.WampException;
+import io.patchbay.http.client.ClientRequest;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.URI;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * The {@code forward} action, which proxies a request to an upstream HTTP server. Without a
+ * response template, the upstream response is streamed back to the client.
+ */
+public final class ForwardAction implements ActionType {
+    private static final Set<Integer> RETRIABLE_STATUSES = Set.of(502, 503, 504);
+    private static final int MAX_RESPONSE_BYTES = 25_000_000;
+    private static final String BAD_GATEWAY = "bondy.error.bad_gateway";
+    private static final byte[] EMPTY_BODY = {};
+
+    /** Hop-by-hop headers (RFC 9110 section 7.6.1) and headers that are regenerated. */
+    private static final Set<String> UNFORWARDED_HEADERS =
+            Set.of(
+                    "connection",
+                    "content-length",
+                    "expect",
+                    "host",
+                    "http2-settings",
+                    "keep-alive",
+                    "proxy-authenticate",
+                    "proxy-authorization",
+                    "proxy-connection",
+                    "te",
+                    "trailer",
+                    "transfer-encoding",
+                    "upgrade");
+
+    /**
+     * Encoding, conditional and range headers. The client's values are dropped when the gateway
+     * itself has to read the response.
+     */
+    private static final Set<String> REPRESENTATION_HEADERS =
+            Set.of("accept-encoding", "if-modified-since", "if-none-match", "if-range", "range");
+
+    private final List<String> allowedHosts;
+    private final Function<ClientRequest, CompletableFuture<HttpResponse>> http;
+
+    /**
+     * @param allowedHosts the allowed upstream hosts; if empty, any constant host in a
+     *     specification is allowed
+     * @param http sends a request, like {@code HttpClient.send}
+     */
+    public ForwardAction(
+            List<String> allowedHosts,
+            Function<ClientRequest, CompletableFuture<HttpResponse>> http) {
+        this.allowedHosts = allowedHosts;
+        this.http = http;
+    }
+
+    @Override
+    public String name() {
+        return "forward";
+    }
+
+    @Override
+    public Map<String, Object> defaults() {
+        return Map.ofEntries(
+                Map.entry("http_method", "{{request.method}}"),
+                Map.entry("path", "{{request.path}}"),
+                Map.entry("query_string", "{{request.query_string}}"),
+                Map.entry("headers", "{{request.headers |> without([authorization, cookie])}}"),
+                Map.entry("timeout", "{{defaults.timeout}}"),
+                Map.entry("connect_timeout", "{{defaults.connect_timeout}}"),
+                Map.entry("retries", "{{defaults.retries}}"),
+                Map.entry("retry_timeout", "{{defaults.retry_timeout}}"));
+    }
+
+    /**
+     * Validates the host. A request-dependent host requires an allowlist, since it would otherwise
+     * create an open proxy.
+     */
+    @Override
+    public Map<String, String> validate(Map<String, ?> constants, Set<String> dynamicFields) {
+        if (dynamicFields.contains("host")) {
+            return allowedHosts.isEmpty()
+                    ? Map.of("host", "a constant host, unless forward.hosts is configured")
+                    : Map.of();
+        }
+        try {
+            URI target = UpstreamUri.of(String.valueOf(constants.get("host")), "/", "");
+            boolean isHttp = String.valueOf(target.getScheme()).matches("https?");
+            return isHttp && (allowedHosts.isEmpty() || UpstreamUri.isAllowed(target, allowedHosts))
+                    ? Map.of()
+                    : Map.of(
+                            "host",
+                            "an http:// or https:// URL with a host allowed by forward.hosts");
+        } catch (IllegalArgumentException e) {
+            return Map.of("host", "an http:// or https:// URL with a host");
+        }
+    }
+
+    @Override
+    public boolean supportsStreaming() {
+        return true;
+    }
+
+    @Override
+    public String upstream(Map<String, ?> action) {
+        return UpstreamUri.origin(String.valueOf(action.get("host")));
+    }
+
+    @Override
+    public CompletionStage<ActionResult> perform(ActionRequest request) {
+        try {
+            return new ForwardedRequest(request).send();
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.completedStage(
+                    failed(
+                            400,
+                            "wamp.error.invalid_argument",
+                            "cannot forward the request: the upstream request is"
+                                    + " invalid or not allowed"));
+        }
+    }
+
+    private static ActionResult failed(int status, String uri, String message) {
+        return new ActionResult.Failed(
+                Map.of(
+                        "status_code", (long) status,
+                        "error_uri", uri,
+                        "args", List.of(message),
+                        "kwargs", Map.of("message", message),
+                        "details", Map.of()));
+    }
+
+    /** One forwarded request, including its retries. */
+    private final class ForwardedRequest {
+        private final Map<String, Object> action;
+        private final ActionRequest request;
+        private final ClientRequest upstreamRequest;
+        private final long retryDeadline;
+        private long remainingRetries;
+        private long deadline;
+        private volatile boolean aborted;
+
+        ForwardedRequest(ActionRequest request) {
+            this.request = request;
+            this.action = request.action();
+            this.upstreamRequest = buildUpstreamRequest();
+            this.remainingRetries = upstreamRequest.isRetryable() ? number("retries") : 0;
+            this.retryDeadline =
+                    System.nanoTime() + Duration.ofMillis(number("retry_timeout")).toNanos();
+        }
+
+        private long number(String name) {
+            return action.get(name) instanceof Number number ? number.longValue() : 0;
+        }
+
+        private Duration millis(String name) {
+            return Duration.ofMillis(Math.max(1, number(name)));
+        }
+
+        private String text(String name) {
+            return String.valueOf(action.get(name));
+        }
+
+        private ClientRequest buildUpstreamRequest() {
+            URI target = UpstreamUri.of(text("host"), text("path"), text("query_string"));
+            if (!allowedHosts.isEmpty() && !UpstreamUri.isAllowed(target, allowedHosts)) {
+                throw new IllegalArgumentException("host is not allowed by forward.hosts");
+            }
+            boolean isStreamed = isBodyStreamed();
+            return new ClientRequest(
+                    text("http_method").toUpperCase(Locale.ROOT),
+                    target,
+                    headers(),
+                    isStreamed ? EMPTY_BODY : body(),
+                    isStreamed ? Optional.of(request.http().exchange().body()) : Optional.empty(),
+                    contentLength(),
+                    millis("connect_timeout"),
+                    millis("timeout"));
+        }
+
+        private Map<String, List<String>> headers() {
+            var headers = new LinkedHashMap<String, List<String>>();
+            if (action.get("headers") instanceof Map<?, ?> configured) {
+                Set<String> excluded = excludedHeaders(configured.get("connection"));
+                configured.forEach(
+                        (name, value) -> {
+                            String lower = String.valueOf(name).toLowerCase(Locale.ROOT);
+                            if (!excluded.contains(lower)
+                                    && !isSuppressedClientHeader(lower, value)) {
+                                headers.put(lower, List.of(String.valueOf(value)));
+                            }
+                        });
+            }
+            HttpRequest inbound = request.http();
+            inbound.connection()
+                    .address()
+                    .ifPresent(
+                            clientAddress ->
+                                    headers.put(
+                                            "x-forwarded-for",
+                                            List.of(clientAddress.getHostAddress())));
+            headers.put("x-forwarded-proto", List.of(inbound.target().scheme()));
+            headers.put("x-forwarded-host", List.of(inbound.target().host()));
+            return headers;
+        }
+
+        /**
+         * Returns whether this is a representation header from the client that must be dropped
+         * because the operation has a response template.
+         */
+        private boolean isSuppressedClientHeader(String name, @Nullable Object value) {
+            return request.hasResponseTemplate()
+                    && REPRESENTATION_HEADERS.contains(name)
+                    && String.join(", ", request.http().header(name)).equals(value);
+        }
+
+        /** Returns the body specified by the action, or else the unmodified request body. */
+        private byte[] body() {
+            return action.containsKey("body") ? bytes(action.get("body")) : request.http().body();
+        }
+
+        /** Returns whether the request body is streamed, in which case it can be sent only once. */
+        private boolean isBodyStreamed() {
+            HttpRequest inbound = request.http();
+            return !action.containsKey("body")
+                    && inbound.body().length == 0
+                    && (inbound.headers().containsKey("transfer-encoding")
+                            || !inbound.header("content-length").stream().allMatch("0"::equals));
+        }
+
+        private long contentLength() {
+            List<String> length = request.http().header("content-length");
+            return length.isEmpty() ? -1 : Long.parseLong(length.getFirst());
+        }
+
+        private static byte[] bytes(@Nullable Object value) {
+            return switch (value) {
+                case null -> EMPTY_BODY;
+                case byte[] bytes -> bytes;
+                case String text -> text.getBytes(StandardCharsets.UTF_8);
+                default -> Json.write(value);
+            };
+        }
+
+        CompletionStage<ActionResult> send() {
+            deadline = System.nanoTime() + upstreamRequest.timeout().toNanos();
+            CompletableFuture<HttpResponse> response = http.apply(upstreamRequest);
+            request.http()
+                    .exchange()
+                    .onAbort(
+                            () -> {
+                                aborted = true;
+                                response.cancel(true);
+                            });
+            return response.handle(this::handleResponse).thenCompose(result -> result);
+        }
+
+        private CompletionStage<ActionResult> handleResponse(
+                @Nullable HttpResponse response, @Nullable Throwable failure) {
+            boolean isRetriable =
+                    response == null || RETRIABLE_STATUSES.contains(response.status());
+            if (isRetriable
+                    && remainingRetries > 0
+                    && !aborted
+                    && System.nanoTime() - retryDeadline < 0) {
+                remainingRetries--;
+                return response == null
+                        ? send()
+                        : aggregateBody(response).handle((a, b) -> a).thenCompose(a -> send());
+            }
+            if (response != null && (response.status() < 200 || response.status() > 599)) {
+                aggregateBody(response).cancel(true);
+                return CompletableFuture.completedStage(
+                        failed(
+                                502,
+                                BAD_GATEWAY,
+                                "upstream server returned an invalid HTTP status"));
+            }
+            if (response != null) {
+                return request.hasResponseTemplate()
+                        ? aggregateResult(response)
+                        : passThrough(response);
+            }
+            return CompletableFuture.completedStage(
+                    upstreamFailure(failure, "upstream server is unreachable"));
+        }
+
+        /** Aggregates the response body within the remaining request timeout. */
+        private CompletableFuture<byte[]> aggregateBody(HttpResponse response) {
+            CompletableFuture<byte[]> body =
+                    BodyAggregator.aggregate(
+                            response.stream().orElseThrow(),
+                            MAX_RESPONSE_BYTES,
+                            request.http().exchange());
+            request.http().exchange().onAbort(() -> body.cancel(true));
+            return body.orTimeout(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
+
+        private CompletionStage<ActionResult> aggregateResult(HttpResponse response) {
+            return aggregateBody(response)
+                    .handle(
+                            (body, failure) ->
+                                    body == null
+                                            ? upstreamFailure(
+                                                    failure,
+                                                    "failed to read the upstream response body")
+                                            : toResult(response, body));
+        }
+    }
+
+    private static ActionResult upstreamFailure(
+            @Nullable Throwable failure, String fallbackMessage) {
+        Throwable cause = WampException.unwrap(failure);
+        return cause instanceof HttpTimeoutException || cause instanceof TimeoutException
+                ? failed(504, "bondy.error.timeout", "upstream server timed out")
+                : failed(502, BAD_GATEWAY, fallbackMessage);
+    }
+
+    private static Set<String> excludedHeaders(@Nullable Object connection) {
+        var excluded = new HashSet<>(UNFORWARDED_HEADERS);
+        if (connection != null) {
+            for (String name : String.valueOf(connection).split(",")) {
+                excluded.add(name.strip().toLowerCase(Locale.ROOT));
+            }
+        }
+        return excluded;
+    }
+
+    private static CompletionStage<ActionResult> passThrough(HttpResponse response) {
+        Set<String> excluded =
+                excludedHeaders(
+                        String.join(",", response.headers().getOrDefault("connection", List.of())));
+        excluded.remove("content-length");
+        var headers = new LinkedHashMap<>(response.headers());
+        headers.keySet().removeAll(excluded);
+        return CompletableFuture.completedStage(
+                new ActionResult.DirectResponse(
+                        new HttpResponse(
+                                response.status(), headers, response.body(), response.stream())));
+    }
+
+    private static ActionResult toResult(HttpResponse response, byte[] body) {
+        var headers = new HashMap<String, Object>();
+        response.headers().forEach((name, values) -> headers.put(name, String.join(", ", values)));
+        var view = new HashMap<String, Object>();
+        view.put("status_code", (long) response.status());
+        view.put("headers", headers);
+        view.put("body", decodeBody(body, String.valueOf(headers.get("content-type"))));
+        view.put("uri", headers.getOrDefault("location", ""));
+        view.put("error_uri", BAD_GATEWAY);
+        return response.status() < 400
+                ? new ActionResult.Succeeded(view)
+                : new ActionResult.Failed(view);
+    }
+
+    private static @Nullable Object decodeBody(byte[] body, String type) {
+        try {
+            return type.contains("json") && body.length > 0
+                    ? Json.readUntrusted(body)
+                    : new String(body, StandardCharsets.UTF_8);
+        } catch (InvalidJsonException e) {
+            return new String(body, StandardCharsets.UTF_8);
+        }
+    }
+}

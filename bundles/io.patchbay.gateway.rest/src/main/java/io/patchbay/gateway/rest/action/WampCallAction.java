@@ -1,0 +1,113 @@
+package io.patchbay.gateway.rest.action;
+
+import io.patchbay.api.gateway.ActionRequest;
+import io.patchbay.api.gateway.ActionResult;
+import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The {@code wamp_call} action, which calls a procedure with the identity of the HTTP client. The
+ * call uses the action's timeout and is canceled when the client disconnects.
+ */
+public final class WampCallAction implements ActionType {
+    private static final String PROCEDURE = "procedure";
+
+    @Override
+    public String name() {
+        return "wamp_call";
+    }
+
+    @Override
+    public Map<String, Object> defaults() {
+        return Map.of(
+                "options", Map.of(),
+                "args", List.of(),
+                "kwargs", Map.of(),
+                "timeout", "{{defaults.timeout}}");
+    }
+
+    @Override
+    public Map<String, String> validate(Map<String, ?> constants, Set<String> dynamicFields) {
+        return WampActionParams.validate(constants, dynamicFields, PROCEDURE);
+    }
+
+    @Override
+    public String upstream(Map<String, ?> action) {
+        return String.valueOf(action.get(PROCEDURE));
+    }
+
+    @Override
+    public CompletionStage<ActionResult> perform(ActionRequest request) {
+        var params = new WampActionParams(request.action());
+        Dict options = params.options(request.traceOptions());
+        if (!options.has("timeout")) {
+            options = options.with("timeout", params.millis("timeout"));
+        }
+        if (request.progressHandler().isPresent()) {
+            options = options.with("receive_progress", true);
+        }
+        var call = new PendingCall(request);
+        return call.start(params, options);
+    }
+
+    /** An in-flight call that tracks whether the client still accepts progressive results. */
+    private static final class PendingCall implements LocalSession.ProgressHandler {
+        private final ActionRequest request;
+        private volatile boolean progressRejected;
+
+        PendingCall(ActionRequest request) {
+            this.request = request;
+        }
+
+        CompletionStage<ActionResult> start(WampActionParams params, Dict options) {
+            LocalSession.Call call =
+                    request.session()
+                            .startCall(params.uri(PROCEDURE), options, params.payload(), this);
+            request.http().exchange().onAbort(call::cancel);
+            if (progressRejected) {
+                call.cancel();
+            }
+            return call.result()
+                    .handle(
+                            (result, failure) ->
+                                    failure == null
+                                            ? new ActionResult.Succeeded(
+                                                    view(result.details(), result.payload()))
+                                            : WampActionParams.toErrorResult(failure));
+        }
+
+        @Override
+        public Optional<CompletionStage<?>> backPressure() {
+            return request.backPressure().get();
+        }
+
+        @Override
+        public void onProgress(Dict details, Payload payload) {
+            if (request.progressHandler().isPresent()
+                    && !progressRejected
+                    && !request.progressHandler().get().test(view(details, payload))) {
+                progressRejected = true;
+            }
+        }
+    }
+
+    private static Map<String, Object> view(Dict details, Payload payload) {
+        var view = new HashMap<String, Object>();
+        Payload values = payload.decoded();
+        view.put("args", values.args());
+        view.put("arguments", values.args());
+        view.put("kwargs", values.kwargs());
+        view.put("arguments_kw", values.kwargs());
+        view.put("details", details.asMap());
+        return view;
+    }
+}

@@ -1,0 +1,46 @@
+package io.patchbay.gateway.rest.action;
+
+import io.patchbay.api.gateway.ActionRequest;
+import io.patchbay.api.gateway.ActionResult;
+import io.patchbay.api.gateway.ActionType;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The {@code wamp_publish} action, which publishes an event with the identity of the HTTP client.
+ */
+public final class WampPublishAction implements ActionType {
+    private static final String TOPIC = "topic";
+
+    @Override
+    public String name() {
+        return "wamp_publish";
+    }
+
+    @Override
+    public Map<String, Object> defaults() {
+        return Map.of("options", Map.of(), "args", List.of(), "kwargs", Map.of());
+    }
+
+    @Override
+    public Map<String, String> validate(Map<String, ?> constants, Set<String> dynamicFields) {
+        return WampActionParams.validate(constants, dynamicFields, TOPIC);
+    }
+
+    @Override
+    public CompletionStage<ActionResult> perform(ActionRequest request) {
+        var params = new WampActionParams(request.action());
+        return request.session()
+                .publish(
+                        params.uri(TOPIC), params.options(request.traceOptions()), params.payload())
+                .handle(
+                        (publication, failure) ->
+                                failure == null
+                                        ? new ActionResult.Succeeded(
+                                                Map.of("publication_id", publication))
+                                        : WampActionParams.toErrorResult(failure));
+    }
+}

@@ -1,0 +1,295 @@
+package io.patchbay.gateway.rest.openapi;
+
+import io.patchbay.gateway.rest.route.PathPattern;
+import io.patchbay.gateway.rest.spec.Api;
+import io.patchbay.gateway.rest.spec.ApiCompiler;
+import io.patchbay.gateway.rest.spec.ApiVersion;
+import io.patchbay.gateway.rest.spec.Operation;
+import io.patchbay.gateway.rest.spec.Resource;
+import io.patchbay.gateway.rest.spec.SecurityScheme;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Exports an API version as an OpenAPI document. Optional {@code x-wamp-*} extensions hold the
+ * gateway configuration, from which {@link OpenApiImporter} can rebuild the specification.
+ */
+public final class OpenApiExporter {
+    private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9]+");
+    private static final String REFERENCE = "$ref";
+    private static final String COMPONENTS = "#/components/schemas/";
+    private static final Map<String, Object> PROBLEM_SCHEMA =
+            Map.of(
+                    "type",
+                    "object",
+                    "properties",
+                    Map.of("code", Map.of("type", "string"), "message", Map.of("type", "string")));
+
+    private final Api api;
+    private final ApiVersion version;
+    private final boolean includeExtensions;
+    private final Map<String, Object> schemas = new TreeMap<>(Map.of("Problem", PROBLEM_SCHEMA));
+
+    /**
+     * @param includeExtensions whether to include the {@code x-wamp-*} extensions, which must not
+     *     be exposed to API clients
+     */
+    public OpenApiExporter(Api api, ApiVersion version, boolean includeExtensions) {
+        this.api = api;
+        this.version = version;
+        this.includeExtensions = includeExtensions;
+    }
+
+    public Map<String, Object> document() {
+        var document = new LinkedHashMap<String, Object>();
+        document.put("openapi", "3.1.0");
+        document.put("info", info());
+        document.put("servers", List.of(Map.of("url", version.basePaths().getFirst().toString())));
+        if (includeExtensions) {
+            document.put("x-wamp-api", api.source());
+            document.put(
+                    "x-wamp-version",
+                    without(version.source(), Set.of("paths", "base_path", "info")));
+        }
+        var paths = new LinkedHashMap<String, Object>();
+        var schemes = new TreeMap<String, Object>();
+        for (Resource resource : version.resources()) {
+            for (PathPattern pattern : resource.patterns()) {
+                paths.put(template(pattern), path(resource, pattern));
+            }
+            for (Operation operation : resource.operations().values()) {
+                SecurityScheme security = operation.requestPolicy().security();
+                if (!security.type().equals("none")) {
+                    schemes.put(security.type(), scheme(security));
+                }
+            }
+        }
+        document.put("paths", paths);
+        document.put("components", Map.of("schemas", schemas, "securitySchemes", schemes));
+        return document;
+    }
+
+    private Map<String, Object> info() {
+        var info = new LinkedHashMap<String, Object>();
+        info.put("title", text(version.info().get("title"), api.name()));
+        info.put("version", version.name());
+        if (version.info().get("description") instanceof String description) {
+            info.put("description", description);
+        }
+        return info;
+    }
+
+    private static Map<String, Object> without(
+            Map<String, Object> source, Collection<String> names) {
+        var remaining = new LinkedHashMap<>(source);
+        remaining.keySet().removeAll(names);
+        return remaining;
+    }
+
+    private static String text(@Nullable Object value, String defaultValue) {
+        return value instanceof String text ? text : defaultValue;
+    }
+
+    private static String template(PathPattern pattern) {
+        var template = new StringBuilder();
+        for (String segment : pattern.segments()) {
+            template.append('/');
+            template.append(
+                    segment.equals(PathPattern.CATCH_ALL)
+                            ? "{path}"
+                            : segment.startsWith(":") ? "{" + segment.substring(1) + "}" : segment);
+        }
+        return template.isEmpty() ? "/" : template.toString();
+    }
+
+    private Map<String, Object> path(Resource resource, PathPattern pattern) {
+        var path = new LinkedHashMap<String, Object>();
+        var parameters = new ArrayList<Object>();
+        for (String name : pattern.parameterNames()) {
+            parameters.add(
+                    Map.of(
+                            "name",
+                            name,
+                            "in",
+                            "path",
+                            "required",
+                            true,
+                            "schema",
+                            Map.of("type", "string")));
+        }
+        if (!parameters.isEmpty()) {
+            path.put("parameters", parameters);
+        }
+        if (includeExtensions) {
+            path.put("x-wamp-path", without(resource.source(), ApiCompiler.METHODS));
+        }
+        resource.operations()
+                .forEach(
+                        (method, operation) -> {
+                            if (operation.action().isPresent()) {
+                                path.put(
+                                        method.toLowerCase(Locale.ROOT),
+                                        operation(resource, operation, template(pattern)));
+                            }
+                        });
+        return path;
+    }
+
+    private Map<String, Object> operation(Resource resource, Operation operation, String path) {
+        var definition = new LinkedHashMap<String, Object>();
+        String id =
+                operation.method().toLowerCase(Locale.ROOT) + UNSAFE.matcher(path).replaceAll("_");
+        definition.put("operationId", id);
+        definition.put("summary", text(resource.source().get("summary"), id));
+        String description =
+                text(
+                        operation.info().get("description"),
+                        text(resource.source().get("description"), ""));
+        if (!description.isEmpty()) {
+            definition.put("description", description);
+        }
+        if (version.isDeprecated()) {
+            definition.put("deprecated", true);
+        }
+        List<Object> parameters = parameters(operation.info().get("parameters"));
+        if (!parameters.isEmpty()) {
+            definition.put("parameters", parameters);
+        }
+        if (operation.expectsBody()) {
+            definition.put(
+                    "requestBody",
+                    content(
+                            operation.requestPolicy().accepts(),
+                            schema(id, operation.requestSchema())));
+        }
+        definition.put("responses", responses(resource, operation));
+        String security = operation.requestPolicy().security().type();
+        if (!security.equals("none")) {
+            definition.put("security", List.of(Map.of(security, List.of())));
+        }
+        if (includeExtensions) {
+            definition.put("x-wamp-operation", operation.source());
+        }
+        return definition;
+    }
+
+    /**
+     * Returns the schema inline or, if it has internal references, moves it to the components and
+     * returns a reference.
+     */
+    private Object schema(String id, Object schema) {
+        String location = COMPONENTS + id;
+        Object rebased = rebaseReferences(schema, location);
+        if (rebased == null || rebased.equals(schema)) {
+            return schema;
+        }
+        schemas.put(id, rebased);
+        return Map.of(REFERENCE, location);
+    }
+
+    private static @Nullable Object rebaseReferences(@Nullable Object node, String location) {
+        return switch (node) {
+            case Map<?, ?> map when !map.containsKey("$id") -> {
+                var rebased = new LinkedHashMap<Object, Object>();
+                map.forEach(
+                        (name, value) ->
+                                rebased.put(
+                                        name,
+                                        name.equals(REFERENCE) && value instanceof String reference
+                                                ? reference.replaceFirst("^#(?=/|$)", location)
+                                                : rebaseReferences(value, location)));
+                yield rebased;
+            }
+            case List<?> list ->
+                    list.stream().map(item -> rebaseReferences(item, location)).toList();
+            case null, default -> node;
+        };
+    }
+
+    /**
+     * Converts the declared query and header parameters. Path parameters are handled separately.
+     */
+    private static List<Object> parameters(@Nullable Object declared) {
+        var parameters = new ArrayList<Object>();
+        if (declared instanceof List<?> list) {
+            for (Object item : list) {
+                if (item instanceof Map<?, ?> parameter
+                        && List.of("query", "header")
+                                .contains(String.valueOf(parameter.get("in")))) {
+                    parameters.add(
+                            Map.of(
+                                    "name", String.valueOf(parameter.get("name")),
+                                    "in", String.valueOf(parameter.get("in")),
+                                    "description", text(parameter.get("description"), ""),
+                                    "required", Boolean.TRUE.equals(parameter.get("required")),
+                                    "schema",
+                                            Map.of("type", text(parameter.get("type"), "string"))));
+                }
+            }
+        }
+        return parameters;
+    }
+
+    private static Map<String, Object> content(List<String> types, Object schema) {
+        var content = new LinkedHashMap<String, Object>();
+        types.forEach(type -> content.put(type, Map.of("schema", schema)));
+        return Map.of("content", content);
+    }
+
+    private static Map<String, Object> responses(Resource resource, Operation operation) {
+        List<String> types =
+                operation.hasResponseTemplate()
+                        ? operation.requestPolicy().provides()
+                        : List.of("*/*");
+        String status = status(resource, operation);
+        var success = new LinkedHashMap<String, Object>();
+        success.put("description", "Success");
+        if (!status.equals("204")) {
+            success.putAll(content(types, Map.of()));
+        }
+        var errorContent = new LinkedHashMap<String, Object>();
+        if (operation.onError().isPresent() || !operation.hasResponseTemplate()) {
+            types.forEach(type -> errorContent.put(type, Map.of("schema", Map.of())));
+        }
+        errorContent.put(
+                "application/problem+json",
+                Map.of("schema", Map.of(REFERENCE, COMPONENTS + "Problem")));
+        var responses = new LinkedHashMap<String, Object>();
+        responses.put(status, success);
+        responses.put("default", Map.of("description", "Error", "content", errorContent));
+        return responses;
+    }
+
+    /** Returns the success status, or {@code 2XX} if it is not fixed. */
+    private static String status(Resource resource, Operation operation) {
+        Object configured =
+                operation.source().get("response") instanceof Map<?, ?> response
+                                && response.get("on_result") instanceof Map<?, ?> result
+                        ? result.get("status_code")
+                        : null;
+        if (configured != null || !operation.hasResponseTemplate()) {
+            return configured instanceof Number ? configured.toString() : "2XX";
+        }
+        boolean isCreated = operation.method().equals("POST") && resource.isCollection();
+        return isCreated ? "201" : "2XX";
+    }
+
+    private static Map<String, Object> scheme(SecurityScheme security) {
+        return switch (security.type()) {
+            case "basic" -> Map.of("type", "http", "scheme", "basic");
+            case "api_key" -> Map.of("type", "apiKey", "in", "header", "name", security.header());
+            case "tls" -> Map.of("type", "mutualTLS");
+            default -> Map.of("type", "http", "scheme", "bearer");
+        };
+    }
+}

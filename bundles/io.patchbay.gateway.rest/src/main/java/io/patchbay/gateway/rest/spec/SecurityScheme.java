@@ -1,0 +1,30 @@
+package io.patchbay.gateway.rest.spec;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The authentication scheme of an operation.
+ *
+ * @param type {@code none}, {@code basic}, {@code oauth2}, {@code oidc}, {@code ticket}, {@code
+ *     api_key} or {@code tls}
+ * @param header the lower-case name of the API key header
+ * @param settings the complete {@code security} object
+ */
+public record SecurityScheme(String type, String header, Map<String, Object> settings) {
+    private static final Set<String> TYPES =
+            Set.of("none", "basic", "oauth2", "oidc", "ticket", "api_key", "tls");
+
+    static SecurityScheme of(SpecNode node) throws InvalidSpecException {
+        String type = node.fields().isEmpty() ? "none" : node.getString("type");
+        if (!TYPES.contains(type)) {
+            throw node.invalid("type", "one of " + new TreeSet<>(TYPES));
+        }
+        return new SecurityScheme(
+                type,
+                node.getString("header_name", "authorization").toLowerCase(Locale.ROOT),
+                node.mergeOver(Map.of()));
+    }
+}

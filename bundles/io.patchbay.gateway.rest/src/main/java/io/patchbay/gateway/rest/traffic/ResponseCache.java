@@ -1,0 +1,131 @@
+package io.patchbay.gateway.rest.traffic;
+
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.ref.SoftReference;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Caching for GET responses. Adds {@code Cache-Control} (RFC 9111) and {@code ETag} (RFC 9110
+ * section 8.8.3) headers, and stores responses that are the same for all clients in an LRU cache.
+ * Thread-safe.
+ */
+public final class ResponseCache {
+    private static final int MAX_ENTRIES = 1000;
+    private static final int MAX_BODY_BYTES = 65_536;
+
+    private final Duration maxAge;
+    private final boolean isShared;
+    private final LongSupplier clock;
+
+    private final Map<String, CacheEntry> entries =
+            new LinkedHashMap<>(16, 0.75f, true) {
+                private static final long serialVersionUID = 1;
+
+                @Override
+                protected boolean removeEldestEntry(Map.Entry<String, CacheEntry> eldest) {
+                    return size() > MAX_ENTRIES;
+                }
+            };
+
+    /** Unauthenticated clients can fill the cache, so the JVM must be able to reclaim responses. */
+    private record CacheEntry(SoftReference<HttpResponse> response, long expiresAtNanos) {}
+
+    /**
+     * @param isShared whether responses are the same for all clients
+     */
+    public ResponseCache(Duration maxAge, boolean isShared, LongSupplier clock) {
+        this.maxAge = maxAge;
+        this.isShared = isShared;
+        this.clock = clock;
+    }
+
+    /** Returns the cached response, or {@code null} if it is absent or expired. */
+    public @Nullable HttpResponse get(HttpRequest request) {
+        if (!isShared || maxAge.isZero()) {
+            return null;
+        }
+        synchronized (entries) {
+            CacheEntry entry = entries.get(key(request));
+            return entry != null && clock.getAsLong() - entry.expiresAtNanos < 0
+                    ? entry.response.get()
+                    : null;
+        }
+    }
+
+    private static String key(HttpRequest request) {
+        String key =
+                request.target()
+                        + "\n"
+                        + request.header("accept")
+                        + request.header("accept-language")
+                        + request.header("origin");
+        return digest(key.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns the response with caching headers and stores it if it is eligible. Streamed and
+     * non-200 responses are returned unchanged.
+     */
+    public HttpResponse put(HttpRequest request, HttpResponse response) {
+        if (response.status() != 200 || response.stream().isPresent()) {
+            return response;
+        }
+        HttpResponse tagged =
+                response.withHeader("etag", "\"" + digest(response.body()) + "\"")
+                        .withHeader("vary", "accept, accept-language");
+        if (!maxAge.isZero()) {
+            tagged =
+                    tagged.withHeader(
+                            "cache-control",
+                            (isShared ? "public" : "private") + ", max-age=" + maxAge.toSeconds());
+        }
+        if (isShared && !maxAge.isZero() && response.body().length <= MAX_BODY_BYTES) {
+            synchronized (entries) {
+                entries.put(
+                        key(request),
+                        new CacheEntry(
+                                new SoftReference<>(tagged), clock.getAsLong() + maxAge.toNanos()));
+            }
+        }
+        return tagged;
+    }
+
+    /**
+     * Returns 304 if {@code If-None-Match} matches the entity tag, otherwise the given response.
+     */
+    public static HttpResponse applyIfNoneMatch(HttpRequest request, HttpResponse response) {
+        List<String> tags = response.headers().getOrDefault("etag", List.of());
+        boolean notModified =
+                !tags.isEmpty()
+                        && request.header("if-none-match").stream()
+                                .anyMatch(
+                                        header ->
+                                                header.strip().equals("*")
+                                                        || header.contains(tags.getFirst()));
+        return notModified
+                ? new HttpResponse(304, response.headers(), new byte[0], Optional.empty())
+                : response;
+    }
+
+    private static String digest(byte[] body) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(body);
+            return HexFormat.of().formatHex(hash, 0, 12);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e); // every JDK provides SHA-256
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.patchbay.gateway.rest.action;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.patchbay.api.gateway.ActionRequest;
+import io.patchbay.api.gateway.ActionResult;
+import io.patchbay.api.http.HttpExchange;
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.TargetUri;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.http.client.ClientRequest;
+import io.patchbay.wamp.Dict;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.SubmissionPublisher;
+import java.util.concurrent.TimeUnit;
+
+class ForwardActionTest {
+    private static final Map<String, List<String>> HEADERS =
+            Map.of(
+                    "accept", List.of("text/html"),
+                    "accept-encoding", List.of("gzip", "br"),
+                    "if-match", List.of("\"1\""),
+                    "if-none-match", List.of("\"2\""),
+                    "range", List.of("bytes=0-9"));
+
+    private final SubmissionPublisher<ByteBuffer> body = new SubmissionPublisher<>();
+    private final List<ClientRequest> sent = new ArrayList<>();
+    private final AbortableExchange client = new AbortableExchange();
+
+    /** An exchange that can simulate a client disconnect. */
+    private static final class AbortableExchange implements HttpExchange {
+        private final List<Runnable> abortCallbacks = new ArrayList<>();
+
+        @Override
+        public Flow.Publisher<ByteBuffer> body() {
+            return HttpExchange.NONE.body();
+        }
+
+        @Override
+        public void onAbort(Runnable task) {
+            abortCallbacks.add(task);
+        }
+
+        void abort() {
+            List.copyOf(abortCallbacks).forEach(Runnable::run);
+        }
+    }
+
+    /** Forwards a request to a stub upstream that has sent only its response headers. */
+    private CompletableFuture<ActionResult> forward(
+            int status, boolean hasResponseTemplate, long timeout) {
+        var forward =
+                new ForwardAction(
+                        List.of(),
+                        request -> {
+                            sent.add(request);
+                            return CompletableFuture.completedFuture(
+                                    HttpResponse.streamed(status, body));
+                        });
+        var http =
+                new HttpRequest(
+                        "GET",
+                        new TargetUri("http", "localhost", 80, "/", ""),
+                        "/",
+                        Map.of(),
+                        HEADERS,
+                        new byte[0],
+                        new ConnectionInfo(
+                                "http", "test", new InetSocketAddress(0), false, List.of()),
+                        client);
+        Map<String, Object> action =
+                Map.of(
+                        "http_method", "get",
+                        "host", "http://up",
+                        "path", "/",
+                        "query_string", "",
+                        "timeout", timeout,
+                        "headers",
+                                Map.of(
+                                        "accept", "text/html",
+                                        "accept-encoding", "gzip, br",
+                                        "if-match", "\"1\"",
+                                        "if-none-match", "\"2\"",
+                                        "range", "bytes=5-9"));
+        // The forward action does not use the session.
+        var request =
+                new ActionRequest(
+                        action,
+                        http,
+                        null,
+                        hasResponseTemplate,
+                        Dict.EMPTY,
+                        Optional.empty(),
+                        Optional::empty);
+        return forward.perform(request).toCompletableFuture();
+    }
+
+    @Test
+    void cancelsUpstreamBodyOnTimeout() throws Exception {
+        ActionResult result = forward(200, true, 20).get(30, TimeUnit.SECONDS);
+
+        assertThat(((ActionResult.Failed) result).error()).containsEntry("status_code", 504L);
+        await().until(() -> !body.hasSubscribers());
+    }
+
+    @Test
+    void cancelsUpstreamBodyOnClientDisconnect() throws Exception {
+        CompletableFuture<ActionResult> result = forward(200, true, 60_000);
+        await().until(body::hasSubscribers);
+
+        client.abort();
+
+        assertThat(result.get(30, TimeUnit.SECONDS)).isInstanceOf(ActionResult.Failed.class);
+        await().until(() -> !body.hasSubscribers());
+    }
+
+    @Test
+    void dropsClientRepresentationHeadersOnlyWithResponseTemplate() {
+        forward(200, true, 60_000);
+        forward(200, false, 60_000);
+
+        assertThat(sent.getFirst().headers())
+                .containsKeys("accept", "if-match", "range")
+                .doesNotContainKeys("accept-encoding", "if-none-match");
+        assertThat(sent.getLast().headers()).containsKeys("accept-encoding", "if-none-match");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {199, 600, 700})
+    void returns502ForInvalidUpstreamStatus(int status) throws Exception {
+        ActionResult result = forward(status, false, 60_000).get(30, TimeUnit.SECONDS);
+
+        assertThat(((ActionResult.Failed) result).error()).containsEntry("status_code", 502L);
+        await().until(() -> !body.hasSubscribers());
+    }
+}

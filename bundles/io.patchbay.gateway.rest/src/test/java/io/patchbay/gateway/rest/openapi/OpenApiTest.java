@@ -1,0 +1,183 @@
+package io.patchbay.gateway.rest.openapi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.patchbay.gateway.rest.action.StaticAction;
+import io.patchbay.gateway.rest.action.WampCallAction;
+import io.patchbay.gateway.rest.spec.Api;
+import io.patchbay.gateway.rest.spec.ApiCompiler;
+import io.patchbay.gateway.rest.spec.InvalidSpecException;
+import io.patchbay.gateway.rest.spec.Operation;
+import io.patchbay.gateway.rest.spec.SecurityScheme;
+import io.patchbay.gateway.rest.traffic.BodySchema;
+import io.patchbay.json.Json;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+
+class OpenApiTest {
+    private static final String DOCUMENT =
+            """
+            {"openapi": "3.1.0", "info": {"title": "Tools", "version": "2"},
+             "servers": [{"url": "https://example.com/tools"}],
+             "x-wamp-api": {"id": "com.example.tools", "realm_uri": "com.example"},
+             "paths": {"/{shelf}/{name}": {"put": {
+               "summary": "Put a tool on a shelf", "x-wamp-procedure": "com.example.put",
+               "requestBody": {"content": {"application/json": {"schema": {"type": "object"}}}}}}}}
+            """;
+
+    private final ApiCompiler compiler =
+            new ApiCompiler(
+                    Map.of("wamp_call", new WampCallAction(), "static", new StaticAction()),
+                    () -> 1);
+
+    @Test
+    void importsDocumentWithProcedureExtensions() throws Exception {
+        var document = (Map<?, ?>) Json.read(DOCUMENT.getBytes(StandardCharsets.UTF_8));
+
+        Api api = compiler.compile(new OpenApiImporter(document).specification());
+        Operation put = api.versions().getFirst().resources().getFirst().operations().get("PUT");
+
+        assertThat(api.id()).isEqualTo("com.example.tools");
+        assertThat(put.trafficPolicy().schema()).isPresent();
+        Map<String, ?> request =
+                Map.of("bindings", Map.of("shelf", "A", "name", "saw"), "body", "sharp");
+        assertThat(put.action().orElseThrow().params().evaluate(Map.of("request", request)))
+                .asString()
+                .contains("procedure=com.example.put", "args=[A, saw, sharp]");
+    }
+
+    /** Compiles the document with a security requirement at the document or operation level. */
+    private Api compileWithSecurity(String security, boolean isGlobal) throws Exception {
+        String schemes =
+                """
+                "components": {"securitySchemes": {
+                  "users": {"type": "http", "scheme": "Basic"},
+                  "tokens": {"type": "http", "scheme": "bearer"},
+                  "keys": {"type": "apiKey", "in": "header", "name": "X-Key"},
+                  "cookies": {"type": "apiKey", "in": "cookie", "name": "key"},
+                  "provider": {"type": "openIdConnect", "openIdConnectUrl": "https://example.com"}}},
+                """;
+        String requirement = "\"security\": " + security + ", ";
+        String anchor = isGlobal ? "\"paths\"" : "\"summary\"";
+        return compile(
+                DOCUMENT.replace("\"servers\"", schemes + "\"servers\"")
+                        .replace(anchor, requirement + anchor));
+    }
+
+    private Api compile(String text) throws Exception {
+        var document = (Map<?, ?>) Json.read(text.getBytes(StandardCharsets.UTF_8));
+        return compiler.compile(new OpenApiImporter(document).specification());
+    }
+
+    private static Operation put(Api api) {
+        return api.versions().getFirst().resources().getFirst().operations().get("PUT");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "[{\"users\": []}]|basic|authorization",
+                "[{\"tokens\": []}]|ticket|authorization",
+                "[{\"keys\": []}]|api_key|x-key",
+                "[]|none|authorization",
+                "[{}]|none|authorization"
+            })
+    void importsSupportedSecurityRequirements(String requirement, String type, String header)
+            throws Exception {
+        for (boolean isGlobal : List.of(true, false)) {
+            SecurityScheme security =
+                    put(compileWithSecurity(requirement, isGlobal)).requestPolicy().security();
+
+            assertThat(security.type()).isEqualTo(type);
+            assertThat(security.header()).isEqualTo(header);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "[{\"cookies\": []}]|/components/securitySchemes/cookies is {",
+                "[{\"provider\": []}]|/components/securitySchemes/provider is {",
+                "[{\"missing\": []}]|/components/securitySchemes/missing is missing",
+                "[{\"tokens\": [\"admin\"]}]|/paths/~1{shelf}~1{name}/put/security is [{",
+                "[{\"tokens\": [], \"keys\": []}]|/put/security is [{",
+                "[{\"tokens\": []}, {}]|/put/security is [{",
+                "\"tokens\"|/put/security is 'tokens'"
+            })
+    void rejectsUnsupportedSecurityRequirements(String requirement, String expectedMessage) {
+        assertThatThrownBy(() -> compileWithSecurity(requirement, false))
+                .isInstanceOf(InvalidSpecException.class)
+                .hasMessageContaining(expectedMessage);
+    }
+
+    @Test
+    void importsReferencedSchemas() throws Exception {
+        String schemas =
+                """
+                "components": {"schemas": {"Unused": {},
+                  "Tool": {"type": "object", "properties": {
+                    "size": {"$ref": "#/components/schemas/Size"},
+                    "parts": {"items": {"$ref": "#/components/schemas/Tool"}}}},
+                  "Size": {"type": "integer"}}},
+                """;
+        Api api =
+                compile(
+                        DOCUMENT.replace("\"servers\"", schemas + "\"servers\"")
+                                .replace(
+                                        "{\"type\": \"object\"}",
+                                        "{\"$ref\": \"#/components/schemas/Tool\"}"));
+
+        BodySchema schema = put(api).trafficPolicy().schema().orElseThrow();
+        assertThat(schema.validate(Map.of("size", 1L, "parts", List.of(Map.of())))).isEmpty();
+        assertThat(schema.validate(Map.of("parts", List.of(Map.of("size", "large")))))
+                .extracting(BodySchema.Violation::pointer)
+                .contains("/parts/0/size");
+
+        Map<String, Object> exported =
+                new OpenApiExporter(api, api.versions().getFirst(), false).document();
+        assertThat(Json.write(exported))
+                .asString(StandardCharsets.UTF_8)
+                .contains("\"$ref\":\"#/components/schemas/put_shelf_name_/$defs/Size\"")
+                .doesNotContain("Unused", "\"#/$defs");
+    }
+
+    @Test
+    void roundTripsExportedDocument() throws Exception {
+        var document = (Map<?, ?>) Json.read(DOCUMENT.getBytes(StandardCharsets.UTF_8));
+        Api api = compiler.compile(new OpenApiImporter(document).specification());
+
+        Map<String, Object> exported =
+                new OpenApiExporter(api, api.versions().getFirst(), true).document();
+        Api reimported = compiler.compile(new OpenApiImporter(exported).specification());
+
+        assertThat(
+                        new OpenApiExporter(reimported, reimported.versions().getFirst(), true)
+                                .document())
+                .isEqualTo(exported);
+        assertThat(Json.write(exported))
+                .asString(StandardCharsets.UTF_8)
+                .contains("/{shelf}/{name}");
+    }
+
+    @Test
+    void omitsExtensionsFromPublicDocument() throws Exception {
+        var document = (Map<?, ?>) Json.read(DOCUMENT.getBytes(StandardCharsets.UTF_8));
+        Api api = compiler.compile(new OpenApiImporter(document).specification());
+
+        byte[] exported =
+                Json.write(new OpenApiExporter(api, api.versions().getFirst(), false).document());
+
+        assertThat(exported)
+                .asString(StandardCharsets.UTF_8)
+                .doesNotContain("com.example", "x-wamp");
+    }
+}

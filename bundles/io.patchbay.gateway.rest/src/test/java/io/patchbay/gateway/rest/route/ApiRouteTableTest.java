@@ -1,0 +1,101 @@
+package io.patchbay.gateway.rest.route;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.RequestHandling;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+class ApiRouteTableTest {
+    private final ApiRouteTable routeTable = new ApiRouteTable();
+
+    private record NamedEndpoint(String name) implements Endpoint {
+        @Override
+        public RequestHandling accept(HttpRequest head, Map<String, String> bindings) {
+            return RequestHandling.aggregated(request -> new CompletableFuture<>());
+        }
+    }
+
+    private void add(String host, String path) {
+        for (PathPattern pattern : PathPattern.parse(path)) {
+            routeTable.add(host, pattern, new NamedEndpoint(host + path));
+        }
+    }
+
+    private String lookup(String host, String path) {
+        Optional<ApiRouteTable.Match> match = routeTable.find(host, path);
+        return match.map(
+                        result ->
+                                ((NamedEndpoint) result.endpoint()).name()
+                                        + " "
+                                        + result.bindings())
+                .orElse("");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            nullValues = "-",
+            value = {
+                "/api/items|_/api/[v1]/items {}",
+                "/api/v1/items/|_/api/[v1]/items {}",
+                "/api/v1/items/7|_/api/[v1]/items/:id {id=7}",
+                "/api/items/a%2Fb%20c+d|_/api/[v1]/items/:id {id=a%2Fb%20c+d}",
+                "/api/items/new|_/api/[v1]/items/new {}",
+                "/api/items/new/parts|_/api/[v1]/items/:id/parts {id=new}",
+                "/files/a/b|_/files/[...] {path=a/b}",
+                "/files|_/files/[...] {path=}",
+                "/api/items/7/other|-",
+                "/api|-",
+                "/|-"
+            })
+    void findsMostSpecificPath(String path, String expected) {
+        add("_", "/api/[v1]/items");
+        add("_", "/api/[v1]/items/:id");
+        add("_", "/api/[v1]/items/new");
+        add("_", "/api/[v1]/items/:id/parts");
+        add("_", "/files/[...]");
+
+        assertThat(lookup("localhost", path)).isEqualTo(expected == null ? "" : expected);
+    }
+
+    @Test
+    void prefersHostSpecificRoutes() {
+        add("_", "/a");
+        add("shop.example.com", "/a");
+        add("shop.:_", "/b");
+
+        assertThat(lookup("shop.example.com", "/a")).startsWith("shop.example.com/a");
+        assertThat(lookup("other.example.com", "/a")).startsWith("_/a");
+        assertThat(lookup("shop.org", "/b")).startsWith("shop.:_/b");
+        assertThat(lookup("shop.example.org", "/b")).isEmpty();
+    }
+
+    @Test
+    void retainsExistingRouteOnConflict() {
+        add("_", "/a/:id");
+
+        Optional<PathPattern> existing =
+                routeTable.add(
+                        "_", PathPattern.parse("/a/:name").getFirst(), new NamedEndpoint("other"));
+
+        assertThat(existing.orElseThrow()).hasToString("/a/:id");
+        assertThat(lookup("localhost", "/a/1")).isEqualTo("_/a/:id {id=1}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/%zz", "/a/%2"})
+    void rejectsInvalidPercentEncoding(String path) {
+        assertThatThrownBy(() -> routeTable.find("localhost", path))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+}

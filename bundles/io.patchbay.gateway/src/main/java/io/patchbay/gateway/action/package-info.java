@@ -1,9 +1,0 @@
-/**
- * The built-in gateway actions. Other action types are registered as OSGi services.
- *
- * <p>Not exported.
- */
-@NullMarked
-package io.patchbay.gateway.action;
-
-import org.jspecify.annotations.NullMarked;

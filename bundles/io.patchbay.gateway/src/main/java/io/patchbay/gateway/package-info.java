@@ -1,9 +1,0 @@
-/**
- * The API gateway, which serves REST APIs defined by JSON specifications.
- *
- * <p>Not exported.
- */
-@NullMarked
-package io.patchbay.gateway;
-
-import org.jspecify.annotations.NullMarked;

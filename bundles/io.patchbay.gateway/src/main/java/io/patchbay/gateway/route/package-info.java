@@ -1,9 +1,0 @@
-/**
- * Routing of requests to endpoints by host and path.
- *
- * <p>Not exported.
- */
-@NullMarked
-package io.patchbay.gateway.route;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Validation and compilation of API specifications.
- *
- * <p>Not exported.
- */
-@NullMarked
-package io.patchbay.gateway.spec;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Rate and concurrency limits, circuit breakers, response caching and request body validation.
- *
- * <p>Not exported.
- */
-@NullMarked
-package io.patchbay.gateway.traffic;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,158 @@
+package io.patchbay.identity.endpoints;
+
+import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.Settings;
+import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.http.LoginEndpoints;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.Dictionary;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Mounts the endpoints of one login type for one realm on an HTTP listener, with one instance per
+ * factory configuration. The endpoints are served while a bundle provides that type. Thread-safe.
+ */
+@Component(
+        name = LoginMount.PID,
+        configurationPid = LoginMount.PID,
+        configurationPolicy = ConfigurationPolicy.REQUIRE,
+        immediate = true,
+        service = {})
+@Designate(ocd = LoginMount.Config.class, factory = true)
+public final class LoginMount {
+    static final String PID = "io.patchbay.identity.endpoints";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LoginMount.class);
+
+    @ObjectClassDefinition(name = "Login endpoints of a realm")
+    @interface Config {
+        @AttributeDefinition(description = "Realm URI")
+        String realm() default "";
+
+        @AttributeDefinition(
+                description = "Login type provided by a bundle, such as oauth2 or oidc")
+        String type() default "oauth2";
+
+        @AttributeDefinition(description = "HTTP listener that serves the endpoints")
+        String listener() default "public";
+
+        @AttributeDefinition(description = "Path prefix of the endpoints")
+        String base_path() default "";
+    }
+
+    private final BundleContext bundle;
+    private final @Nullable Mount mount;
+    private final List<LoginEndpoints> providers = new ArrayList<>();
+    private @Nullable ServiceRegistration<HttpRoute> registration;
+
+    /** A valid configuration. */
+    private record Mount(
+            Settings settings, Uri realm, String type, String listener, String basePath) {
+        static Mount of(Map<String, Object> properties) {
+            Settings settings = Settings.of(PID, Config.class, properties);
+            String basePath = settings.getString("base.path");
+            if (!basePath.startsWith("/") || basePath.endsWith("/")) {
+                throw settings.invalid("base.path", "a path like /auth");
+            }
+            return new Mount(
+                    settings,
+                    realm(settings),
+                    settings.getString("type"),
+                    settings.getString("listener"),
+                    basePath);
+        }
+
+        private static Uri realm(Settings settings) {
+            try {
+                return Uri.of(settings.getString("realm"));
+            } catch (IllegalArgumentException e) {
+                throw settings.invalid("realm", "the URI of a realm");
+            }
+        }
+    }
+
+    @Activate
+    public LoginMount(BundleContext bundle, Map<String, Object> properties) {
+        this.bundle = bundle;
+        this.mount = read(properties).orElse(null);
+    }
+
+    private static Optional<Mount> read(Map<String, Object> properties) {
+        try {
+            return Optional.of(Mount.of(properties));
+        } catch (InvalidSettingException e) {
+            LOG.error("Cannot mount login endpoints: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public synchronized void bindEndpoints(LoginEndpoints provider) {
+        providers.add(provider);
+        update();
+    }
+
+    public synchronized void unbindEndpoints(LoginEndpoints provider) {
+        providers.remove(provider);
+        close();
+        update();
+    }
+
+    @Activate
+    synchronized void start() {
+        update();
+    }
+
+    @Deactivate
+    synchronized void close() {
+        if (registration != null) {
+            registration.unregister();
+            registration = null;
+        }
+    }
+
+    private void update() {
+        if (mount == null || registration != null) {
+            return;
+        }
+        providers.stream()
+                .filter(provider -> provider.type().equals(mount.type))
+                .findFirst()
+                .ifPresent(provider -> register(mount, provider));
+    }
+
+    private void register(Mount config, LoginEndpoints provider) {
+        Dictionary<String, Object> properties = new Hashtable<>();
+        properties.put(HttpRoute.LISTENER, config.listener);
+        try {
+            var route = new LoginRoute(config.basePath, provider.endpoints(config.realm, Map.of()));
+            registration = bundle.registerService(HttpRoute.class, route, properties);
+        } catch (IllegalArgumentException e) {
+            LOG.error(
+                    "Cannot mount login endpoints configured in {}: {}",
+                    config.settings.source(),
+                    e.getMessage());
+        }
+    }
+}

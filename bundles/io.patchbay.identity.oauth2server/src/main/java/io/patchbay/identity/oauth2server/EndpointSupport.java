@@ -1,0 +1,91 @@
+package io.patchbay.identity.oauth2server;
+
+import io.patchbay.api.http.HttpHandler;
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.session.WampException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Form parsing and response handling shared by the OAuth 2 endpoints. */
+final class EndpointSupport {
+    private static final Logger LOG = LoggerFactory.getLogger(EndpointSupport.class);
+
+    private EndpointSupport() {}
+
+    /** Creates a JSON response that must not be cached. */
+    static HttpResponse noStoreJson(int status, byte[] json) {
+        return HttpResponse.of(status, "application/json", json)
+                .withHeader("cache-control", "no-store")
+                .withHeader("pragma", "no-cache");
+    }
+
+    /** Wraps a handler to accept only POST and to convert failures to OAuth 2 error responses. */
+    static HttpHandler postOnly(HttpHandler handler) {
+        return request -> {
+            if (!request.method().equals("POST")) {
+                return CompletableFuture.completedStage(
+                        HttpResponse.of(405).withHeader("allow", "POST"));
+            }
+            try {
+                return handler.handle(request).exceptionally(EndpointSupport::errorResponse);
+            } catch (OAuthException e) {
+                return CompletableFuture.completedStage(e.response());
+            }
+        };
+    }
+
+    private static HttpResponse errorResponse(Throwable failure) {
+        Throwable cause = WampException.unwrap(failure);
+        if (cause instanceof OAuthException error) {
+            return error.response();
+        }
+        LOG.error("OAuth 2 request failed unexpectedly; responding with status 503", cause);
+        return OAuthException.unavailable().response();
+    }
+
+    /**
+     * Parses the form in the request body.
+     *
+     * @throws OAuthException if the form is malformed or repeats a field
+     */
+    static Fields parseForm(HttpRequest request) {
+        try {
+            return Fields.of(request.form());
+        } catch (IllegalArgumentException e) {
+            throw OAuthException.invalidRequest(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Request parameters, each of which may occur only once (RFC 6749, section 3.1). */
+    record Fields(Map<String, List<String>> parameters) {
+        static Fields of(Map<String, List<String>> parameters) {
+            parameters.forEach(
+                    (name, values) -> {
+                        if (values.size() > 1) {
+                            throw OAuthException.invalidRequest(
+                                    "'" + name + "' must not be repeated");
+                        }
+                    });
+            return new Fields(parameters);
+        }
+
+        /** Returns the parameter's value, or an empty string if it is absent. */
+        String get(String name) {
+            return parameters.getOrDefault(name, List.of("")).get(0);
+        }
+
+        String require(String name) {
+            String value = get(name);
+            if (value.isEmpty()) {
+                throw OAuthException.invalidRequest("'" + name + "' is missing");
+            }
+            return value;
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.patchbay.identity.oauth2server;
+
+import io.patchbay.api.auth.AccessTokens;
+import io.patchbay.api.http.HttpHandler;
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.json.Json;
+import io.patchbay.wamp.Uri;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The endpoint that serves the public keys for verifying a realm's tokens (RFC 7517, section 5).
+ */
+record JwksEndpoint(Uri realm, AccessTokens tokens) implements HttpHandler {
+    @Override
+    public CompletionStage<HttpResponse> handle(HttpRequest request) {
+        HttpResponse response =
+                request.method().equals("GET")
+                        ? HttpResponse.of(
+                                        200,
+                                        "application/jwk-set+json",
+                                        Json.write(Map.of("keys", tokens.jwks(realm))))
+                                .withHeader("cache-control", "public, max-age=300")
+                        : HttpResponse.of(405).withHeader("allow", "GET, HEAD");
+        return CompletableFuture.completedStage(response);
+    }
+}

@@ -1,0 +1,62 @@
+package io.patchbay.identity.oidcclient;
+
+import io.patchbay.api.auth.FederatedLogins;
+import io.patchbay.api.config.SecretProvider;
+import io.patchbay.api.config.Secrets;
+import io.patchbay.api.http.HttpHandler;
+import io.patchbay.api.http.LoginEndpoints;
+import io.patchbay.wamp.Uri;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+
+import java.util.Map;
+
+/** Provides the login endpoints for APIs with the {@code oidc} security scheme. Thread-safe. */
+@Component
+public final class OidcLogin implements LoginEndpoints {
+    private final FederatedLogins logins;
+    private final OidcClient client = new OidcClient();
+    private final Secrets secrets = new Secrets();
+
+    @Activate
+    public OidcLogin(@Reference FederatedLogins logins) {
+        this.logins = logins;
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addSecrets(SecretProvider provider) {
+        secrets.add(provider);
+    }
+
+    void removeSecrets(SecretProvider provider) {
+        secrets.remove(provider);
+    }
+
+    @Override
+    public String type() {
+        return "oidc";
+    }
+
+    /** Creates the endpoints. They read the realm's provider configuration on each login. */
+    @Override
+    public Map<String, HttpHandler> endpoints(Uri realm, Map<String, ?> security) {
+        String defaultProvider = security.get("provider") instanceof String name ? name : "";
+        var providers = new OidcProviders(realm, logins, defaultProvider, secrets);
+        var cookies = new LoginCookies(realm);
+        var callback = new CallbackEndpoint(realm, logins, providers, cookies, client);
+        return Map.of(
+                "/oidc/login", new LoginEndpoint(providers, cookies, client),
+                "/oidc/logout", new LogoutEndpoint(realm, logins, providers, cookies, client),
+                "/oidc/:provider/callback", callback);
+    }
+
+    @Deactivate
+    void close() {
+        client.close();
+    }
+}

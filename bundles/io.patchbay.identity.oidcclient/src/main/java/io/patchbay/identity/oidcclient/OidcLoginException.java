@@ -1,0 +1,54 @@
+package io.patchbay.identity.oidcclient;
+
+import io.patchbay.api.http.HttpHandler;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.session.WampException;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.CompletableFuture;
+
+/** A failed OpenID Connect login or logout. The message is shown in the browser. */
+final class OidcLoginException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+    private static final Logger LOG = LoggerFactory.getLogger(OidcLoginException.class);
+
+    private final int status;
+
+    OidcLoginException(int status, String message) {
+        super(message);
+        this.status = status;
+    }
+
+    OidcLoginException(int status, String message, Throwable cause) {
+        super(message, cause);
+        this.status = status;
+    }
+
+    /** Wraps a handler to convert its failures to error pages and to log their causes. */
+    static HttpHandler withErrorHandling(HttpHandler handler) {
+        return request -> {
+            try {
+                return handler.handle(request).exceptionally(OidcLoginException::response);
+            } catch (OidcLoginException | IllegalArgumentException e) {
+                return CompletableFuture.completedStage(response(e));
+            }
+        };
+    }
+
+    private static HttpResponse response(Throwable failure) {
+        Throwable cause = WampException.unwrap(failure);
+        if (cause instanceof OidcLoginException error) {
+            LOG.info("OpenID Connect login failed: {}", error.getMessage(), error.getCause());
+            return page(error.status, String.valueOf(error.getMessage()));
+        }
+        LOG.error("OpenID Connect login failed unexpectedly; responding with status 502", cause);
+        return page(502, "Login is currently unavailable");
+    }
+
+    private static HttpResponse page(int status, String text) {
+        return HttpResponse.of(status, "text/plain; charset=utf-8", text + "\n")
+                .withHeader("cache-control", "no-store");
+    }
+}

@@ -1,0 +1,139 @@
+package io.patchbay.identity.oidcclient;
+
+import io.patchbay.api.config.Secrets;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The configuration of an identity provider in a realm.
+ *
+ * @param clientSecret the client secret; empty for a public client
+ * @param redirectUri the callback URI; empty to derive it from the request
+ * @param authidClaim the claim that contains the authid; {@code sub} is used if it is absent
+ * @param roleClaims the claims that may contain the roles; the first one present is used
+ * @param roleMapping roles by claim value; if not empty, unmapped values are ignored
+ * @param ticketLifetimeS the ticket lifetime in seconds; 0 for the maximum
+ */
+record OidcProvider(
+        String name,
+        URI issuer,
+        String clientId,
+        String clientSecret,
+        String redirectUri,
+        List<String> scopes,
+        String authidClaim,
+        List<String> roleClaims,
+        Map<String, String> roleMapping,
+        long ticketLifetimeS,
+        String cookieDomain,
+        String sameSite) {
+
+    /**
+     * Parses a provider configuration.
+     *
+     * @throws IllegalArgumentException if it is invalid
+     */
+    static OidcProvider of(String name, Map<?, ?> config, Secrets secrets) {
+        URI issuer = URI.create(getString(config, "issuer", ""));
+        boolean isSchemeAllowed =
+                "https".equals(issuer.getScheme())
+                        || Boolean.TRUE.equals(config.get("allow_unsafe_http"));
+        if (issuer.getHost() == null || !isSchemeAllowed) {
+            throw new IllegalArgumentException(
+                    "provider '" + name + "': 'issuer' must be an https URL");
+        }
+        String sameSite = getString(config, "cookie_same_site", "lax");
+        if (!List.of("lax", "strict", "none").contains(sameSite)) {
+            throw new IllegalArgumentException(
+                    "provider '" + name + "': 'cookie_same_site' must be lax, strict or none");
+        }
+        var mapping = new LinkedHashMap<String, String>();
+        if (config.get("role_mapping") instanceof Map<?, ?> configuredMapping) {
+            configuredMapping.forEach(
+                    (claim, role) -> mapping.put(claim.toString(), role.toString()));
+        }
+        String secret =
+                secrets.resolve(getString(config, "client_secret", ""))
+                        .orElseThrow(
+                                () ->
+                                        new IllegalArgumentException(
+                                                "provider '"
+                                                        + name
+                                                        + "': cannot resolve the secret"
+                                                        + " referenced by 'client_secret'"));
+        return new OidcProvider(
+                name,
+                issuer,
+                getString(config, "client_id", ""),
+                secret,
+                getString(config, "redirect_uri", ""),
+                toStringList(config.get("scopes"), List.of("openid", "profile", "email")),
+                getString(config, "authid_claim", "preferred_username"),
+                List.of(
+                        getString(config, "role_claim", "roles"),
+                        getString(config, "role_claim_fallback", "role")),
+                mapping,
+                config.get("ticket_expiry_secs") instanceof Number seconds
+                        ? seconds.longValue()
+                        : 0,
+                getString(config, "cookie_domain", ""),
+                sameSite);
+    }
+
+    private static String getString(Map<?, ?> config, String key, String defaultValue) {
+        return config.get(key) instanceof String text ? text : defaultValue;
+    }
+
+    private static List<String> toStringList(@Nullable Object value, List<String> defaultValue) {
+        return value instanceof List<?> list
+                ? list.stream().map(String::valueOf).toList()
+                : defaultValue;
+    }
+
+    /** Extracts the authid from the claims. */
+    String authid(Map<String, Object> claims) {
+        Object claimValue = claims.get(authidClaim);
+        return String.valueOf(claimValue instanceof String name ? name : claims.get("sub"));
+    }
+
+    /** Extracts and maps the roles, or returns empty if no role claim is present. */
+    Optional<List<String>> roles(Map<String, Object> claims) {
+        for (String claim : roleClaims) {
+            Object claimValue = claims.get(claim);
+            if (claimValue != null) {
+                List<String> values =
+                        claimValue instanceof String value
+                                ? List.of(value)
+                                : toStringList(claimValue, List.of());
+                List<String> roles = roleMapping.isEmpty() ? values : mapRoles(values);
+                // An empty role would admit the client as the realm user of the same name.
+                return Optional.of(roles.stream().filter(role -> !role.isEmpty()).toList());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private List<String> mapRoles(List<String> values) {
+        var roles = new ArrayList<String>();
+        for (String value : values) {
+            String role = roleMapping.get(value);
+            if (role != null && !roles.contains(role)) {
+                roles.add(role);
+            }
+        }
+        return roles;
+    }
+
+    /** Omits the client secret. */
+    @Override
+    public String toString() {
+        return name + " " + issuer;
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * Serves a realm's login endpoints independently of a gateway API.
- *
- * <p>Private to its bundle.
- */
-@NullMarked
-package io.patchbay.login;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,220 @@
+package io.patchbay.management.rest.api;
+
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.http.PercentEncoding;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.LocalSessions;
+import io.patchbay.api.session.WampException;
+import io.patchbay.http.spi.Credentials;
+import io.patchbay.management.rest.JsonResponse;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * REST front end for the management procedures. Each request joins the master realm with the
+ * client's credentials, calls one procedure and leaves, so the user has the same permissions as
+ * over WAMP.
+ */
+@Component(property = HttpRoute.LISTENER + "=admin")
+public final class AdminApi implements HttpRoute {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminApi.class);
+    private static final Uri MASTER_REALM = Uri.of("com.leapsight.bondy");
+    private static final String VERSION_PREFIX = "/v1.0";
+    static final Dict DEFAULT_CALL_OPTIONS = Dict.of("timeout", 60_000L);
+
+    private final LocalSessions sessions;
+
+    @Activate
+    public AdminApi(@Reference LocalSessions sessions) {
+        this.sessions = sessions;
+    }
+
+    @Override
+    public String path() {
+        return "/*";
+    }
+
+    @Override
+    public CompletionStage<HttpResponse> handle(HttpRequest request) {
+        try {
+            return dispatch(request).exceptionally(AdminApi::errorResponse);
+        } catch (AdminApiException e) {
+            return CompletableFuture.completedStage(e.toResponse());
+        }
+    }
+
+    private CompletionStage<HttpResponse> dispatch(HttpRequest request) {
+        CsrfCheck.verify(request);
+        String path = pathOf(request);
+        if (path.equals(AdminOpenApi.PATH) && request.method().equals("GET")) {
+            return CompletableFuture.completedStage(JsonResponse.of(200, AdminOpenApi.document()));
+        }
+        if (path.equals(GenericCallRequest.PATH) && request.method().equals("POST")) {
+            Credentials credentials = credentials(request);
+            return runInSession(
+                    request,
+                    credentials,
+                    session ->
+                            GenericCallRequest.of(ArgumentBinder.parseBody(request))
+                                    .execute(session));
+        }
+        List<AdminOperation> pathMatches =
+                AdminOperations.ALL.stream()
+                        .filter(candidate -> candidate.path().match(path).isPresent())
+                        .toList();
+        Optional<AdminOperation> selected =
+                pathMatches.stream()
+                        .filter(candidate -> candidate.method().equals(request.method()))
+                        .findFirst();
+        return selected.isPresent()
+                ? serve(selected.get(), path, request)
+                : CompletableFuture.completedStage(handleUnmatched(request, path, pathMatches));
+    }
+
+    /**
+     * Returns the path without the version prefix. It stays percent-encoded because parameters may
+     * contain slashes.
+     */
+    private static String pathOf(HttpRequest request) {
+        String path = request.target().path();
+        return path.startsWith(VERSION_PREFIX + "/")
+                ? path.substring(VERSION_PREFIX.length())
+                : path;
+    }
+
+    private static HttpResponse handleUnmatched(
+            HttpRequest request, String path, List<AdminOperation> pathMatches) {
+        Stream<String> methods =
+                path.equals(GenericCallRequest.PATH)
+                        ? Stream.of("POST")
+                        : path.equals(AdminOpenApi.PATH)
+                                ? Stream.of("GET")
+                                : pathMatches.stream().map(AdminOperation::method);
+        var allowed = new TreeSet<>(methods.toList());
+        if (allowed.isEmpty()) {
+            return new AdminApiException(
+                            404, "bondy.error.not_found", "no resource found at this path")
+                    .toResponse();
+        }
+        allowed.add("OPTIONS");
+        HttpResponse response =
+                request.method().equals("OPTIONS")
+                        ? HttpResponse.of(204)
+                        : new AdminApiException(
+                                        405, "bondy.error.invalid_data", "method not allowed")
+                                .toResponse();
+        return response.withHeader("allow", String.join(", ", allowed));
+    }
+
+    private CompletionStage<HttpResponse> serve(
+            AdminOperation operation, String path, HttpRequest request) {
+        Credentials credentials = credentials(request);
+        Map<String, String> bindings = operation.path().match(path).orElseThrow();
+        Uri procedure = Uri.of(operation.procedure());
+        return runInSession(
+                request,
+                credentials,
+                session ->
+                        session.call(
+                                        procedure,
+                                        DEFAULT_CALL_OPTIONS,
+                                        new ArgumentBinder(operation, bindings, request).payload())
+                                .thenApply(result -> response(operation, request, result)));
+    }
+
+    private static Credentials credentials(HttpRequest request) {
+        return Credentials.of(request)
+                .orElseThrow(
+                        () ->
+                                new AdminApiException(
+                                        401,
+                                        "wamp.error.authentication_failed",
+                                        "authentication required: expected a username"
+                                                + " and password (Basic), a ticket (Bearer) or a"
+                                                + " client certificate"));
+    }
+
+    /** A task that runs in the session of a request. */
+    @FunctionalInterface
+    interface SessionTask {
+        CompletionStage<HttpResponse> execute(LocalSession session);
+    }
+
+    private CompletionStage<HttpResponse> runInSession(
+            HttpRequest request, Credentials credentials, SessionTask task) {
+        return sessions.join(
+                        MASTER_REALM,
+                        credentials.hello(),
+                        credentials.secret(),
+                        request.connection(),
+                        request.exchange().loop())
+                .thenCompose(
+                        session -> {
+                            request.exchange().trust();
+                            return CompletableFuture.completedStage(session)
+                                    .thenCompose(task::execute)
+                                    .whenComplete((response, failure) -> session.close());
+                        });
+    }
+
+    static HttpResponse response(AdminOperation operation, HttpRequest request, Payload result) {
+        Object value = result.args().isEmpty() ? null : result.args().get(0);
+        if (value == null) {
+            return HttpResponse.of(204);
+        }
+        HttpResponse response = JsonResponse.of(operation.status(), value);
+        return operation.status() == 201
+                ? resourceId(value)
+                        .map(
+                                name ->
+                                        response.withHeader(
+                                                "location", request.target().path() + "/" + name))
+                        .orElse(response)
+                : response;
+    }
+
+    /**
+     * Returns the percent-encoded identifier of a created resource, for the {@code Location}
+     * header.
+     */
+    private static Optional<String> resourceId(Object created) {
+        return created instanceof Map<?, ?> map
+                ? Stream.of("id", "username", "name", "uri")
+                        .map(map::get)
+                        .filter(String.class::isInstance)
+                        .map(name -> PercentEncoding.encode((String) name))
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    private static HttpResponse errorResponse(Throwable failure) {
+        Throwable cause = WampException.unwrap(failure);
+        return switch (cause) {
+            case WampException wampError -> AdminApiException.of(wampError).toResponse();
+            case AdminApiException apiError -> apiError.toResponse();
+            case null, default -> {
+                LOG.error("Admin API request failed unexpectedly; responding with 500", cause);
+                yield new AdminApiException(
+                                500, "bondy.error.internal_error", "internal server error")
+                        .toResponse();
+            }
+        };
+    }
+}

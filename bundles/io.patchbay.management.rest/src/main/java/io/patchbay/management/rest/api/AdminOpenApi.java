@@ -1,0 +1,192 @@
+package io.patchbay.management.rest.api;
+
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Generates the OpenAPI 3.1 document of the admin API from the operation table that also routes its
+ * requests.
+ */
+final class AdminOpenApi {
+    static final String PATH = "/openapi.json";
+
+    private AdminOpenApi() {}
+
+    static Map<String, Object> document() {
+        return object(
+                "openapi", "3.1.0",
+                "info",
+                        object(
+                                "title", "Patchbay admin API",
+                                "version", "1.0",
+                                "description",
+                                        "Management of realms, users, groups, grants"
+                                                + " and sources. Each path is also available"
+                                                + " under /v1.0."),
+                "security", List.of(object("basic", List.of()), object("bearer", List.of())),
+                "paths", paths(),
+                "components",
+                        object(
+                                "securitySchemes", securitySchemes(),
+                                "schemas", schemas(),
+                                "responses", responses()));
+    }
+
+    private static Map<String, Object> securitySchemes() {
+        return object(
+                "basic", object("type", "http", "scheme", "basic"),
+                "bearer", object("type", "http", "scheme", "bearer", "bearerFormat", "JWT"),
+                "certificate", object("type", "mutualTLS"));
+    }
+
+    private static Object schemas() {
+        try (InputStream file = AdminOpenApi.class.getResourceAsStream("schemas.json")) {
+            Object schemas = Json.read(Objects.requireNonNull(file).readAllBytes());
+            return Objects.requireNonNull(schemas);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InvalidJsonException e) {
+            throw new IllegalStateException(e); // the resource is packaged in this bundle
+        }
+    }
+
+    private static Map<String, Object> responses() {
+        return object("Problem", json("Error details", reference("schemas", "Problem")));
+    }
+
+    private static Map<String, Object> paths() {
+        var paths = new LinkedHashMap<String, Object>();
+        paths.put("/ping", object("get", publicOperation("Check liveness")));
+        paths.put("/ready", object("get", publicOperation("Check readiness")));
+        paths.put("/metrics", object("get", publicOperation("Get metrics in Prometheus format")));
+        paths.put(PATH, object("get", publicOperation("Get this OpenAPI document")));
+        paths.put(GenericCallRequest.PATH, object("post", genericCall()));
+        for (AdminOperation operation : AdminOperations.ALL) {
+            @SuppressWarnings("unchecked")
+            var methods =
+                    (Map<String, Object>)
+                            paths.computeIfAbsent(
+                                    operation.path().text(),
+                                    path -> new LinkedHashMap<String, Object>());
+            methods.put(operation.method().toLowerCase(Locale.ROOT), describe(operation));
+        }
+        return paths;
+    }
+
+    /** Describes an operation that requires no authentication. */
+    private static Map<String, Object> publicOperation(String summary) {
+        return object(
+                "summary", summary,
+                "security", List.of(),
+                "responses",
+                        object(
+                                "default",
+                                object("description", "The status code indicates the result")));
+    }
+
+    private static Map<String, Object> genericCall() {
+        return object(
+                "summary", "Call any procedure of the master realm",
+                "requestBody", body("Call"),
+                "responses", operationResponses("200", reference("schemas", "Result")));
+    }
+
+    private static Map<String, Object> describe(AdminOperation operation) {
+        var definition =
+                object("summary", operation.summary(), "operationId", operationId(operation));
+        List<Object> parameters = parameters(operation);
+        if (!parameters.isEmpty()) {
+            definition.put("parameters", parameters);
+        }
+        if (operation.schema() != null) {
+            definition.put("requestBody", body(operation.schema()));
+        }
+        definition.put("x-wamp-procedure", operation.procedure());
+        definition.put("responses", operationResponses(String.valueOf(operation.status()), null));
+        return definition;
+    }
+
+    /**
+     * Derives the ID from the method and path, because several operations may call the same
+     * procedure.
+     */
+    private static String operationId(AdminOperation operation) {
+        return operation.method().toLowerCase(Locale.ROOT)
+                + operation.path().text().replaceAll("[{}]", "").replace('/', '_');
+    }
+
+    private static List<Object> parameters(AdminOperation operation) {
+        var parameters = new ArrayList<Object>();
+        for (String name : operation.path().parameterNames()) {
+            String type = operation.isId(name) ? "integer" : "string";
+            parameters.add(parameter(name, "path", type));
+        }
+        for (String name : operation.queryParameters()) {
+            String type = operation.keywords().getOrDefault(name, "string");
+            parameters.add(parameter(name, "query", type));
+        }
+        return parameters;
+    }
+
+    private static Object parameter(String name, String location, String type) {
+        return object(
+                "name",
+                name,
+                "in",
+                location,
+                "required",
+                location.equals("path"),
+                "schema",
+                object("type", type));
+    }
+
+    private static Object body(String schema) {
+        return object(
+                "required",
+                true,
+                "content",
+                object("application/json", object("schema", reference("schemas", schema))));
+    }
+
+    private static Object operationResponses(String status, @Nullable Object schema) {
+        return object(
+                status,
+                json("Success", schema == null ? object() : schema),
+                "204",
+                object("description", "Success with no content"),
+                "default",
+                reference("responses", "Problem"));
+    }
+
+    private static Map<String, Object> json(String description, Object schema) {
+        return object(
+                "description",
+                description,
+                "content",
+                object("application/json", object("schema", schema)));
+    }
+
+    private static Map<String, Object> reference(String kind, String name) {
+        return object("$ref", "#/components/" + kind + "/" + name);
+    }
+
+    private static Map<String, Object> object(Object... keysAndValues) {
+        var object = new LinkedHashMap<String, Object>();
+        for (int i = 0; i < keysAndValues.length; i += 2) {
+            object.put((String) keysAndValues[i], keysAndValues[i + 1]);
+        }
+        return object;
+    }
+}

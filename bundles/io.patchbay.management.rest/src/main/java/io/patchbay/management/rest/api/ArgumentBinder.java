@@ -1,0 +1,190 @@
+package io.patchbay.management.rest.api;
+
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+import io.patchbay.wamp.Payload;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Binds the path, query and body of an HTTP request to procedure arguments. */
+final class ArgumentBinder {
+    private final AdminOperation operation;
+    private final Map<String, String> bindings;
+    private final HttpRequest request;
+    private final Map<?, ?> body;
+
+    /**
+     * @throws AdminApiException if the body is invalid or a query parameter is unknown
+     */
+    ArgumentBinder(AdminOperation operation, Map<String, String> bindings, HttpRequest request) {
+        this.operation = operation;
+        this.bindings = bindings;
+        this.request = request;
+        this.body = operation.schema() == null ? requireEmptyBody(request) : parseBody(request);
+        checkQuery();
+    }
+
+    private static Map<?, ?> requireEmptyBody(HttpRequest request) {
+        if (request.body().length > 0) {
+            throw AdminApiException.invalid("this operation does not accept a request body");
+        }
+        return Map.of();
+    }
+
+    /**
+     * Parses the body as a JSON object. Requiring {@code application/json} forces a CORS preflight
+     * for cross-origin requests.
+     */
+    static Map<?, ?> parseBody(HttpRequest request) {
+        String type = String.join(",", request.headers().getOrDefault("content-type", List.of()));
+        if (!type.split(";")[0].strip().toLowerCase(Locale.ROOT).equals("application/json")) {
+            throw new AdminApiException(
+                    415,
+                    "bondy.error.invalid_data",
+                    "content-type is '" + type + "', expected application/json");
+        }
+        try {
+            if (Json.readUntrusted(request.body()) instanceof Map<?, ?> object) {
+                return object;
+            }
+        } catch (InvalidJsonException e) {
+            throw AdminApiException.invalid("invalid JSON in request body: " + e.getMessage());
+        }
+        throw AdminApiException.invalid("request body is not a JSON object");
+    }
+
+    private void checkQuery() {
+        var allowed = new TreeSet<>(operation.queryParameters());
+        Set<String> unknown = new TreeSet<>(request.query().keySet());
+        unknown.removeAll(allowed);
+        if (!unknown.isEmpty()) {
+            throw AdminApiException.invalid(
+                    "unknown query parameter '"
+                            + unknown.iterator().next()
+                            + "', expected "
+                            + (allowed.isEmpty() ? "none" : "one of " + allowed));
+        }
+    }
+
+    Payload payload() {
+        var args = new ArrayList<@Nullable Object>();
+        for (ArgumentSource input : operation.inputs()) {
+            args.add(value(input));
+        }
+        while (!args.isEmpty() && args.getLast() == null) {
+            args.removeLast();
+        }
+        @SuppressWarnings({"unchecked", "NullAway"}) // JSON values may be null
+        List<Object> values = (List<Object>) (List<?>) args;
+        return Payload.of(values, keywords());
+    }
+
+    private @Nullable Object value(ArgumentSource input) {
+        return switch (input) {
+            case ArgumentSource.PathParam path -> bindings.get(path.name());
+            case ArgumentSource.PathParamAsList path ->
+                    List.of(String.valueOf(bindings.get(path.name())));
+            case ArgumentSource.PathParamAsId path -> parseId(path.name());
+            case ArgumentSource.QueryParam query -> requiredParameter(query.name());
+            case ArgumentSource.QueryObject query -> queryObject(query.name());
+            case ArgumentSource.Body entireBody -> body;
+            case ArgumentSource.BodyField field -> bodyField(field);
+        };
+    }
+
+    private long parseId(String name) {
+        String text = String.valueOf(bindings.get(name));
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw AdminApiException.invalid(
+                    "path parameter '" + text + "' is not a valid " + name + " ID");
+        }
+    }
+
+    private String requiredParameter(String name) {
+        String value = parameter(name);
+        if (value == null) {
+            throw AdminApiException.missing("query parameter '" + name + "'");
+        }
+        return value;
+    }
+
+    private @Nullable Object bodyField(ArgumentSource.BodyField field) {
+        for (String name : field.names()) {
+            if (body.get(name) != null) {
+                return body.get(name);
+            }
+        }
+        if (field.isRequired()) {
+            throw AdminApiException.missing("body field '" + field.names().getFirst() + "'");
+        }
+        return null;
+    }
+
+    private Map<String, Object> queryObject(String name) {
+        String value = parameter(name);
+        return value == null ? Map.of() : Map.of(name, value);
+    }
+
+    private @Nullable String parameter(String name) {
+        List<String> values = request.query().getOrDefault(name, List.of());
+        if (values.size() > 1) {
+            throw AdminApiException.invalid(
+                    "query parameter '" + name + "' is specified more than once");
+        }
+        return values.isEmpty() ? null : values.getFirst();
+    }
+
+    private Map<String, Object> keywords() {
+        var keywords = new HashMap<String, Object>();
+        operation
+                .keywords()
+                .forEach(
+                        (name, type) -> {
+                            String value = parameter(name);
+                            if (value != null) {
+                                keywords.put(name, convert(name, type, value));
+                            }
+                        });
+        return keywords;
+    }
+
+    private static Object convert(String name, String type, String value) {
+        return switch (type) {
+            case "boolean" -> parseBoolean(name, value);
+            case "integer" -> parseLong(name, value);
+            default -> value;
+        };
+    }
+
+    private static boolean parseBoolean(String name, String value) {
+        return switch (value) {
+            case "true", "" -> true;
+            case "false" -> false;
+            default -> throw invalidParameter(name, value, "true or false");
+        };
+    }
+
+    private static long parseLong(String name, String value) {
+        try {
+            return Long.parseLong(value);
+        } catch (NumberFormatException e) {
+            throw invalidParameter(name, value, "an integer");
+        }
+    }
+
+    private static AdminApiException invalidParameter(String name, String value, String expected) {
+        return AdminApiException.invalid(
+                "query parameter '%s' is '%s', expected %s".formatted(name, value, expected));
+    }
+}

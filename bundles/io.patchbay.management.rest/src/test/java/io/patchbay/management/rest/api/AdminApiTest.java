@@ -1,0 +1,85 @@
+package io.patchbay.management.rest.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.http.HttpExchange;
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.http.HttpResponse;
+import io.patchbay.api.http.TargetUri;
+import io.patchbay.testkit.TestClient;
+import io.patchbay.wamp.Payload;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Map;
+
+class AdminApiTest {
+    /** No test request has credentials, so no session service is needed. */
+    private final AdminApi api = new AdminApi(null);
+
+    private static HttpRequest request(
+            String method, String path, Map<String, List<String>> headers) {
+        return new HttpRequest(
+                method,
+                new TargetUri("http", "admin.example", 18081, path, ""),
+                path,
+                Map.of(),
+                headers,
+                new byte[0],
+                TestClient.local(),
+                HttpExchange.NONE);
+    }
+
+    private int status(String method, Map<String, List<String>> headers) {
+        String path = method.equals("GET") ? "/realms" : "/services/leave_cluster";
+        return api.handle(request(method, path, headers)).toCompletableFuture().join().status();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "origin, https://evil.example",
+        "origin, http://admin.example",
+        "origin, 'null'",
+        "sec-fetch-site, cross-site",
+        "sec-fetch-site, same-site",
+    })
+    void rejectsCrossOriginWrites(String header, String value) {
+        var headers = Map.of(header, List.of(value));
+
+        assertThat(status("POST", headers)).isEqualTo(403);
+        assertThat(status("GET", headers))
+                .as("passes the CSRF check but requires authentication")
+                .isEqualTo(401);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "origin, http://admin.example:18081",
+        "origin, https://admin.example:18081",
+        "sec-fetch-site, same-origin",
+        "sec-fetch-site, none",
+        "user-agent, curl",
+    })
+    void sameOriginAndNonBrowserRequestsPassCsrfCheck(String header, String value) {
+        assertThat(status("POST", Map.of(header, List.of(value)))).isEqualTo(401);
+    }
+
+    @Test
+    void returnsEncodedLocationOfCreatedResource() {
+        AdminOperation add =
+                AdminOperations.ALL.stream()
+                        .filter(operation -> operation.procedure().equals("bondy.user.add"))
+                        .findFirst()
+                        .orElseThrow();
+        HttpRequest request = request("POST", "/realms/a%2Fb/users", Map.of());
+
+        HttpResponse response =
+                AdminApi.response(add, request, Payload.of(Map.of("username", "c/d e")));
+
+        assertThat(response.headers())
+                .containsEntry("location", List.of("/realms/a%2Fb/users/c%2Fd%20e"));
+    }
+}

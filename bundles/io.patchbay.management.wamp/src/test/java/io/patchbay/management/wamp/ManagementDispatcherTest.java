@@ -1,0 +1,235 @@
+package io.patchbay.management.wamp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.api.management.ManagementCall;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.LocalSessions;
+import io.patchbay.api.session.RawSession;
+import io.patchbay.api.session.RawSessionHandler;
+import io.patchbay.api.session.Session;
+import io.patchbay.api.session.WampException;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+
+class ManagementDispatcherTest {
+    private static final Uri ACME = Uri.of("com.acme");
+
+    /** A session registry that contains only the caller. */
+    private record StubSessions(Session caller) implements LocalSessions {
+        @Override
+        public Optional<Session> find(Uri realm, long id) {
+            return Optional.of(caller).filter(known -> known.id() == id);
+        }
+
+        @Override
+        public CompletionStage<LocalSession> join(
+                Uri realm,
+                Dict hello,
+                String response,
+                ConnectionInfo connection,
+                Optional<EventLoopExecutor> loop) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Optional<LocalSession> open(Uri realm, Identity identity) {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<RawSession> open(
+                Uri realm,
+                Identity identity,
+                Dict roles,
+                EventLoopExecutor loop,
+                RawSessionHandler client) {
+            return Optional.empty();
+        }
+
+        @Override
+        public ListenerRegistration watch(RealmListener listener) {
+            return () -> {};
+        }
+    }
+
+    private final ProcedureRegistry registry = new ProcedureRegistry();
+
+    ManagementDispatcherTest() {
+        registry.add(
+                () ->
+                        List.of(
+                                ManagementProcedure.ofSession(
+                                        "own.get", ManagementDispatcherTest::echo, "a"),
+                                ManagementProcedure.inRealm(
+                                                "some.get", ManagementDispatcherTest::echo, "a")
+                                        .withOptionalArgs("b"),
+                                ManagementProcedure.onMaster(
+                                        "all.get", ManagementDispatcherTest::echo, "a"),
+                                ManagementProcedure.inRealm(
+                                        "some.fail", call -> throwInternalError())));
+    }
+
+    private static CompletionStage<Payload> echo(ManagementCall call) {
+        return CompletableFuture.completedStage(
+                Payload.of(
+                        call.realm().toString(),
+                        call.stringArg("a"),
+                        call.has("b") ? call.stringArg("b") : ""));
+    }
+
+    private static CompletionStage<Payload> throwInternalError() {
+        throw new IllegalStateException("a secret of the router");
+    }
+
+    private static StubCaller caller(Uri realm, String role) {
+        return new StubCaller(
+                realm, new Identity("joe", role, "test", "test", Dict.EMPTY), "denied");
+    }
+
+    private CompletableFuture<Payload> call(Session caller, String uri, Object... args) {
+        return call(caller, Map.of("procedure", uri, "caller", StubCaller.ID), Payload.of(args));
+    }
+
+    private CompletableFuture<Payload> call(
+            Session caller, Map<String, Object> details, Payload payload) {
+        return new ManagementDispatcher(new StubSessions(caller), registry, Runnable::run)
+                .dispatch(caller.realm(), Dict.of(details), payload)
+                .toCompletableFuture();
+    }
+
+    private static WampException failure(CompletableFuture<Payload> response) {
+        try {
+            throw new AssertionError("expected a failure but got " + response.join());
+        } catch (CompletionException e) {
+            return (WampException) e.getCause();
+        }
+    }
+
+    private static void assertRejected(CompletableFuture<Payload> response, String error) {
+        assertThat(failure(response).error()).hasToString(error);
+    }
+
+    @Test
+    void defaultsToRealmOfSession() {
+        assertThat(call(caller(ACME, "ops"), "bondy.some.get", "x").join().args())
+                .containsExactly("com.acme", "x", "");
+        assertThat(call(caller(ACME, "ops"), "bondy.some.get", "COM.Acme", "x", "y").join().args())
+                .containsExactly("com.acme", "x", "y");
+        assertThat(
+                        call(caller(RealmDirectory.MASTER, "ops"), "bondy.some.get", "com.b", "x")
+                                .join()
+                                .args())
+                .containsExactly("com.b", "x", "");
+        assertThat(call(caller(ACME, "ops"), "bondy.own.get", "x").join().args())
+                .containsExactly("com.acme", "x", "");
+    }
+
+    @Test
+    void requiresMasterRealmToManageOtherRealms() {
+        assertRejected(
+                call(caller(ACME, "ops"), "bondy.some.get", "com.b", "x"),
+                "wamp.error.not_authorized");
+        assertRejected(
+                call(caller(ACME, "ops"), "bondy.all.get", "x"), "wamp.error.not_authorized");
+        assertThat(call(caller(RealmDirectory.MASTER, "ops"), "bondy.all.get", "x")).isCompleted();
+    }
+
+    @Test
+    void restrictsAnonymousClientsToSessionScope() {
+        assertRejected(
+                call(caller(ACME, "anonymous"), "bondy.some.get", "x"),
+                "wamp.error.not_authorized");
+        assertRejected(
+                call(caller(RealmDirectory.MASTER, "anonymous"), "bondy.all.get", "x"),
+                "wamp.error.not_authorized");
+        assertThat(call(caller(ACME, "anonymous"), "bondy.own.get", "x")).isCompleted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "bondy.nothing, wamp.error.no_such_procedure, ",
+        "bondy.own.get, bondy.error.missing_required_value, a",
+        "bondy.some.get, bondy.error.missing_required_value, a"
+    })
+    void reportsMissingProcedureOrArgument(String uri, String error, String field) {
+        WampException failure = failure(call(caller(ACME, "ops"), uri));
+
+        assertThat(failure.error()).hasToString(error);
+        assertThat(failure.payload().kwargs().get("field")).isEqualTo(field);
+    }
+
+    @Test
+    void rejectsExtraArguments() {
+        assertRejected(
+                call(caller(ACME, "ops"), "bondy.own.get", "x", "y"),
+                "wamp.error.invalid_argument");
+        assertRejected(
+                call(caller(ACME, "ops"), "bondy.some.get", "com.acme", "x", "y", "z"),
+                "wamp.error.invalid_argument");
+        assertRejected(
+                call(caller(ACME, "ops"), "bondy.some.get", 7L, "x"),
+                "bondy.error.invalid_datatype");
+    }
+
+    @Test
+    void deniesAliasesOfDeniedProcedure() {
+        var denied =
+                new StubCaller(
+                        ACME, new Identity("joe", "ops", "test", "test", Dict.EMPTY), "some.get");
+
+        assertRejected(call(denied, "com.bondy.some.get", "x"), "wamp.error.not_authorized");
+        assertRejected(call(denied, "bondy.security.find_some", "x"), "wamp.error.not_authorized");
+    }
+
+    @Test
+    void rejectsCallFromClosedSession() {
+        Map<String, Object> details =
+                Map.of("procedure", "bondy.own.get", "caller", StubCaller.ID + 1);
+
+        assertRejected(
+                call(caller(ACME, "ops"), details, Payload.of("x")), "bondy.error.not_in_session");
+    }
+
+    @Test
+    void hidesInternalErrorDetails() {
+        WampException failure = failure(call(caller(ACME, "ops"), "bondy.some.fail"));
+
+        assertThat(failure.error()).hasToString("bondy.error.internal_error");
+        assertThat(failure.payload().toString()).doesNotContain("secret");
+    }
+
+    @Test
+    void rejectsCallWhenQueueIsFull() {
+        Session caller = caller(ACME, "ops");
+        var full =
+                new ManagementDispatcher(
+                        new StubSessions(caller),
+                        registry,
+                        task -> {
+                            throw new RejectedExecutionException();
+                        });
+
+        assertRejected(
+                full.dispatch(ACME, Dict.EMPTY, Payload.EMPTY).toCompletableFuture(),
+                "bondy.error.too_many_requests");
+    }
+}

@@ -1,0 +1,124 @@
+package io.patchbay.net;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.patchbay.api.transport.ConnectionInfo;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Opens outbound TCP and TLS connections. Thread-safe and non-blocking. */
+public final class Dialer {
+    private final EventLoops loops;
+    private final String name;
+    private final @Nullable Tls tls;
+
+    /**
+     * Creates a dialer.
+     *
+     * @param name the listener name reported in the connection info
+     * @param tls a context from {@link Tls#forClient} or {@link Tls#forDestination}; empty for
+     *     plain TCP
+     */
+    public Dialer(EventLoops loops, String name, Optional<Tls> tls) {
+        this.loops = loops;
+        this.name = name;
+        this.tls = tls.orElse(null);
+    }
+
+    /**
+     * Connects to an address.
+     *
+     * @param address a resolved address
+     * @param initializer adds handlers on the channel's event loop before it connects; the TLS
+     *     handler, if any, is already in the pipeline
+     * @param onFailure called on an event loop if the connection attempt fails
+     */
+    public void dial(
+            InetSocketAddress address,
+            Duration timeout,
+            Consumer<Channel> initializer,
+            Consumer<Throwable> onFailure) {
+        dial(loops.workers(), address, timeout, initializer, onFailure);
+    }
+
+    /** Connects to an address, registering the channel with the given event loop. */
+    public void dial(
+            NettyLoop loop,
+            InetSocketAddress address,
+            Duration timeout,
+            Consumer<Channel> initializer,
+            Consumer<Throwable> onFailure) {
+        dial(loop.eventLoop(), address, timeout, initializer, onFailure);
+    }
+
+    private void dial(
+            EventLoopGroup group,
+            InetSocketAddress address,
+            Duration timeout,
+            Consumer<Channel> initializer,
+            Consumer<Throwable> onFailure) {
+        ChannelFuture connectFuture =
+                new Bootstrap()
+                        .group(group)
+                        .channel(loops.socketChannel())
+                        .option(ChannelOption.TCP_NODELAY, true)
+                        .option(ChannelOption.SO_KEEPALIVE, true)
+                        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
+                        .handler(new ClientInitializer(initializer))
+                        .connect(address);
+        connectFuture.addListener(
+                future -> {
+                    if (!future.isSuccess()) {
+                        onFailure.accept(withReadableMessage(future.cause()));
+                    }
+                });
+    }
+
+    private static Throwable withReadableMessage(Throwable cause) {
+        return cause instanceof ConnectException
+                ? new ConnectException(ChannelTracker.systemErrorMessage(cause)).initCause(cause)
+                : cause;
+    }
+
+    /**
+     * Returns the connection info of a channel. Call only after the TLS handshake has completed.
+     */
+    public ConnectionInfo connectionInfo(Channel channel, String transport) {
+        SocketAddress remote = channel.remoteAddress();
+        return new ConnectionInfo(
+                transport,
+                name,
+                remote == null ? new InetSocketAddress(0) : loops.toJdkAddress(remote),
+                tls != null,
+                Tls.peerCertificates(channel),
+                ChannelBindings.of(channel));
+    }
+
+    private final class ClientInitializer extends ChannelInitializer<Channel> {
+        private final Consumer<Channel> initializer;
+
+        ClientInitializer(Consumer<Channel> initializer) {
+            this.initializer = initializer;
+        }
+
+        @Override
+        protected void initChannel(Channel channel) {
+            loops.exposeWriteProgress(channel);
+            if (tls != null) {
+                tls.install(channel);
+            }
+            initializer.accept(channel);
+        }
+    }
+}

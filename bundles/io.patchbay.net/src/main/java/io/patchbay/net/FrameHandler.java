@@ -1,0 +1,181 @@
+package io.patchbay.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.patchbay.api.transport.EventLoopExecutor.Timer;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+
+/**
+ * Base class of the transports' frame decoders. It buffers partial frames and input that arrives
+ * while reading is paused. The buffer grows with the bytes received, not with the length that a
+ * header declares. Confined to the event loop.
+ */
+public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
+    private static final byte[] EMPTY = {};
+
+    /** An authenticated peer that sends this much per frame timeout may continue its message. */
+    private static final int PROGRESS_BYTES_MIN = 16 * 1024;
+
+    private final NettyConnection connection;
+    private final TrafficCounters.PerLoop traffic;
+    private final Duration frameTimeout;
+    private int completedFrames;
+    private long bytesSinceCheck;
+    private @Nullable Timer frameTimer;
+    private @Nullable Heartbeat heartbeat;
+
+    protected byte[] buffer = EMPTY;
+    protected int bufferedBytes;
+
+    /**
+     * Whether the buffer may contain complete frames, so that new input must be queued behind them.
+     */
+    protected boolean hasBacklog;
+
+    /**
+     * Creates the handler.
+     *
+     * @param frameTimeout the time allowed for receiving a complete frame
+     */
+    protected FrameHandler(
+            NettyConnection connection, TrafficCounters.PerLoop traffic, Duration frameTimeout) {
+        this.connection = connection;
+        this.traffic = traffic;
+        this.frameTimeout = frameTimeout;
+    }
+
+    /** Decodes or buffers all bytes of one read. The caller releases {@code in}. */
+    protected abstract void read(ByteBuf in);
+
+    /** Called when the peer does not complete a frame or message in time. */
+    protected abstract void onFrameTimeout();
+
+    /** Discards the buffered input and returns the buffer to the pool. */
+    protected void discardBuffer() {
+        connection.loop().frameBuffers().release(detachBuffer());
+    }
+
+    /** Returns whether a frame or message has been partially received. */
+    protected boolean hasPartialInput() {
+        return bufferedBytes > 0;
+    }
+
+    /**
+     * Starts pinging the peer when it is idle, unless the interval is zero.
+     *
+     * @see Heartbeat
+     */
+    protected final void startHeartbeat(
+            Duration interval, Duration timeout, Runnable ping, Runnable onTimeout) {
+        if (interval.isPositive()) {
+            heartbeat = new Heartbeat(connection, interval, timeout, ping, onTimeout);
+        }
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        var in = (ByteBuf) message;
+        try {
+            traffic.received(in.readableBytes());
+            bytesSinceCheck += in.readableBytes();
+            if (heartbeat != null) {
+                heartbeat.onDataReceived();
+            }
+            read(in);
+        } finally {
+            in.release();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        discardBuffer();
+        if (frameTimer != null) {
+            frameTimer.cancel();
+        }
+        if (heartbeat != null) {
+            heartbeat.stop();
+        }
+    }
+
+    /** Appends bytes to the buffer; {@code expectedSize} is a hint for its final size. */
+    protected final void append(ByteBuf in, int length, int expectedSize) {
+        ensureCapacity(bufferedBytes + length, expectedSize);
+        in.readBytes(buffer, bufferedBytes, length);
+        bufferedBytes += length;
+    }
+
+    /** Appends bytes to the buffer; {@code expectedSize} is a hint for its final size. */
+    protected final void append(byte[] data, int from, int length, int expectedSize) {
+        ensureCapacity(bufferedBytes + length, expectedSize);
+        System.arraycopy(data, from, buffer, bufferedBytes, length);
+        bufferedBytes += length;
+    }
+
+    /**
+     * Grows the buffer if necessary.
+     *
+     * @param expectedSize the estimated final size, to avoid over-allocation
+     */
+    private void ensureCapacity(int minCapacity, int expectedSize) {
+        if (minCapacity > buffer.length) {
+            buffer = connection.growFrameBuffer(buffer, bufferedBytes, minCapacity, expectedSize);
+        }
+    }
+
+    /**
+     * Removes and returns the buffer. The caller must release it to the loop's {@link
+     * FrameBuffers}.
+     */
+    protected final byte[] detachBuffer() {
+        byte[] detached = buffer;
+        buffer = EMPTY;
+        bufferedBytes = 0;
+        hasBacklog = false;
+        return detached;
+    }
+
+    /** Records a completed frame or message as progress for the frame timeout. */
+    protected final void onFrameComplete() {
+        completedFrames++;
+    }
+
+    /**
+     * Sees to it that what has begun is finished in time. One timer per time-out, not per frame: it
+     * is given up after one to two of them in which all was read, unless the peer makes progress.
+     */
+    protected final void scheduleFrameTimeout() {
+        if (frameTimer == null && hasPartialInput()) {
+            bytesSinceCheck = 0;
+            int completedAtStart = completedFrames;
+            int changesAtStart = connection.readStateChanges();
+            frameTimer =
+                    connection
+                            .loop()
+                            .schedule(
+                                    () -> checkFrameTimeout(completedAtStart, changesAtStart),
+                                    frameTimeout);
+        }
+    }
+
+    private void checkFrameTimeout(int completedAtStart, int changesAtStart) {
+        frameTimer = null;
+        if (!hasPartialInput() || connection.isClosing()) {
+            return;
+        }
+        boolean progressing =
+                connection.mayExtendTimeouts() && bytesSinceCheck >= PROGRESS_BYTES_MIN;
+        if (!progressing
+                && completedFrames == completedAtStart
+                && changesAtStart == connection.readStateChanges()
+                && connection.isReading()) {
+            onFrameTimeout();
+        } else {
+            scheduleFrameTimeout();
+        }
+    }
+}

@@ -1,0 +1,432 @@
+package io.patchbay.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor.Timer;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.Arrays;
+
+/**
+ * Base class of connections over a Netty channel. It coalesces the messages sent during one event
+ * loop iteration into one buffer, and holds no buffer while idle. A transport adds the framing and
+ * delivers inbound messages to {@link #handler()}. Confined to the event loop unless noted
+ * otherwise.
+ *
+ * <p>The transport must call {@link #attach} once the router has accepted the connection and {@link
+ * #onDisconnected} when the channel becomes inactive. It may deliver messages only while {@link
+ * #isReading} is true.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // outcomes reach the pipeline's handlers
+public abstract class NettyConnection implements Connection {
+    /** The time that a peer has to receive the remaining bytes and close its side. */
+    public static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Extends the close timeout, repeatedly, for a peer that is still reading its backlog. */
+    private static final Duration CLOSE_EXTENSION = Duration.ofSeconds(10);
+
+    /** The maximum number of bytes that {@link #writeHeader} may write. */
+    protected static final int HEADER_BYTES_MAX = 16;
+
+    private static final int BATCH_BYTES_MIN = 512;
+
+    /**
+     * The size at which a batch is written and a new one started. Growing a buffer would copy it,
+     * and larger buffers are ten times as expensive to allocate.
+     */
+    private static final int BATCH_BYTES_MAX = 16 * 1024;
+
+    private final Channel channel;
+    private final NettyLoop loop;
+    private final ConnectionInfo info;
+    private final int maxMessageBytes;
+    private final WriteProgress progress = new WriteProgress();
+    private @Nullable ConnectionHandler handler;
+    private @Nullable ByteBuf batch;
+    private @Nullable Timer closeTimer;
+    private int batchBytes = BATCH_BYTES_MIN;
+    private boolean flushScheduled;
+    private boolean awaitingDrain;
+    private boolean handlerReading = true;
+    private boolean pausedByTransport;
+    private boolean reading = true;
+    private int readStateChanges;
+    private boolean resumeScheduled;
+    private boolean closing;
+    private boolean authenticated;
+
+    /** Stays set after GOODBYE, so that a slow reader still receives its backlog. */
+    private boolean hasAuthenticated;
+
+    /**
+     * Creates a connection.
+     *
+     * @param maxMessageBytes the maximum message size that the peer accepts
+     */
+    protected NettyConnection(
+            Channel channel, NettyLoop loop, ConnectionInfo info, int maxMessageBytes) {
+        this.channel = channel;
+        this.loop = loop;
+        this.info = info;
+        this.maxMessageBytes = maxMessageBytes;
+    }
+
+    /** Writes the frame header for a message of the given length in bytes. */
+    protected abstract void writeHeader(ByteBuf out, int messageLength);
+
+    /** Called once when closing starts. May write a final frame to {@link #outputBuffer}. */
+    protected void writeCloseFrame(CloseReason reason) {}
+
+    /**
+     * Shuts down the output once all data has been written after {@link #close}. The peer is left
+     * to close the socket, because closing it with unread input could discard data still in flight.
+     */
+    protected void closeOutput() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (tls == null) {
+            shutDownOutput();
+        } else {
+            tls.closeOutbound().addListener(future -> shutDownOutput());
+        }
+    }
+
+    /**
+     * Delivers buffered input when reading resumes, before the channel is read again.
+     *
+     * @return whether all buffered messages have been delivered
+     */
+    protected boolean drainBacklog() {
+        return true;
+    }
+
+    /** Called when {@link #pendingBytes} reaches zero. */
+    protected void onDrained() {
+        if (handler != null) {
+            handler.drained();
+        }
+    }
+
+    /**
+     * Returns the handler of inbound messages, or null before {@link #attach} and after a
+     * disconnect.
+     */
+    public final @Nullable ConnectionHandler handler() {
+        return handler;
+    }
+
+    public final Channel channel() {
+        return channel;
+    }
+
+    @Override
+    public final NettyLoop loop() {
+        return loop;
+    }
+
+    @Override
+    public final ConnectionInfo info() {
+        return info;
+    }
+
+    @Override
+    public final int maxMessageBytes() {
+        return maxMessageBytes;
+    }
+
+    @Override
+    public final void markAuthenticated() {
+        authenticated = true;
+        hasAuthenticated = true;
+        ChannelMemory.of(channel).trust();
+    }
+
+    @Override
+    public final void distrust() {
+        authenticated = false;
+        ChannelMemory.of(channel).distrust();
+    }
+
+    @Override
+    public final boolean reserveMemory(long bytes) {
+        return authenticated || ChannelMemory.of(channel).addInput(bytes);
+    }
+
+    @Override
+    public final Runnable retainMemory() {
+        return ChannelMemory.of(channel).retain();
+    }
+
+    /**
+     * Grows the array of a partial frame like {@link FrameBuffers#grow}. An unauthenticated peer
+     * gets no pooled array, which could be much larger than the input it is charged for.
+     */
+    public final byte[] growFrameBuffer(byte[] array, int used, int needed, int enough) {
+        return authenticated
+                ? loop.frameBuffers().grow(array, used, needed, enough)
+                : Arrays.copyOf(array, Math.max(needed, Math.min(2 * needed, enough)));
+    }
+
+    /**
+     * Returns the current maximum inbound message size in bytes, which is capped before
+     * authentication.
+     *
+     * @param limit the configured maximum
+     */
+    public final int inboundLimit(int limit) {
+        return authenticated ? limit : Math.min(limit, MAX_PRE_AUTH_MESSAGE_BYTES);
+    }
+
+    /** Sets the handler once the router has accepted the connection. */
+    public final void attach(ConnectionHandler newHandler) {
+        handler = newHandler;
+    }
+
+    /** Returns whether messages may be delivered now. If not, the transport must buffer them. */
+    public final boolean isReading() {
+        return reading && !closing;
+    }
+
+    /**
+     * Returns how often reading was paused or resumed. Compare two values to detect a change in
+     * between.
+     */
+    public final int readStateChanges() {
+        return readStateChanges;
+    }
+
+    /**
+     * Returns whether the connection is closing or closed, so that inbound messages must be
+     * discarded.
+     */
+    public final boolean isClosing() {
+        return closing;
+    }
+
+    @Override
+    public void send(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
+        if (closing) {
+            return;
+        }
+        int length = headLength + tailLength;
+        ByteBuf out = outputBuffer(HEADER_BYTES_MAX + length);
+        writeHeader(out, length);
+        out.writeBytes(head, 0, headLength);
+        out.writeBytes(tail, tailOffset, tailLength);
+    }
+
+    /**
+     * Returns the buffer for the next frame of about the given size. It is flushed at the end of
+     * this event loop iteration.
+     */
+    protected final ByteBuf outputBuffer(int bytes) {
+        ByteBuf out = batch;
+        if (out != null && out.readableBytes() + bytes > BATCH_BYTES_MAX) {
+            writeBatch(out);
+            out = null;
+        }
+        if (out == null) {
+            out = channel.alloc().directBuffer(Math.max(batchBytes, bytes));
+            batch = out;
+        }
+        if (!flushScheduled) {
+            flushScheduled = true;
+            loop.flushLater(this);
+        }
+        return out;
+    }
+
+    @Override
+    public final long pendingBytes() {
+        ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
+        long channelBytes = outbound == null ? 0 : outbound.totalPendingWriteBytes();
+        return batch == null ? channelBytes : channelBytes + batch.readableBytes();
+    }
+
+    @Override
+    public final long writtenBytes() {
+
+        return progress.sample(channel);
+    }
+
+    /** Returns the value of {@link #writtenBytes} at which all flushed data has been written. */
+    final long flushedBytes() {
+        return progress.sample(channel) + progress.unwritten();
+    }
+
+    /** Returns whether progress extends this peer's timeouts, which requires authentication. */
+    final boolean mayExtendTimeouts() {
+        return hasAuthenticated;
+    }
+
+    @Override
+    public final void setReading(boolean enabled) {
+        handlerReading = enabled;
+        updateReading();
+    }
+
+    /**
+     * Pauses reading on behalf of the transport, or lifts that pause, independently of {@link
+     * #setReading}.
+     */
+    protected final void setPausedByTransport(boolean paused) {
+        pausedByTransport = paused;
+        updateReading();
+    }
+
+    @Override
+    public final void close(CloseReason reason) {
+        if (closing) {
+            return;
+        }
+        writeCloseFrame(reason);
+        closing = true;
+        updateReading();
+        if (hasAuthenticated
+                && (reason == CloseReason.NORMAL || reason == CloseReason.GOING_AWAY)) {
+            abortWhenStalled(CLOSE_TIMEOUT);
+        } else {
+            closeTimer = loop.schedule(this::abort, CLOSE_TIMEOUT);
+        }
+        if (!flushScheduled) {
+            flushScheduled = true;
+            loop.flushLater(this);
+        }
+    }
+
+    private void abortWhenStalled(Duration timeout) {
+        long before = progress.sample(channel);
+        closeTimer =
+                loop.schedule(
+                        () -> {
+                            if (writtenBytes() > before && pendingBytes() > 0) {
+                                abortWhenStalled(CLOSE_EXTENSION);
+                            } else {
+                                abort();
+                            }
+                        },
+                        timeout);
+    }
+
+    /** Closes immediately, discarding pending output. No further messages are delivered. */
+    public final void abort() {
+        closing = true;
+        ChannelTracker.closeNow(channel);
+    }
+
+    /**
+     * Releases resources and notifies the handler. Must be called when the channel becomes
+     * inactive.
+     */
+    public final void onDisconnected() {
+        closing = true;
+        if (batch != null) {
+            batch.release();
+            batch = null;
+        }
+        if (closeTimer != null) {
+            closeTimer.cancel();
+        }
+        if (handler != null) {
+            handler.closed();
+            handler = null;
+        }
+    }
+
+    /** Flushes the messages sent during this iteration. Called by {@link NettyLoop}. */
+    final void flush() {
+        flushScheduled = false;
+        if (!channel.isActive()) {
+            return;
+        }
+        if (batch != null) {
+            writeBatch(batch);
+        }
+        channel.flush();
+        progress.sample(channel);
+        checkDrained();
+    }
+
+    private void writeBatch(ByteBuf out) {
+        int bytes = out.readableBytes();
+        batchBytes = Math.clamp((batchBytes + bytes) / 2, BATCH_BYTES_MIN, BATCH_BYTES_MAX);
+        batch = null;
+        progress.sample(channel);
+        channel.write(out, channel.voidPromise());
+        progress.sample(channel);
+    }
+
+    private void checkDrained() {
+        if (pendingBytes() == 0) {
+            onAllWritten();
+        } else if (!awaitingDrain) {
+            awaitingDrain = true;
+            // The empty write completes after all earlier ones. The channel still counts it as
+            // pending in the listener, so check in a later task.
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                    .addListener(future -> loop.execute(this::onDrainMarkerWritten));
+        }
+    }
+
+    private void onDrainMarkerWritten() {
+        awaitingDrain = false;
+        if (channel.isActive()) {
+            checkDrained();
+        }
+    }
+
+    private void onAllWritten() {
+        try {
+            if (closing) {
+                closeOutput();
+            } else {
+                onDrained();
+            }
+        } catch (RuntimeException e) {
+            channel.pipeline().fireExceptionCaught(e);
+        }
+    }
+
+    private void shutDownOutput() {
+        if (channel instanceof DuplexChannel duplex && duplex.isActive()) {
+            duplex.shutdownOutput();
+        } else {
+            channel.close();
+        }
+    }
+
+    private void updateReading() {
+        boolean enabled = closing || (handlerReading && !pausedByTransport);
+        if (enabled == reading) {
+            return;
+        }
+        reading = enabled;
+        readStateChanges++;
+        if (!enabled) {
+            channel.config().setAutoRead(false);
+        } else if (!resumeScheduled) {
+            resumeScheduled = true;
+            loop.execute(this::resume);
+        }
+    }
+
+    private void resume() {
+        resumeScheduled = false;
+        try {
+            if (reading && (closing || drainBacklog()) && reading) {
+                channel.config().setAutoRead(true);
+            }
+        } catch (RuntimeException e) {
+            channel.pipeline().fireExceptionCaught(e);
+        }
+    }
+}

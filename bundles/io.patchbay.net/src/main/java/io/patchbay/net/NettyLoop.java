@@ -1,0 +1,120 @@
+package io.patchbay.net;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.RecvByteBufAllocator;
+import io.patchbay.api.transport.EventLoopExecutor;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One of the {@link EventLoops}. It flushes its connections once per iteration, after all ready
+ * connections have been read.
+ */
+public final class NettyLoop implements EventLoopExecutor {
+    /** The length of {@link #scratch}. */
+    public static final int SCRATCH_BYTES = 64 * 1024;
+
+    private final EventLoop eventLoop;
+    private final int index;
+    private final byte[] scratch = new byte[SCRATCH_BYTES];
+    private final FrameBuffers frameBuffers = new FrameBuffers();
+    private final SharedReadBufferAllocator readBuffers = new SharedReadBufferAllocator();
+    private final Runnable flush = this::flush;
+    private List<NettyConnection> dirty = new ArrayList<>();
+    private List<NettyConnection> flushing = new ArrayList<>();
+
+    NettyLoop(EventLoop eventLoop, int index) {
+        this.eventLoop = eventLoop;
+        this.index = index;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        try {
+            eventLoop.execute(task);
+        } catch (RejectedExecutionException e) {
+            if (!eventLoop.isShuttingDown()) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public boolean inLoop() {
+        return eventLoop.inEventLoop();
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public Timer schedule(Runnable task, Duration delay) {
+        Future<?> future = eventLoop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        return () -> future.cancel(false);
+    }
+
+    /** Returns the underlying Netty event loop. */
+    EventLoop eventLoop() {
+        return eventLoop;
+    }
+
+    /** Returns this loop's index, from 0 to {@link EventLoops#count} - 1. Thread-safe. */
+    public int index() {
+        return index;
+    }
+
+    /**
+     * Returns a shared scratch array whose content is valid only until the calling task returns.
+     * Transports copy inbound messages into it for delivery. Must be called on the event loop.
+     */
+    public byte[] scratch() {
+        return scratch;
+    }
+
+    /** Returns the pool of arrays for partial frames. Must be called on the event loop. */
+    public FrameBuffers frameBuffers() {
+        return frameBuffers;
+    }
+
+    /**
+     * Returns an allocator that lets this loop's channels share one read buffer. Set it before the
+     * first read, and only if the first handler releases every buffer before {@code channelRead}
+     * returns. It is unsuitable for TLS and Netty's decoders, which retain buffers.
+     */
+    public RecvByteBufAllocator readBuffers() {
+        return readBuffers;
+    }
+
+    /**
+     * Schedules a flush at the end of this iteration. Call on the event loop, at most once per
+     * connection and iteration.
+     */
+    void flushLater(NettyConnection connection) {
+        if (dirty.isEmpty()) {
+            eventLoop.execute(flush);
+        }
+        dirty.add(connection);
+    }
+
+    /** Releases the read buffer after the loop's thread has terminated. */
+    void release() {
+        readBuffers.release();
+    }
+
+    private void flush() {
+        List<NettyConnection> batch = dirty;
+        dirty = flushing;
+        flushing = batch;
+        for (int i = 0; i < batch.size(); i++) {
+            batch.get(i).flush();
+        }
+        batch.clear();
+    }
+}

@@ -1,0 +1,112 @@
+package io.patchbay.net;
+
+import io.netty.handler.ssl.ClientAuth;
+import io.patchbay.api.config.Settings;
+
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The {@code tls.*} settings of a listener.
+ *
+ * @param keys one or more certificates with their keys, selected by SNI; the first is the default
+ * @param clientCa the PEM file with the CAs trusted for client certificates
+ * @param protocols the enabled TLS versions
+ * @param applicationProtocols the ALPN protocol names (RFC 7301); empty to disable ALPN
+ */
+public record TlsSettings(
+        List<KeyFiles> keys,
+        Optional<Path> clientCa,
+        ClientAuth clientAuth,
+        List<String> protocols,
+        List<String> applicationProtocols) {
+
+    private static final String CERTIFICATE = "tls.certificate.file";
+    private static final String KEY = "tls.key.file";
+    private static final String CLIENT_CA = "tls.client.ca.file";
+    private static final String CLIENT_AUTH = "tls.client.auth";
+    private static final String PROTOCOLS = "tls.protocols";
+
+    /** Creates settings with one certificate and no ALPN. */
+    public TlsSettings(
+            Path certificate,
+            Path key,
+            Optional<Path> clientCa,
+            ClientAuth clientAuth,
+            List<String> protocols) {
+        this(List.of(new KeyFiles(certificate, key)), clientCa, clientAuth, protocols, List.of());
+    }
+
+    /** Returns the path of the first certificate. */
+    public Path certificate() {
+        return keys.get(0).certificate();
+    }
+
+    /** Returns the path of the first certificate's private key. */
+    public Path key() {
+        return keys.get(0).key();
+    }
+
+    /** Returns a copy that offers the given protocols through ALPN (RFC 7301). */
+    TlsSettings withAlpnProtocols(List<String> names) {
+        return new TlsSettings(keys, clientCa, clientAuth, protocols, names);
+    }
+
+    /** Parses the settings. Returns empty if neither a certificate nor a key is configured. */
+    static Optional<TlsSettings> of(Settings settings) {
+        List<Path> certificates = paths(settings, CERTIFICATE);
+        List<Path> keys = paths(settings, KEY);
+        if (certificates.isEmpty() && keys.isEmpty()) {
+            return Optional.empty();
+        }
+        if (certificates.isEmpty()) {
+            throw settings.invalid(CERTIFICATE, "a PEM file, because " + KEY + " is set");
+        }
+        if (certificates.size() != keys.size()) {
+            throw settings.invalid(KEY, "a PEM file for each entry of " + CERTIFICATE);
+        }
+        var pairs = new ArrayList<KeyFiles>();
+        for (int i = 0; i < keys.size(); i++) {
+            pairs.add(new KeyFiles(certificates.get(i), keys.get(i)));
+        }
+        return Optional.of(
+                new TlsSettings(
+                        List.copyOf(pairs),
+                        settings.getPath(CLIENT_CA),
+                        clientAuth(settings),
+                        protocols(settings),
+                        List.of()));
+    }
+
+    private static List<Path> paths(Settings settings, String key) {
+        try {
+            return settings.getStringList(key).stream().map(Path::of).toList();
+        } catch (InvalidPathException e) {
+            throw settings.invalid(key, "paths (" + e.getReason() + ")");
+        }
+    }
+
+    private static ClientAuth clientAuth(Settings settings) {
+        ClientAuth auth =
+                switch (settings.getChoice(CLIENT_AUTH, "none", "want", "need")) {
+                    case "want" -> ClientAuth.OPTIONAL;
+                    case "need" -> ClientAuth.REQUIRE;
+                    default -> ClientAuth.NONE;
+                };
+        if (auth != ClientAuth.NONE && settings.getPath(CLIENT_CA).isEmpty()) {
+            throw settings.invalid(CLIENT_CA, "a PEM file, because " + CLIENT_AUTH + " is enabled");
+        }
+        return auth;
+    }
+
+    private static List<String> protocols(Settings settings) {
+        List<String> protocols = settings.getStringList(PROTOCOLS);
+        if (protocols.isEmpty() || !List.of("TLSv1.3", "TLSv1.2").containsAll(protocols)) {
+            throw settings.invalid(PROTOCOLS, "TLSv1.3, TLSv1.2 or both");
+        }
+        return protocols;
+    }
+}

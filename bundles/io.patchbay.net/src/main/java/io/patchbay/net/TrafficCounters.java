@@ -1,0 +1,92 @@
+package io.patchbay.net;
+
+import io.patchbay.api.metrics.MetricSource.Sink;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/**
+ * The byte and frame counters of a listener, striped by event loop. Any thread may read them; each
+ * stripe must be written only on its loop.
+ */
+public final class TrafficCounters {
+    private final PerLoop[] loops;
+
+    public TrafficCounters(EventLoops loops) {
+        this.loops = new PerLoop[loops.count()];
+        for (int i = 0; i < this.loops.length; i++) {
+            this.loops[i] = new PerLoop();
+        }
+    }
+
+    public PerLoop forLoop(NettyLoop loop) {
+        return loops[loop.index()];
+    }
+
+    public void collect(Sink sink, String... labels) {
+        sink.counter(
+                "patchbay_transport_bytes_received_total",
+                "Bytes received",
+                bytesReceived(),
+                labels);
+        sink.counter("patchbay_transport_bytes_sent_total", "Bytes sent", bytesSent(), labels);
+        sink.counter(
+                "patchbay_transport_frames_received_total",
+                "Frames received",
+                framesReceived(),
+                labels);
+        sink.counter("patchbay_transport_frames_sent_total", "Frames sent", framesSent(), labels);
+    }
+
+    public long bytesReceived() {
+        return sum(loop -> loop.bytesIn);
+    }
+
+    public long bytesSent() {
+        return sum(loop -> loop.bytesOut);
+    }
+
+    public long framesReceived() {
+        return sum(loop -> loop.framesIn);
+    }
+
+    public long framesSent() {
+        return sum(loop -> loop.framesOut);
+    }
+
+    private long sum(Function<PerLoop, AtomicLong> count) {
+        long sum = 0;
+        for (PerLoop loop : loops) {
+            sum += count.apply(loop).get();
+        }
+        return sum;
+    }
+
+    /** The counters of one event loop. With a single writer, no atomic addition is needed. */
+    public static final class PerLoop {
+        private final AtomicLong bytesIn = new AtomicLong();
+        private final AtomicLong bytesOut = new AtomicLong();
+        private final AtomicLong framesIn = new AtomicLong();
+        private final AtomicLong framesOut = new AtomicLong();
+
+        private PerLoop() {}
+
+        public void received(int bytes) {
+            add(bytesIn, bytes);
+        }
+
+        public void delivered(int frames) {
+            add(framesIn, frames);
+        }
+
+        /** Counts one sent frame of the given size, including its header. */
+        public void sent(int frameBytes) {
+            add(bytesOut, frameBytes);
+            add(framesOut, 1);
+        }
+
+        private static void add(AtomicLong count, long delta) {
+            count.setOpaque(count.getPlain() + delta);
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.patchbay.net;
+
+import io.patchbay.api.metrics.MetricSource.Sink;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The metrics of a transport on one listener. Thread-safe. */
+public final class TransportCounters {
+    /** The reason label for connections that the listener itself closes. */
+    private static final String DROP_REASON = "too_many_connections";
+
+    private final String transport;
+    private final TrafficCounters traffic;
+    private final LongAdder accepted = new LongAdder();
+    private final Map<String, LongAdder> rejected = new ConcurrentHashMap<>();
+
+    /** Keyed by alternating label names and values. */
+    private final Map<List<String>, LongAdder> violations = new ConcurrentHashMap<>();
+
+    /**
+     * Creates the counters.
+     *
+     * @param reasons the rejection reasons to report even while their count is zero
+     */
+    public TransportCounters(EventLoops loops, String transport, Enum<?>... reasons) {
+        this.transport = transport;
+        this.traffic = new TrafficCounters(loops);
+        for (Enum<?> reason : reasons) {
+            rejected.put(labelValue(reason.name()), new LongAdder());
+        }
+    }
+
+    private static String labelValue(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+
+    public TrafficCounters traffic() {
+        return traffic;
+    }
+
+    public void accepted() {
+        accepted.increment();
+    }
+
+    /**
+     * Counts a connection rejected during the handshake.
+     *
+     * @param reason a low-cardinality label value, reported in lowercase
+     */
+    public void rejected(String reason) {
+        rejected.computeIfAbsent(labelValue(reason), key -> new LongAdder()).increment();
+    }
+
+    /**
+     * Counts a protocol violation by a peer.
+     *
+     * @param labels alternating names and values of low-cardinality labels
+     */
+    public void protocolViolation(String... labels) {
+        violations.computeIfAbsent(List.of(labels), key -> new LongAdder()).increment();
+    }
+
+    /**
+     * Reports all metrics to the sink.
+     *
+     * @param open the number of open connections
+     * @param dropped the number of connections that the listener closed because of a limit
+     */
+    public void collect(Sink sink, String listener, int open, long dropped) {
+        List<String> labels = List.of("transport", transport, "listener", listener);
+        String[] labelArray = labels.toArray(String[]::new);
+        sink.gauge("patchbay_transport_connections", "Open connections", open, labelArray);
+        sink.counter(
+                "patchbay_transport_connections_accepted_total",
+                "Connections accepted",
+                (double) (accepted.sum() + dropped),
+                labelArray);
+        rejected.forEach(
+                (reason, count) ->
+                        sink.counter(
+                                "patchbay_transport_connections_rejected_total",
+                                "Connections rejected during the handshake",
+                                (double) (count.sum() + (reason.equals(DROP_REASON) ? dropped : 0)),
+                                concat(labels, List.of("reason", reason))));
+        violations.forEach(
+                (extraLabels, count) ->
+                        sink.counter(
+                                "patchbay_transport_violations_total",
+                                "Connections that violated the framing protocol",
+                                (double) count.sum(),
+                                concat(labels, extraLabels)));
+        traffic.collect(sink, labelArray);
+    }
+
+    private static String[] concat(List<String> labels, List<String> extraLabels) {
+        var combined = new ArrayList<>(labels);
+        combined.addAll(extraLabels);
+        return combined.toArray(String[]::new);
+    }
+}

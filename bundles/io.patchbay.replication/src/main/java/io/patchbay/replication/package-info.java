@@ -1,9 +1,0 @@
-/**
- * Replicates the local store across the nodes of a cluster.
- *
- * <p>Private to its bundle.
- */
-@NullMarked
-package io.patchbay.replication;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-package io.patchbay.replication.replica;
-
-/** A record in transit to another node, with the values of all its versions. */
-record ReplicatedRecord(RecordKey recordKey, RecordVersions entry) {}

@@ -1,0 +1,129 @@
+package io.patchbay.security.authentication;
+
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.security.dynamic.DynamicAuthenticator;
+import io.patchbay.security.password.DummyPasswordRecords;
+import io.patchbay.security.password.PasswordHashExecutor;
+import io.patchbay.security.realm.LoginAttemptFactory;
+import io.patchbay.security.realm.StoredRealmSecurity;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collections;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/** Starts and throttles login attempts for all realms. Thread-safe. */
+public final class LoginService implements LoginAttemptFactory {
+    private final PasswordHashExecutor hashExecutor;
+    private final DynamicAuthenticator authenticator;
+    private final TokenResolver tokenResolver;
+    final DummyPasswordRecords dummyRecords;
+    final PasswordVerifiedListener passwordListener;
+    final LoginListener loginListener;
+    final BackoffThrottle addressThrottle;
+    final BackoffThrottle authidThrottle;
+
+    /**
+     * Address and authid pairs whose last login succeeded. They are exempt from the authid
+     * throttle, so that failures from other addresses cannot lock a user out.
+     */
+    final Set<String> successfulLogins;
+
+    final LoginCounters counters = new LoginCounters();
+
+    /**
+     * The login throttling limits.
+     *
+     * @param maxFailuresPerAddress failures before an address is throttled; 0 for no limit
+     * @param maxFailuresPerAuthid failures before an authid is throttled; 0 for no limit
+     * @param maxDelayS the maximum delay, in seconds
+     * @param maxEntries the maximum number of tracked addresses, and of tracked authids
+     */
+    public record ThrottleSettings(
+            int maxFailuresPerAddress, int maxFailuresPerAuthid, int maxDelayS, int maxEntries) {
+        public static final ThrottleSettings DEFAULT = new ThrottleSettings(20, 5, 60, 100_000);
+    }
+
+    /** Creates a service without listeners. */
+    public LoginService(
+            PasswordHashExecutor hashExecutor,
+            DynamicAuthenticator authenticator,
+            TokenResolver tokenResolver,
+            DummyPasswordRecords dummyRecords,
+            ThrottleSettings settings,
+            LongSupplier nanoTime) {
+        this(
+                hashExecutor,
+                authenticator,
+                tokenResolver,
+                dummyRecords,
+                (realm, credentialOwner, password) -> {},
+                (realm, username) -> {},
+                settings,
+                nanoTime);
+    }
+
+    /**
+     * @param authenticator calls dynamic authenticators
+     * @param tokenResolver resolves tokens issued by realms
+     * @param passwordListener notified when a stored user's password is verified
+     * @param loginListener notified when a realm user logs in
+     */
+    public LoginService(
+            PasswordHashExecutor hashExecutor,
+            DynamicAuthenticator authenticator,
+            TokenResolver tokenResolver,
+            DummyPasswordRecords dummyRecords,
+            PasswordVerifiedListener passwordListener,
+            LoginListener loginListener,
+            ThrottleSettings settings,
+            LongSupplier nanoTime) {
+        this.hashExecutor = hashExecutor;
+        this.authenticator = authenticator;
+        this.tokenResolver = tokenResolver;
+        this.dummyRecords = dummyRecords;
+        this.passwordListener = passwordListener;
+        this.loginListener = loginListener;
+        this.addressThrottle =
+                new BackoffThrottle(
+                        settings.maxFailuresPerAddress(),
+                        settings.maxDelayS(),
+                        settings.maxEntries(),
+                        nanoTime);
+        this.successfulLogins =
+                Collections.synchronizedSet(
+                        Collections.newSetFromMap(new LruMap<>(settings.maxEntries())));
+        this.authidThrottle =
+                new BackoffThrottle(
+                        settings.maxFailuresPerAuthid(),
+                        settings.maxDelayS(),
+                        settings.maxEntries(),
+                        nanoTime);
+    }
+
+    public PasswordHashExecutor hashExecutor() {
+        return hashExecutor;
+    }
+
+    TokenResolver tokenResolver() {
+        return tokenResolver;
+    }
+
+    DynamicAuthenticator authenticator() {
+        return authenticator;
+    }
+
+    @Override
+    public LoginAttempt begin(
+            StoredRealmSecurity security, @Nullable String authid, ConnectionInfo connection) {
+        return new RealmLoginAttempt(this, security, authid, connection);
+    }
+
+    public void collect(MetricSource.Sink sink) {
+        counters.collect(sink);
+        hashExecutor.collect(sink);
+    }
+}

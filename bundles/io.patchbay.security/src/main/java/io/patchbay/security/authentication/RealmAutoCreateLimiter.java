@@ -1,0 +1,100 @@
+package io.patchbay.security.authentication;
+
+import io.patchbay.api.session.WampException;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.security.operation.OperationRejectedException;
+import io.patchbay.security.operation.RealmAutoCreator;
+import io.patchbay.security.record.InvalidRecordException;
+import io.patchbay.security.record.JsonCursor;
+import io.patchbay.security.record.RealmRecord;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+
+/**
+ * Creates realms on demand for joining clients, if enabled, subject to a total limit and
+ * per-address throttling. Thread-safe and non-blocking.
+ */
+public final class RealmAutoCreateLimiter {
+    private static final Logger LOG = LoggerFactory.getLogger(RealmAutoCreateLimiter.class);
+    private static final int MAX_DELAY_S = 3600;
+    private static final int MAX_TRACKED_ADDRESSES = 10_000;
+
+    private final RealmAutoCreator creator;
+    private final LongSupplier nanoTime;
+    private volatile Limits limits = Limits.DISABLED;
+    private volatile BackoffThrottle addressThrottle;
+
+    /**
+     * The limits for realm auto-creation.
+     *
+     * @param enabled whether auto-creation is enabled
+     * @param prototype the prototype of created realms
+     * @param maxRealms the maximum number of auto-created realms
+     * @param maxPerAddress the number of requests before an address is throttled
+     */
+    public record Limits(
+            boolean enabled, Optional<Uri> prototype, int maxRealms, int maxPerAddress) {
+        static final Limits DISABLED = new Limits(false, Optional.empty(), 0, 1);
+    }
+
+    public RealmAutoCreateLimiter(RealmAutoCreator creator, LongSupplier nanoTime) {
+        this.creator = creator;
+        this.nanoTime = nanoTime;
+        this.addressThrottle = createThrottle(limits);
+    }
+
+    private BackoffThrottle createThrottle(Limits newLimits) {
+        return new BackoffThrottle(
+                newLimits.maxPerAddress(), MAX_DELAY_S, MAX_TRACKED_ADDRESSES, nanoTime);
+    }
+
+    public void setLimits(Limits newLimits) {
+        if (!newLimits.equals(limits)) {
+            addressThrottle = createThrottle(newLimits);
+            limits = newLimits;
+        }
+    }
+
+    /**
+     * Tries to create the realm and completes with whether that succeeded. The stage never fails.
+     */
+    public CompletionStage<Boolean> autoCreate(Uri requested, ConnectionInfo client) {
+        Limits currentLimits = limits;
+        Optional<Uri> uri = currentLimits.enabled() ? validate(requested) : Optional.empty();
+        String address = client.address().map(BackoffThrottle::key).orElse(client.transport());
+        if (uri.isEmpty() || addressThrottle.isThrottled(address)) {
+            return CompletableFuture.completedStage(false);
+        }
+        addressThrottle.recordFailure(address); // every request counts toward the limit
+        return creator.create(uri.get(), currentLimits.prototype(), currentLimits.maxRealms())
+                .handle((created, failure) -> logResult(uri.get(), client, failure));
+    }
+
+    private static Optional<Uri> validate(Uri requested) {
+        try {
+            Uri uri = RealmRecord.readUri(JsonCursor.root("HELLO", requested.toString()));
+            return uri.isReserved() ? Optional.empty() : Optional.of(uri);
+        } catch (InvalidRecordException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean logResult(Uri uri, ConnectionInfo client, @Nullable Throwable failure) {
+        Throwable cause = WampException.unwrap(failure);
+        switch (cause) {
+            case null -> LOG.info("Auto-created realm {} for client {}", uri, client.remote());
+            case OperationRejectedException rejection ->
+                    LOG.warn("Rejected auto-creation of realm {}: {}", uri, rejection.getMessage());
+            default -> LOG.error("Failed to auto-create realm {}", uri, cause);
+        }
+        return failure == null;
+    }
+}

@@ -1,0 +1,262 @@
+package io.patchbay.security.authentication;
+
+import io.patchbay.api.auth.CredentialType;
+import io.patchbay.api.auth.Principal;
+import io.patchbay.api.realm.JoinDecision;
+import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.security.password.PasswordOptions;
+import io.patchbay.security.realm.Account;
+import io.patchbay.security.realm.EffectiveRealmPolicy;
+import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** One client's attempt to authenticate and join a realm. */
+final class RealmLoginAttempt implements LoginAttempt {
+    private static final JoinDecision.Rejected THROTTLED =
+            new JoinDecision.Rejected(
+                    WampError.AUTHENTICATION_FAILED, "too many attempts failed, try again later");
+
+    private final LoginService service;
+    private final StoredRealmSecurity security;
+    private final EffectiveRealmPolicy policy;
+    private final @Nullable String authid;
+    private final ConnectionInfo connection;
+    private final Optional<Account> account;
+    private @Nullable AccountSnapshot snapshot;
+    private final TokenAuthenticator tokenAuthenticator;
+    private final Principal principal;
+
+    RealmLoginAttempt(
+            LoginService service,
+            StoredRealmSecurity security,
+            @Nullable String authid,
+            ConnectionInfo connection) {
+        this.service = service;
+        this.security = security;
+        this.policy = security.policy();
+        this.authid = authid;
+        this.connection = connection;
+        this.snapshot = authid == null ? null : AccountSnapshot.of(security, authid);
+        this.account =
+                Optional.ofNullable(snapshot)
+                        .flatMap(AccountSnapshot::account)
+                        .filter(Account::isEnabled)
+                        .filter(
+                                userAccount ->
+                                        policy.allowsUser(userAccount.username(), connection));
+        this.tokenAuthenticator = new TokenAuthenticator(service.tokenResolver(), security.uri());
+        this.principal = resolvePrincipal();
+    }
+
+    private Principal resolvePrincipal() {
+        if (authid == null) {
+            return new UnnamedPrincipal(tokenAuthenticator);
+        }
+        PasswordOptions options = policy.passwordOptions();
+        return account.<Principal>map(
+                        userAccount ->
+                                new StoredUserPrincipal(
+                                        service.hashExecutor(),
+                                        userAccount,
+                                        tokenAuthenticator,
+                                        dummyPrincipal(options),
+                                        password -> onPasswordVerified(userAccount, password)))
+                .orElseGet(() -> dummyPrincipal(options));
+    }
+
+    private void onPasswordVerified(Account userAccount, String password) {
+        Uri sso = userAccount.user().ssoRealmUri();
+        service.passwordListener.onPasswordVerified(
+                sso == null ? security.uri() : sso, userAccount.credentialOwner(), password);
+    }
+
+    private DummyPrincipal dummyPrincipal(PasswordOptions options) {
+        String name = PrincipalNames.normalize(String.valueOf(authid));
+        return new DummyPrincipal(
+                service.hashExecutor(),
+                name,
+                service.dummyRecords.record(security.uri().toString(), name, options),
+                tokenAuthenticator);
+    }
+
+    /**
+     * Applies login throttling. Clients without an authid are exempt, as they are not guessing a
+     * user's credentials.
+     */
+    @Override
+    public Optional<JoinDecision.Rejected> rejection() {
+        if (authid == null) {
+            return Optional.empty();
+        }
+        if (connection
+                .address()
+                .map(BackoffThrottle::key)
+                .filter(service.addressThrottle::isThrottled)
+                .isPresent()) {
+            service.counters.throttledByAddress.increment();
+            return Optional.of(THROTTLED);
+        }
+        if (service.authidThrottle.isThrottled(authidKey(authid))
+                && !service.successfulLogins.contains(addressAuthidKey(authid))) {
+            service.counters.throttledByAuthid.increment();
+            return Optional.of(THROTTLED);
+        }
+        return Optional.empty();
+    }
+
+    private String authidKey(String name) {
+        return BackoffThrottle.key(security.uri().toString(), name);
+    }
+
+    /** Returns the key for the combination of the client's address and an authid. */
+    private String addressAuthidKey(String name) {
+        return connection.address().map(BackoffThrottle::key).orElse("") + ' ' + authidKey(name);
+    }
+
+    /**
+     * Checks the method against the realm's sources. An unknown user may try any method that some
+     * user could use from this address.
+     */
+    @Override
+    public boolean allowsMethod(String method) {
+        if (!policy.acceptsMethod(method)) {
+            return false;
+        }
+        if (method.equals(PrincipalNames.ANONYMOUS)) {
+            return policy.findSource(method, PrincipalNames.ANONYMOUS, connection).isPresent();
+        }
+        return account.map(
+                        userAccount ->
+                                policy.findSource(method, userAccount.username(), connection)
+                                        .isPresent())
+                .orElseGet(() -> policy.allowsAnyUser(method, connection));
+    }
+
+    /**
+     * Checks for the required credentials. With a dynamic authenticator they are assumed to exist,
+     * since only calling it would tell.
+     */
+    @Override
+    public boolean hasCredentials(String method, Set<CredentialType> required) {
+        return authenticator(method).isPresent() || required.stream().allMatch(principal::has);
+    }
+
+    private Optional<Uri> authenticator(String method) {
+        return Optional.ofNullable(policy.dynamicAuth().authenticators().get(method));
+    }
+
+    @Override
+    public CompletionStage<Principal> principal(String method, long session, Dict details) {
+        Optional<Uri> procedure = authenticator(method);
+        if (procedure.isEmpty() || authid == null) {
+            return CompletableFuture.completedStage(principal);
+        }
+        return new DynamicPrincipal(
+                        request ->
+                                service.authenticator()
+                                        .authenticate(security, procedure.get(), authid, request),
+                        method,
+                        new DynamicAuthRequest(method, session, details, connection).toMap(),
+                        dummyPrincipal(policy.passwordOptions()))
+                .resolve();
+    }
+
+    @Override
+    public JoinDecision authorizeJoin(Identity authenticated, Dict details) {
+        boolean isAnonymous = authenticated.authrole().equals(PrincipalNames.ANONYMOUS);
+        if (!isAnonymous && (snapshot == null || !snapshot.isForUser(authenticated.authid()))) {
+            snapshot =
+                    AccountSnapshot.of(
+                            security, authenticated.authid()); // resolved by the auth method
+        }
+        JoinDecision decision = security.authorizeJoin(bound(authenticated), details);
+        if (decision instanceof JoinDecision.Admitted admitted) {
+            Identity identity = admitted.identity();
+            if (isSourceAllowed(identity)) {
+                recordSuccess(identity.authid());
+                return decision;
+            }
+            decision = JoinDecision.AUTHENTICATION_FAILED;
+        }
+        if (decision.equals(JoinDecision.AUTHENTICATION_FAILED)) {
+            failed();
+        }
+        return decision;
+    }
+
+    /**
+     * Binds the identity to the account that was challenged, which may have been replaced since.
+     */
+    private Identity bound(Identity authenticated) {
+        if (authenticated.authentication() != null
+                || !authenticated.authprovider().equals(Identity.REALM_USER)) {
+            return authenticated;
+        }
+        return account.filter(userAccount -> userAccount.username().equals(authenticated.authid()))
+                .map(
+                        userAccount ->
+                                userAccount.authentication(
+                                        security.uri(), authenticated.authmethod()))
+                .map(authenticated::withAuthentication)
+                .orElse(authenticated);
+    }
+
+    @Override
+    public boolean confirmJoin(Identity admitted) {
+        if (snapshot != null && snapshot.isRevokedFor(admitted)) {
+            return false;
+        }
+        if (admitted.authprovider().equals(Identity.REALM_USER)) {
+            service.loginListener.onLogin(security.uri(), admitted.authid());
+        }
+        return true;
+    }
+
+    private void recordSuccess(String username) {
+        service.authidThrottle.reset(authidKey(username));
+        if (authid != null) {
+            service.authidThrottle.reset(authidKey(authid));
+            service.successfulLogins.add(addressAuthidKey(authid));
+        }
+    }
+
+    /**
+     * Checks the sources for the authenticated identity, which may differ from the authid in HELLO.
+     * A user's sources also apply to external identities with the same name.
+     */
+    private boolean isSourceAllowed(Identity identity) {
+        if (identity.authprovider().equals(Identity.REALM_USER)) {
+            return policy.findSource(identity.authmethod(), identity.authid(), connection)
+                    .isPresent();
+        }
+        return identity.authrole().equals(PrincipalNames.ANONYMOUS)
+                || security.account(identity.authid())
+                        .map(user -> policy.allowsUser(user.username(), connection))
+                        .orElse(true);
+    }
+
+    @Override
+    public void failed() {
+        service.counters.failed.increment();
+        connection
+                .address()
+                .map(BackoffThrottle::key)
+                .ifPresent(service.addressThrottle::recordFailure);
+        if (authid != null) {
+            service.authidThrottle.recordFailure(authidKey(authid));
+            service.successfulLogins.remove(addressAuthidKey(authid));
+        }
+    }
+}

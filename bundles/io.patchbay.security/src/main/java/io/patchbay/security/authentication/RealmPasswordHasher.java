@@ -1,0 +1,59 @@
+package io.patchbay.security.authentication;
+
+import io.patchbay.security.operation.AsyncPasswordHasher;
+import io.patchbay.security.password.PasswordHashExecutor;
+import io.patchbay.security.password.PasswordOptions;
+import io.patchbay.security.password.PasswordRecord;
+import io.patchbay.security.record.BlockingPasswordHasher;
+import io.patchbay.security.record.InheritableSettings;
+import io.patchbay.security.record.RealmRecord;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Hashes passwords with their realm's options. Passwords from the static realm file are hashed on
+ * the calling thread, with salts derived from the realm and username; all others on the hash
+ * executor.
+ */
+public record RealmPasswordHasher(PasswordHashExecutor hashExecutor)
+        implements BlockingPasswordHasher, AsyncPasswordHasher {
+    @Override
+    public CompletionStage<Map<String, Object>> hash(String password, RealmRecord realm) {
+        return hashExecutor.hash(password, options(realm)).thenApply(PasswordRecord::toMap);
+    }
+
+    @Override
+    public CompletionStage<Boolean> verify(Map<String, Object> passwordHash, String password) {
+        return passwordHash.isEmpty()
+                ? CompletableFuture.completedStage(false)
+                : hashExecutor.verify(PasswordRecord.of(passwordHash), password);
+    }
+
+    @Override
+    public Map<String, Object> hashBlocking(
+            String username, String password, RealmRecord realm, Map<String, Object> previous) {
+        PasswordOptions options = options(realm);
+        if (!previous.isEmpty()) {
+            PasswordRecord stored = PasswordRecord.of(previous);
+            if (options.matches(stored) && hashExecutor.matches(stored, password)) {
+                return previous;
+            }
+        }
+        return hashExecutor
+                .hashDeterministic(realm.uri().toString(), username, password, options)
+                .toMap();
+    }
+
+    /**
+     * Returns the realm's password options. A realm that does not list its own authentication
+     * methods is assumed to allow WAMP-CRA.
+     */
+    static PasswordOptions options(RealmRecord realm) {
+        InheritableSettings settings =
+                realm.inheritable().withFallback(InheritableSettings.defaults(realm.uri()));
+        return realm.passwordOptions(Objects.requireNonNull(settings.authmethods()));
+    }
+}

@@ -1,0 +1,13 @@
+package io.patchbay.security.authentication;
+
+import io.patchbay.api.auth.TokenKind;
+import io.patchbay.wamp.Uri;
+
+import java.util.Optional;
+
+/** Resolves tokens issued by realms to their subjects. Thread-safe and non-blocking. */
+@FunctionalInterface
+public interface TokenResolver {
+    /** Returns the token's subject, or empty if the token is not valid in the realm. */
+    Optional<TokenSubject> resolve(Uri realm, TokenKind kind, String token);
+}

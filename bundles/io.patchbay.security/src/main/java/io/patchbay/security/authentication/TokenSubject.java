@@ -1,0 +1,37 @@
+package io.patchbay.security.authentication;
+
+import io.patchbay.api.session.Authentication;
+import io.patchbay.api.session.Identity;
+import io.patchbay.wamp.Dict;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * To whom a realm has given a token.
+ *
+ * @param roles in which it acts if another provider vouches for it; empty for a user of the realm
+ * @param authentication what the token proves about a realm user; null for other holders
+ */
+public record TokenSubject(
+        String authid, List<String> roles, @Nullable Authentication authentication) {
+    /** The {@code authprovider} of federated users. */
+    private static final String PROVIDER = "federated";
+
+    public static TokenSubject ofUser(String username, Authentication authentication) {
+        return new TokenSubject(username, List.of(), authentication);
+    }
+
+    Identity identity(String method) {
+        return roles.isEmpty()
+                ? Identity.ofUser(authid, method).withAuthentication(authentication)
+                : new Identity(
+                        authid,
+                        roles.get(0),
+                        method,
+                        PROVIDER,
+                        Dict.EMPTY,
+                        roles.size() == 1 ? List.of() : roles);
+    }
+}

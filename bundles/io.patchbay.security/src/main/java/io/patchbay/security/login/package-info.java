@@ -1,5 +1,0 @@
-/** Login attempts, principals and login throttling. Private to its bundle. */
-@NullMarked
-package io.patchbay.security.login;
-
-import org.jspecify.annotations.NullMarked;

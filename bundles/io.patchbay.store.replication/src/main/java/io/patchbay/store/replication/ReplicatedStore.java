@@ -1,0 +1,170 @@
+package io.patchbay.store.replication;
+
+import io.patchbay.api.cluster.ClusterIdentity.State;
+import io.patchbay.api.store.BackupSummary;
+import io.patchbay.api.store.Change;
+import io.patchbay.api.store.LocalStore;
+import io.patchbay.api.store.RecordMap;
+import io.patchbay.api.store.Store;
+import io.patchbay.api.store.StoreException;
+import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.store.replication.replica.Replica;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Supplier;
+
+/**
+ * The {@link Store} that other bundles use. Reads are always local. Writes go directly to the local
+ * store until replication is enabled.
+ */
+final class ReplicatedStore implements Store {
+    private final LocalStore local;
+    private final ReadWriteLock lock = new ReentrantReadWriteLock();
+    private final StoredIdentity identity;
+    private @Nullable Replicator replicator;
+    private volatile boolean isDiscarded;
+
+    ReplicatedStore(LocalStore local, StoredIdentity identity) {
+        this.local = local;
+        this.identity = identity;
+    }
+
+    /** Rejects all further writes. Earlier writes are queued in the local store on return. */
+    void discard() {
+        lock.writeLock().lock();
+        try {
+            isDiscarded = true;
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    @Override
+    public boolean isDiscarded() {
+        return isDiscarded;
+    }
+
+    @Override
+    public CompletionStage<Void> completeBootstrap() {
+        return BootstrapMarker.read(local).isEmpty()
+                ? CompletableFuture.completedStage(null)
+                : write(List.of(BootstrapMarker.remove()), WriteOrigin.GENERATED);
+    }
+
+    /** Routes subsequent writes through the replicator, ordered after those already submitted. */
+    void enableReplication(Replicator newReplicator) {
+        lock.writeLock().lock();
+        try {
+            replicator = newReplicator;
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    @Override
+    public RecordMap map(String name) {
+        return local.map(name);
+    }
+
+    @Override
+    public CompletionStage<Void> commit(List<Change> changes) {
+        return commit(changes, WriteOrigin.USER);
+    }
+
+    @Override
+    public CompletionStage<Void> commit(List<Change> changes, WriteOrigin origin) {
+        for (Change change : changes) {
+            if (Replica.isInternalMap(change.map())) {
+                throw new IllegalArgumentException(
+                        "the map " + change.map() + " is reserved for replication");
+            }
+        }
+        local.check(changes.stream().map(Replica::metadataChange).toList());
+        return write(changes, origin);
+    }
+
+    private CompletionStage<Void> write(List<Change> changes, WriteOrigin origin) {
+        boolean isUserData =
+                origin == WriteOrigin.USER
+                        && changes.stream().map(Change::map).anyMatch(Replica::isShared);
+        return ifWritable(
+                isUserData,
+                () -> {
+                    if (replicator == null) {
+                        return local.commit(changes);
+                    }
+                    local.check(changes);
+                    return replicator.commit(List.copyOf(changes), origin);
+                });
+    }
+
+    /** User data makes the identity permanent first, so that it can never be discarded. */
+    private <T> CompletionStage<T> ifWritable(
+            boolean isUserData, Supplier<CompletionStage<T>> write) {
+        lock.readLock().lock();
+        try {
+            if (isUserData && !isDiscarded && !identity.establish()) {
+                return CompletableFuture.failedStage(
+                        new StoreException(
+                                StoreException.Reason.OVERLOADED,
+                                "the cluster identity could not be stored",
+                                null));
+            }
+            if (isDiscarded || identity.claim().state() == State.JOINING) {
+                return CompletableFuture.failedStage(
+                        new StoreException(
+                                StoreException.Reason.STOPPED,
+                                "this node is joining another cluster",
+                                null));
+            }
+            return write.get();
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
+    @Override
+    public ListenerRegistration listen(ChangeListener listener) {
+        return local.listen(changes -> notifyListener(listener, changes));
+    }
+
+    /** Notifies a listener of the changes, omitting replication metadata. */
+    private static void notifyListener(ChangeListener listener, List<Change> changes) {
+        List<Change> visible = changes;
+        if (changes.stream().anyMatch(change -> Replica.isInternalMap(change.map()))) {
+            visible =
+                    changes.stream()
+                            .filter(change -> !Replica.isInternalMap(change.map()))
+                            .toList();
+        }
+        if (!visible.isEmpty() || changes.isEmpty()) {
+            listener.committed(visible);
+        }
+    }
+
+    @Override
+    public String incarnation() {
+        return local.incarnation();
+    }
+
+    @Override
+    public CompletionStage<BackupSummary> backup(Path file) {
+        return local.backup(file);
+    }
+
+    @Override
+    public CompletionStage<BackupSummary> restore(Path file) {
+        // The node stays in its cluster even if the backup was taken in another one.
+        return ifWritable(
+                        true,
+                        () -> replicator == null ? local.restore(file) : replicator.restore(file))
+                .thenCompose(summary -> identity.save().thenApply(saved -> summary));
+    }
+}

@@ -1,0 +1,179 @@
+package io.patchbay.store.replication;
+
+import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.store.replication.replica.Replica;
+import io.patchbay.store.replication.replica.ReplicaEffects.OutboundMessage;
+import io.patchbay.store.replication.replica.ReplicationCodec;
+import io.patchbay.store.replication.replica.ReplicationMessage;
+import io.patchbay.wamp.Uri;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The replication channels to other nodes. Pauses reading while too much input is unprocessed, and
+ * drops messages to a slow node, which later pulls what it missed. Thread-safe.
+ */
+final class ReplicationChannels {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicationChannels.class);
+    private static final long MAX_INBOUND_BYTES = 8 << 20;
+    private static final long MAX_OUTBOUND_BYTES = 16 << 20;
+
+    private final Map<String, ReplicaChannel> channelsByNode = new ConcurrentHashMap<>();
+    private final LongAdder dropped = new LongAdder();
+    private final LongAdder malformed = new LongAdder();
+
+    /** Returns the number of messages dropped because of back-pressure or their size. */
+    long dropped() {
+        return dropped.sum();
+    }
+
+    long malformed() {
+        return malformed.sum();
+    }
+
+    /** Registers all open channels with a new replica. */
+    void registerWith(Replica replica) {
+        channelsByNode.values().forEach(channel -> channel.registerWith(replica));
+    }
+
+    int size() {
+        return channelsByNode.size();
+    }
+
+    /** Registers a channel and returns the handler that passes its messages to the replicator. */
+    synchronized ConnectionHandler open(Connection connection, String node, Replicator replicator) {
+        var channel = new ReplicaChannel(connection, node, replicator);
+        channelsByNode.put(node, channel);
+        replicator.submit(channel::registerWith);
+        return channel;
+    }
+
+    /**
+     * Unregisters a channel. Synchronized so that a replacement channel to the same node is not
+     * reported as closed.
+     */
+    private synchronized void closed(ReplicaChannel channel) {
+        if (channelsByNode.remove(channel.node, channel)) {
+            channel.replicator.submit(replica -> replica.onChannelClosed(channel.node));
+        }
+    }
+
+    void send(List<OutboundMessage> messages) {
+        var encoded = new IdentityHashMap<ReplicationMessage, byte[]>();
+        for (OutboundMessage outbound : messages) {
+            ReplicaChannel channel = channelsByNode.get(outbound.node());
+            if (channel != null) {
+                channel.send(encoded.computeIfAbsent(outbound.message(), ReplicationCodec::encode));
+            }
+        }
+    }
+
+    void close() {
+        channelsByNode
+                .values()
+                .forEach(
+                        channel ->
+                                channel.connection
+                                        .loop()
+                                        .execute(
+                                                () ->
+                                                        channel.connection.close(
+                                                                CloseReason.NORMAL)));
+    }
+
+    private final class ReplicaChannel implements ConnectionHandler {
+        private final Connection connection;
+        private final String node;
+        private final Replicator replicator;
+        private final int maxMessageBytes;
+        private final AtomicLong inboundBytes = new AtomicLong();
+
+        ReplicaChannel(Connection connection, String node, Replicator replicator) {
+            this.connection = connection;
+            this.maxMessageBytes = connection.maxMessageBytes();
+            this.node = node;
+            this.replicator = replicator;
+        }
+
+        void registerWith(Replica replica) {
+            replica.onChannelOpened(node, maxMessageBytes);
+        }
+
+        void send(byte[] message) {
+            connection.loop().execute(() -> sendNow(message));
+        }
+
+        private void sendNow(byte[] message) {
+            if (message.length > maxMessageBytes) {
+                dropped.increment();
+                LOG.error(
+                        "Replication message of {} bytes exceeds the size limit for"
+                                + " node {}; dropping it",
+                        message.length,
+                        node);
+            } else if (connection.pendingBytes() > MAX_OUTBOUND_BYTES) {
+                dropped.increment();
+            } else {
+                connection.send(message, message.length, message, 0, 0);
+            }
+        }
+
+        @Override
+        public void receive(byte[] data, int offset, int length) {
+            ReplicationMessage message;
+            try {
+                message = ReplicationCodec.decode(data, offset, length);
+                replicator.validate(message);
+            } catch (IllegalArgumentException e) {
+                malformed.increment();
+                LOG.warn(
+                        "Invalid replication message from node {}: {}; closing the channel",
+                        node,
+                        e.getMessage());
+                connection.close(CloseReason.PROTOCOL_VIOLATION);
+                return;
+            }
+            if (inboundBytes.addAndGet(length) > MAX_INBOUND_BYTES) {
+                connection.setReading(false);
+            }
+            replicator.submit(
+                    replica -> {
+                        replica.onMessage(node, message);
+                        onProcessed(length);
+                    });
+        }
+
+        private void onProcessed(int length) {
+            long before = inboundBytes.getAndAdd(-length);
+            if (before > MAX_INBOUND_BYTES && before - length <= MAX_INBOUND_BYTES) {
+                connection.loop().execute(() -> connection.setReading(true));
+            }
+        }
+
+        @Override
+        public void onProtocolViolation(String message) {}
+
+        @Override
+        public void drained() {}
+
+        @Override
+        public void shutDown(Uri reason) {
+            connection.close(CloseReason.NORMAL);
+        }
+
+        @Override
+        public void closed() {
+            ReplicationChannels.this.closed(this);
+        }
+    }
+}

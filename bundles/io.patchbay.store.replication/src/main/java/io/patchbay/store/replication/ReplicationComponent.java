@@ -1,0 +1,222 @@
+package io.patchbay.store.replication;
+
+import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.cluster.ClusterIdentity;
+import io.patchbay.api.cluster.ClusterProtocol;
+import io.patchbay.api.cluster.Node;
+import io.patchbay.api.cluster.NodeRemovalListener;
+import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.store.LocalStore;
+import io.patchbay.api.store.MergeRule;
+import io.patchbay.api.store.Store;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+
+import java.util.Hashtable;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The Declarative Services component that registers the replicated {@link Store} once it can be
+ * used.
+ */
+@Component(
+        name = "io.patchbay.store.replication",
+        immediate = true,
+        property = ReadyCheck.ROUTING,
+        service = {
+            ClusterProtocol.class,
+            NodeRemovalListener.class,
+            MetricSource.class,
+            ReadyCheck.class
+        })
+public final class ReplicationComponent
+        implements ClusterProtocol, NodeRemovalListener, MetricSource, ReadyCheck {
+    private final BundleContext bundle;
+    private final LocalStore local;
+    private final MergeRules rules = new MergeRules();
+    private final Map<Cluster, Cluster.ListenerRegistration> clusterRegistrations =
+            new ConcurrentHashMap<>();
+    private volatile @Nullable Replication replication;
+    private final AtomicReference<@Nullable ServiceRegistration<Store>> registration =
+            new AtomicReference<>();
+    private final AtomicReference<@Nullable Cluster> currentCluster = new AtomicReference<>();
+    private volatile @Nullable ServiceRegistration<ClusterIdentity> identityRegistration;
+    private volatile boolean isStandalone;
+
+    @Activate
+    public ReplicationComponent(BundleContext bundle, @Reference LocalStore local) {
+        this.bundle = bundle;
+        this.local = local;
+    }
+
+    /** Starts standalone if no installed bundle provides the cluster service. */
+    @Activate
+    synchronized void activate() {
+        if (replication == null
+                && Stream.of(bundle.getBundles())
+                        .noneMatch(ReplicationComponent::providesCluster)) {
+            isStandalone = true;
+            ensureStarted("").updateMembership(Set.of(), false);
+        }
+    }
+
+    private static boolean providesCluster(Bundle candidate) {
+        String provided = candidate.getHeaders().get("Provide-Capability");
+        return provided != null && provided.contains(Cluster.class.getName());
+    }
+
+    private synchronized Replication ensureStarted(String node) {
+        Replication started = replication;
+        if (started == null) {
+            started =
+                    new Replication(
+                            local,
+                            rules,
+                            node,
+                            this::registerStore,
+                            this::shutdownNode,
+                            new Context());
+            replication = started;
+            identityRegistration =
+                    bundle.registerService(ClusterIdentity.class, started, new Hashtable<>());
+        }
+        return started;
+    }
+
+    private void shutdownNode(String reason) {
+        clusterRegistrations.keySet().forEach(cluster -> cluster.shutdownNode(reason));
+    }
+
+    private void registerStore(Store store) {
+        registration.set(bundle.registerService(Store.class, store, new Hashtable<>()));
+    }
+
+    private void unregisterStore() {
+        ServiceRegistration<Store> registered = registration.getAndSet(null);
+        if (registered != null) {
+            registered.unregister();
+        }
+    }
+
+    private final class Context implements Replication.BootstrapContext {
+        @Override
+        public Optional<String> blocker(Set<String> emptyNodes) {
+            Cluster cluster = currentCluster.get();
+            if (cluster != null) {
+                return cluster.bootstrapBlocker(emptyNodes);
+            }
+            return isStandalone
+                    ? Optional.empty()
+                    : Optional.of("the cluster bundle is not active");
+        }
+
+        @Override
+        public void announceIdentity() {
+            Optional.ofNullable(currentCluster.get()).ifPresent(Cluster::announceIdentity);
+        }
+
+        @Override
+        public void withdrawStore() {
+            unregisterStore();
+        }
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void addCluster(Cluster cluster) {
+        currentCluster.set(cluster);
+        String self = cluster.self().name();
+        Replication started = ensureStarted(self);
+        Cluster.ListenerRegistration clusterRegistration =
+                cluster.watch(
+                        reachable ->
+                                started.updateMembership(
+                                        reachable.stream()
+                                                .map(Node::name)
+                                                .filter(node -> !node.equals(self))
+                                                .collect(Collectors.toUnmodifiableSet()),
+                                        cluster.isDiscovering()));
+        clusterRegistrations.put(cluster, clusterRegistration);
+    }
+
+    void removeCluster(Cluster cluster) {
+        currentCluster.compareAndSet(cluster, null);
+        Cluster.ListenerRegistration clusterRegistration = clusterRegistrations.remove(cluster);
+        if (clusterRegistration != null) {
+            clusterRegistration.close();
+        }
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addRule(MergeRule rule) {
+        rules.add(rule);
+        currentReplication().ifPresent(Replication::reevaluateConflicts);
+    }
+
+    void removeRule(MergeRule rule) {
+        rules.remove(rule);
+    }
+
+    private Optional<Replication> currentReplication() {
+        return Optional.ofNullable(replication);
+    }
+
+    @Override
+    public String name() {
+        return "replica";
+    }
+
+    @Override
+    public ConnectionHandler open(Connection channel, Node node, int index) {
+        return currentReplication().orElseThrow().openChannel(channel, node.name());
+    }
+
+    @Override
+    public void onNodeRemoved(String node) {
+        currentReplication().ifPresent(running -> running.expel(node));
+    }
+
+    @Override
+    public Optional<String> waitingFor() {
+        return replication == null
+                ? Optional.of("the store is waiting for the cluster service")
+                : currentReplication().flatMap(Replication::waitingFor);
+    }
+
+    @Override
+    public void collect(Sink sink) {
+        currentReplication().ifPresent(running -> ReplicationMetrics.collect(running, sink));
+    }
+
+    /** Unregisters the store first, so that its consumers stop before replication does. */
+    @Deactivate
+    void deactivate() {
+        unregisterStore();
+        ServiceRegistration<ClusterIdentity> registered = identityRegistration;
+        if (registered != null) {
+            registered.unregister();
+        }
+        currentReplication().ifPresent(Replication::close);
+    }
+}

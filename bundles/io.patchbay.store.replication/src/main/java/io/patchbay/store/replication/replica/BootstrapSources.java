@@ -1,0 +1,53 @@
+package io.patchbay.store.replication.replica;
+
+import java.util.TreeSet;
+
+/**
+ * The persisted set of nodes known to hold the replicated records while this node is not
+ * bootstrapped. As long as there is one, this node must not bootstrap by itself, which would create
+ * a second data set.
+ */
+final class BootstrapSources {
+    private static final RecordKey KEY =
+            new RecordKey(VersionedRecordStore.LOCAL_PREFIX + "replication.node", "holders");
+
+    private final WriteBatch batch;
+    private final TreeSet<String> nodes = new TreeSet<>();
+    private boolean isDirty;
+
+    BootstrapSources(WriteBatch batch) {
+        this.batch = batch;
+        byte[] packed = batch.value(KEY);
+        if (packed != null) {
+            var unpacker = new Unpacker(packed, 0, packed.length);
+            while (!unpacker.isAtEnd()) {
+                nodes.add(unpacker.readString());
+            }
+        }
+    }
+
+    boolean isEmpty() {
+        return nodes.isEmpty();
+    }
+
+    /** Records the bootstrap state that a node has reported. */
+    void update(String node, boolean isBootstrapped) {
+        isDirty |= isBootstrapped ? nodes.add(node) : nodes.remove(node);
+    }
+
+    /** Clears the set once this node is bootstrapped. */
+    void clear() {
+        isDirty |= !nodes.isEmpty();
+        nodes.clear();
+    }
+
+    /** Adds the set to the write batch if it has changed. */
+    void flush() {
+        if (isDirty) {
+            var packer = new Packer();
+            nodes.forEach(packer::writeString);
+            batch.put(KEY, nodes.isEmpty() ? null : packer.toByteArray());
+            isDirty = false;
+        }
+    }
+}

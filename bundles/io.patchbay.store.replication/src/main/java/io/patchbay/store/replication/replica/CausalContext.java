@@ -1,0 +1,169 @@
+package io.patchbay.store.replication.replica;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
+
+/**
+ * The set of changes that a replica has seen: a version vector that allows gaps. Immutable. Stored
+ * as sorted arrays, because contexts are compared often and usually have the same actors.
+ */
+public final class CausalContext {
+    public static final CausalContext EMPTY = new CausalContext(new Actor[0], new Ranges[0]);
+
+    private final Actor[] actors;
+
+    /** The sequence numbers seen per actor, parallel to {@link #actors}. No element is empty. */
+    private final Ranges[] rangesByActor;
+
+    private CausalContext(Actor[] actors, Ranges[] rangesByActor) {
+        this.actors = actors;
+        this.rangesByActor = rangesByActor;
+    }
+
+    static CausalContext of(SortedMap<Actor, Ranges> rangesByActor) {
+        return rangesByActor.isEmpty()
+                ? EMPTY
+                : new CausalContext(
+                        rangesByActor.keySet().toArray(Actor[]::new),
+                        rangesByActor.values().toArray(Ranges[]::new));
+    }
+
+    boolean isEmpty() {
+        return actors.length == 0;
+    }
+
+    int size() {
+        return actors.length;
+    }
+
+    List<Actor> actors() {
+        return List.of(actors);
+    }
+
+    Ranges of(Actor actor) {
+        int index = Arrays.binarySearch(actors, actor);
+        return index < 0 ? Ranges.EMPTY : rangesByActor[index];
+    }
+
+    void forEach(BiConsumer<Actor, Ranges> visitor) {
+        for (int i = 0; i < actors.length; i++) {
+            visitor.accept(actors[i], rangesByActor[i]);
+        }
+    }
+
+    boolean covers(Dot dot) {
+        return of(dot.actor()).contains(dot.sequence());
+    }
+
+    boolean covers(CausalContext other) {
+        int index = 0;
+        for (int i = 0; i < other.actors.length && other != this; i++) {
+            index = find(other.actors[i], index);
+            if (!rangesAt(other.actors[i], index).containsAll(other.rangesByActor[i])) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the index or insertion point of the actor, scanning forward from {@code from}. */
+    private int find(Actor actor, int from) {
+        int index = from;
+        while (index < actors.length
+                && actors[index] != actor
+                && actors[index].compareTo(actor) < 0) {
+            index++;
+        }
+        return index;
+    }
+
+    private Ranges rangesAt(Actor actor, int index) {
+        return index < actors.length && actors[index].equals(actor)
+                ? rangesByActor[index]
+                : Ranges.EMPTY;
+    }
+
+    CausalContext with(Dot dot) {
+        return with(dot.actor(), Ranges.of(dot.sequence(), dot.sequence()));
+    }
+
+    CausalContext with(Actor actor, Ranges ranges) {
+        int index = Arrays.binarySearch(actors, actor);
+        if (index < 0) {
+            return with(new CausalContext(new Actor[] {actor}, new Ranges[] {ranges}));
+        }
+        Ranges union = rangesByActor[index].with(ranges);
+        if (union == rangesByActor[index]) {
+            return this;
+        }
+        Ranges[] changed = rangesByActor.clone();
+        changed[index] = union;
+        return new CausalContext(actors, changed);
+    }
+
+    CausalContext with(CausalContext other) {
+        if (covers(other)) {
+            return this;
+        }
+        if (other.covers(this)) {
+            return other;
+        }
+        var union = new TreeMap<Actor, Ranges>();
+        forEach(union::put);
+        other.forEach((actor, ranges) -> union.merge(actor, ranges, Ranges::with));
+        return of(union);
+    }
+
+    /** Returns the dots that this context covers and the other does not. */
+    CausalContext without(CausalContext other) {
+        return combine(other, Ranges::without);
+    }
+
+    /** Returns this context's ranges for the actors whose ranges differ in the other. */
+    CausalContext changedSince(CausalContext other) {
+        return combine(other, (own, previous) -> own.equals(previous) ? Ranges.EMPTY : own);
+    }
+
+    private CausalContext combine(CausalContext other, BinaryOperator<Ranges> operator) {
+        if (this == other) {
+            return EMPTY;
+        }
+        var resultActors = new Actor[actors.length];
+        var resultRanges = new Ranges[actors.length];
+        int size = 0;
+        int index = 0;
+        for (int i = 0; i < actors.length; i++) {
+            index = other.find(actors[i], index);
+            Ranges ranges = operator.apply(rangesByActor[i], other.rangesAt(actors[i], index));
+            if (!ranges.isEmpty()) {
+                resultActors[size] = actors[i];
+                resultRanges[size++] = ranges;
+            }
+        }
+        return size == 0
+                ? EMPTY
+                : new CausalContext(
+                        Arrays.copyOf(resultActors, size), Arrays.copyOf(resultRanges, size));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof CausalContext context
+                && Arrays.equals(actors, context.actors)
+                && Arrays.equals(rangesByActor, context.rangesByActor);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Arrays.hashCode(actors) + Arrays.hashCode(rangesByActor);
+    }
+
+    @Override
+    public String toString() {
+        return Arrays.toString(actors) + Arrays.toString(rangesByActor);
+    }
+}

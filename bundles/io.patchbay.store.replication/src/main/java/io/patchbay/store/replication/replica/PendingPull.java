@@ -1,0 +1,48 @@
+package io.patchbay.store.replication.replica;
+
+import java.util.BitSet;
+import java.util.Set;
+
+/**
+ * The state of a pull in progress on the requesting node.
+ *
+ * @param targetContext the peer's context when the pull started
+ * @param unconfirmed local records that may be obsolete unless the peer sends them; shrinks as
+ *     pages arrive
+ * @param lastProgressMillis when the pull started or the last page arrived
+ */
+record PendingPull(
+        String node,
+        long id,
+        CausalContext targetContext,
+        Set<RecordKey> unconfirmed,
+        long lastProgressMillis,
+        int page) {
+    PendingPull(
+            String node,
+            long id,
+            CausalContext targetContext,
+            Set<RecordKey> unconfirmed,
+            long lastProgressMillis) {
+        this(node, id, targetContext, unconfirmed, lastProgressMillis, 0);
+    }
+
+    static BitSet allBuckets() {
+        var all = new BitSet(ReplicaDigest.BUCKETS);
+        all.set(0, ReplicaDigest.BUCKETS);
+        return all;
+    }
+
+    boolean isNext(String sender, ReplicationMessage.Page received) {
+        return sender.equals(node) && received.id() == id && received.number() == page;
+    }
+
+    /** Marks a record as received and returns whether it was unconfirmed. */
+    boolean confirm(RecordKey recordKey) {
+        return !unconfirmed.isEmpty() && unconfirmed.remove(recordKey);
+    }
+
+    PendingPull next(long now) {
+        return new PendingPull(node, id, targetContext, unconfirmed, now, page + 1);
+    }
+}

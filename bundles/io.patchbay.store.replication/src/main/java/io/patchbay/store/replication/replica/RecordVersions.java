@@ -1,0 +1,35 @@
+package io.patchbay.store.replication.replica;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+
+/**
+ * The causal metadata of one record.
+ *
+ * @param versions the versions that have not been superseded; more than one if they are concurrent
+ * @param extraContext the changes reflected in this record that the replica's context does not
+ *     cover yet
+ */
+record RecordVersions(List<Version> versions, CausalContext extraContext) {
+    static final RecordVersions EMPTY = new RecordVersions(List.of(), CausalContext.EMPTY);
+
+    @Nullable Version find(Dot dot) {
+        for (Version version : versions) {
+            if (version.dot().equals(dot)) {
+                return version;
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether the record has no live version. */
+    boolean isDeleted() {
+        for (Version version : versions) {
+            if (!version.isTombstone()) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

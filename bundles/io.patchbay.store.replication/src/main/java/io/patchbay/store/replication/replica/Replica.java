@@ -1,0 +1,375 @@
+package io.patchbay.store.replication.replica;
+
+import io.patchbay.api.store.Change;
+import io.patchbay.api.store.WriteOrigin;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/**
+ * The deterministic state machine of one replica. The caller applies events sequentially and then
+ * calls {@link #drainEffects}; the returned changes must be durable before the next event. Not
+ * thread-safe.
+ */
+public final class Replica {
+    private static final int IMPORT_BATCH_SIZE = 1000;
+
+    private final Context environment;
+    private final WriteBatch batch;
+    private final VersionedRecordStore store;
+    private final ReplicaMembership members;
+    private final BootstrapSources bootstrapSources;
+    private final AntiEntropyProtocol protocol;
+    private final Set<RecordKey> changedKeys = new LinkedHashSet<>();
+    private Iterator<RecordKey> unversionedKeys = Collections.emptyIterator();
+    private ReplicaIdentity identity;
+
+    /**
+     * The dependencies and settings of a replica.
+     *
+     * @param node the local node name
+     * @param incarnation the incarnation of the local store
+     * @param millis the wall clock, in epoch milliseconds
+     * @param pageBytes the approximate size of a page or push
+     */
+    public record Context(
+            String node,
+            String incarnation,
+            ReplicaStorage storage,
+            LongSupplier millis,
+            RandomGenerator random,
+            ConflictPriority priority,
+            int pageBytes,
+            ReplicaCounters counters) {
+        private int priorityOf(String map, String key, byte @Nullable [] value) {
+            return map.equals(ReplicaMembership.MAP)
+                    ? ReplicaMembership.priority(value)
+                    : priority.priorityOf(map, key, value);
+        }
+    }
+
+    /**
+     * Loads the replica from storage.
+     *
+     * @param isInUse whether the local records are already in use, in which case the replica
+     *     bootstraps from them
+     */
+    public Replica(Context environment, boolean isInUse) {
+        this.environment = environment;
+        ReplicaStorage storage = environment.storage();
+        this.batch = new WriteBatch(storage);
+        this.store =
+                new VersionedRecordStore(
+                        batch,
+                        new HybridLogicalClock(environment.millis()),
+                        environment::priorityOf,
+                        environment.counters());
+        this.members = new ReplicaMembership(storage, batch);
+        this.bootstrapSources = new BootstrapSources(batch);
+        this.protocol =
+                new AntiEntropyProtocol(this, environment, store, members, bootstrapSources);
+        boolean isIntact = store.load(storage);
+        ReplicaIdentity previous = ReplicaIdentity.read(storage);
+        if (previous == null) {
+            this.identity =
+                    new ReplicaIdentity(newActor(), environment.incarnation(), false, false);
+        } else if (isIntact && previous.incarnation().equals(environment.incarnation())) {
+            boolean isRenamed = !previous.actor().node().equals(environment.node());
+            this.identity =
+                    store.hasLostValues() || isRenamed ? previous.withActor(newActor()) : previous;
+        } else {
+            this.identity =
+                    new ReplicaIdentity(newActor(), environment.incarnation(), false, false);
+            write(List.of(identity.toChange())); // peers may already know this member
+        }
+        if (identity.isBootstrapped() || isInUse) {
+            bootstrap();
+        }
+    }
+
+    /** Returns whether a map is reserved for replication metadata. */
+    public static boolean isInternalMap(String map) {
+        return map.startsWith(WriteBatch.VERSIONS_PREFIX)
+                || map.startsWith("replication.")
+                || map.startsWith(VersionedRecordStore.LOCAL_PREFIX + "replication.");
+    }
+
+    /** Returns whether the records of a map are replicated. */
+    public static boolean isShared(String map) {
+        return VersionedRecordStore.isReplicated(map);
+    }
+
+    /**
+     * Returns a removal of the change's metadata key, for validating that key against the store's
+     * limits.
+     */
+    public static Change metadataChange(Change change) {
+        return WriteBatch.metadataKey(RecordKey.of(change)).toChange(null);
+    }
+
+    /** Returns a removal for each record in a message, for validating the keys. */
+    public static List<Change> keysAsRemovals(ReplicationMessage message) {
+        List<ReplicatedRecord> items =
+                switch (message) {
+                    case ReplicationMessage.Push push -> push.items();
+                    case ReplicationMessage.Page page -> page.items();
+                    default -> List.of();
+                };
+        return items.stream().map(item -> item.recordKey().toChange(null)).toList();
+    }
+
+    /** Whether the records on the disk were ever shared, or are an incomplete copy. */
+    public static boolean wasReplicated(ReplicaStorage storage) {
+        return ReplicaIdentity.read(storage) != null
+                || !new BootstrapSources(new WriteBatch(storage)).isEmpty();
+    }
+
+    /** Returns whether the storage contains any records that would be replicated. */
+    public static boolean hasRecords(ReplicaStorage storage) {
+        return storage.maps().stream()
+                .filter(VersionedRecordStore::isReplicated)
+                .anyMatch(map -> !storage.isEmpty(map));
+    }
+
+    private Actor newActor() {
+        return new Actor(environment.node(), environment.random().nextLong() >>> 16);
+    }
+
+    ReplicaIdentity identity() {
+        return identity;
+    }
+
+    /** Joins the replica set with the local records. */
+    void bootstrap() {
+        setIdentity(identity.isBootstrapped() ? identity : identity.bootstrapped());
+        if (!identity.isImported()) {
+            unversionedKeys = store.unversionedKeys(environment.storage()).iterator();
+        }
+        write(members.joinChanges(identity.actor()));
+    }
+
+    /**
+     * Joins the replica set after a full copy from a peer, discarding unversioned local records.
+     */
+    void onInitialCopyComplete() {
+        for (RecordKey recordKey : store.unversionedKeys(environment.storage())) {
+            batch.put(recordKey, (byte[]) null);
+        }
+        setIdentity(identity.bootstrapped().imported());
+        write(members.joinChanges(identity.actor()));
+    }
+
+    private void setIdentity(ReplicaIdentity newIdentity) {
+        identity = newIdentity;
+        if (identity.isBootstrapped()) {
+            bootstrapSources.clear();
+        }
+        write(List.of(identity.toChange()));
+    }
+
+    /**
+     * Switches to a new actor after a rollback, so that dots that peers have seen are not reused.
+     */
+    void rotateActor() {
+        environment.counters().rollbacks.increment();
+        setIdentity(identity.withActor(newActor()));
+        write(members.joinChanges(identity.actor()));
+    }
+
+    /** Returns whether records that predate replication remain to be imported. */
+    public boolean isImporting() {
+        return unversionedKeys.hasNext();
+    }
+
+    /**
+     * Imports the next batch of such records. No channel may be opened until the import is
+     * complete.
+     */
+    public void importBatch() {
+        var recordKeys = new ArrayList<RecordKey>();
+        while (unversionedKeys.hasNext() && recordKeys.size() < IMPORT_BATCH_SIZE) {
+            recordKeys.add(unversionedKeys.next());
+        }
+        store.importRecords(identity.actor(), recordKeys);
+        if (!unversionedKeys.hasNext()) {
+            setIdentity(identity.imported());
+        }
+    }
+
+    /** Returns whether this node has copied the replicated records or started as the first node. */
+    public boolean isBootstrapped() {
+        return identity.isBootstrapped();
+    }
+
+    /** Returns whether a peer has reported that this node was expelled. */
+    public boolean isExpelled() {
+        return protocol.isExpelled();
+    }
+
+    /** Applies local changes. */
+    public void write(List<Change> changes) {
+        store.write(identity.actor(), changes, changedKeys);
+    }
+
+    /** Applies local changes with an explicit origin. */
+    public void write(List<Change> changes, WriteOrigin origin) {
+        store.write(identity.actor(), changes, origin, changedKeys);
+    }
+
+    /**
+     * Adds a condition for starting a new history.
+     *
+     * @param guard receives the names of the peers, all of which are uninitialised
+     */
+    public void guardBootstrap(Predicate<Set<String>> guard) {
+        protocol.guardBootstrap(guard);
+    }
+
+    /** Returns whether this replica started the history and is its only writer so far. */
+    public boolean isSoleWriter() {
+        return isBootstrapped() && store.context().actors().equals(List.of(identity.actor()));
+    }
+
+    /**
+     * Removes a node permanently. Tombstones no longer wait for it, and it cannot rejoin with its
+     * data.
+     */
+    public void expel(String node) {
+        write(members.expulsionChanges(actor -> actor.node().equals(node)));
+    }
+
+    /** The replica state that must be carried across a restore. */
+    public record Snapshot(CausalContext context, List<Change> members) {}
+
+    public Snapshot snapshot() {
+        return new Snapshot(store.context(), members.snapshot());
+    }
+
+    /**
+     * Turns the differences caused by a restore into new local changes, which replicate to all
+     * nodes. Called on a replica created after the restore.
+     *
+     * @param previous the snapshot of the previous replica
+     * @param changes the changes that the restore made to the storage
+     */
+    public void onRestored(Snapshot previous, List<Change> changes) {
+        store.mergeContext(previous.context());
+        var recordKeys = new LinkedHashSet<RecordKey>();
+        for (Change change : changes) {
+            RecordKey recordKey = WriteBatch.dataKey(RecordKey.of(change));
+            if (VersionedRecordStore.isReplicated(recordKey.map())
+                    && !recordKey.map().equals(ReplicaMembership.MAP)) {
+                recordKeys.add(recordKey);
+            }
+        }
+        store.assignNewVersions(identity.actor(), recordKeys, changedKeys);
+        write(previous.members());
+        write(members.joinChanges(identity.actor()));
+    }
+
+    /**
+     * Updates the reachable nodes.
+     *
+     * @param reachableNodes all other reachable nodes, including those without a channel yet
+     * @param isDiscovering whether node discovery is still in progress
+     */
+    public void updateMembership(Set<String> reachableNodes, boolean isDiscovering) {
+        protocol.updateMembership(reachableNodes, isDiscovering);
+    }
+
+    /**
+     * Registers a channel to a node.
+     *
+     * @param maxMessageBytes the maximum message size of the channel
+     */
+    public void onChannelOpened(String node, int maxMessageBytes) {
+        protocol.onChannelOpened(node, maxMessageBytes);
+    }
+
+    public void onChannelClosed(String node) {
+        protocol.onChannelClosed(node);
+    }
+
+    public void onMessage(String node, ReplicationMessage message) {
+        protocol.onMessage(node, message);
+    }
+
+    /** Runs timeouts and periodic work. Must be called about once a second. */
+    public void tick() {
+        protocol.tick();
+    }
+
+    /** Resolves existing conflicts again after the priorities have changed. */
+    public void reevaluateConflicts() {
+        store.reevaluateConflicts();
+    }
+
+    /** Returns and clears the pending writes and outbound messages. */
+    public ReplicaEffects drainEffects() {
+        if (!changedKeys.isEmpty()) {
+            protocol.pushChanges(recordsToPush());
+            changedKeys.clear();
+        }
+        bootstrapSources.flush();
+        List<Change> changes = store.drainChanges();
+        members.invalidateIfChanged(changes);
+        return new ReplicaEffects(changes, protocol.drainOutbound());
+    }
+
+    /**
+     * Returns the locally changed records, or empty if they exceed a page and peers should pull
+     * them instead.
+     */
+    private Optional<List<ReplicatedRecord>> recordsToPush() {
+        var items = new ArrayList<ReplicatedRecord>();
+        int bytes = 0;
+        for (RecordKey recordKey : changedKeys) {
+            ReplicatedRecord item = store.exportRecord(recordKey);
+            if (item != null) {
+                items.add(item);
+                bytes += PullCursor.estimateBytes(item);
+            }
+            if (bytes > environment.pageBytes()) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(items);
+    }
+
+    /** Returns the number of live replicated records. */
+    public long size() {
+        return store.size();
+    }
+
+    /** Returns the number of tombstones not yet purged. */
+    public int tombstoneCount() {
+        return store.tombstoneCount();
+    }
+
+    /** Returns the number of records with concurrent versions. */
+    public int conflictCount() {
+        return store.conflictCount();
+    }
+
+    /**
+     * Returns the reachable nodes that this replica has not caught up with since they connected.
+     */
+    public Set<String> unsyncedNodes() {
+        return protocol.unsyncedNodes();
+    }
+
+    /** Returns the number of peers known to have changes that are missing locally. */
+    public int peersAhead() {
+        return protocol.peersAhead();
+    }
+}

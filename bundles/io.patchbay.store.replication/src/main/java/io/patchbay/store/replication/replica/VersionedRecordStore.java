@@ -1,0 +1,495 @@
+package io.patchbay.store.replication.replica;
+
+import io.patchbay.api.store.Change;
+import io.patchbay.api.store.WriteOrigin;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The replicated records with their causal metadata, and the logic that merges remote versions.
+ *
+ * <p>Invariant: every change of a record that is covered by the replica's context or the record's
+ * extra context is either a current version or was superseded by one. A covered change that is
+ * absent is therefore obsolete.
+ */
+final class VersionedRecordStore {
+    /** Prefix of maps that are not replicated. */
+    static final String LOCAL_PREFIX = "local.";
+
+    private static final String CONTEXT_MAP = LOCAL_PREFIX + "replication.clock";
+    private static final RecordKey ASSUMED_CONTEXT_KEY =
+            new RecordKey(LOCAL_PREFIX + "replication.node", "assumed");
+
+    private final WriteBatch batch;
+    private final HybridLogicalClock hybridClock;
+    private final ConflictPriority priority;
+    private final ReplicaCounters counters;
+    private final DotIndex index = new DotIndex();
+    private final ReplicaDigest digest = new ReplicaDigest();
+    private final Set<RecordKey> tombstones = new LinkedHashSet<>();
+    private final Set<RecordKey> conflicted = new LinkedHashSet<>();
+    private long size;
+    private CausalContext context = CausalContext.EMPTY;
+    private CausalContext persistedContext = CausalContext.EMPTY;
+    private CausalContext assumedContext = CausalContext.EMPTY;
+    private boolean hasLostValues;
+
+    VersionedRecordStore(
+            WriteBatch batch,
+            HybridLogicalClock hybridClock,
+            ConflictPriority priority,
+            ReplicaCounters counters) {
+        this.batch = batch;
+        this.hybridClock = hybridClock;
+        this.priority = priority;
+        this.counters = counters;
+    }
+
+    static boolean isReplicated(String map) {
+        return !map.startsWith(LOCAL_PREFIX) && !map.startsWith(WriteBatch.VERSIONS_PREFIX);
+    }
+
+    /**
+     * Loads the metadata and builds the indexes. Corrupt values are treated as not yet received.
+     *
+     * @return whether all causal metadata is intact
+     */
+    boolean load(ReplicaStorage storage) {
+        storage.forEach(
+                CONTEXT_MAP,
+                (actor, ranges) -> context = context.with(parseActor(actor), unpackRanges(ranges)));
+        persistedContext = context;
+        boolean isIntact = storage.corruptKeys(CONTEXT_MAP).isEmpty();
+        for (String map : storage.maps()) {
+            if (map.startsWith(WriteBatch.VERSIONS_PREFIX)) {
+                String dataMap = map.substring(WriteBatch.VERSIONS_PREFIX.length());
+                isIntact &= storage.corruptKeys(map).isEmpty();
+                storage.forEach(map, (key, packed) -> load(new RecordKey(dataMap, key), packed));
+                storage.corruptKeys(dataMap).forEach(key -> markLost(new RecordKey(dataMap, key)));
+            }
+        }
+        if (!isIntact) {
+            context = CausalContext.EMPTY;
+        }
+        byte[] packedContext = batch.value(ASSUMED_CONTEXT_KEY);
+        if (packedContext != null) {
+            assumedContext = new Unpacker(packedContext, 0, packedContext.length).readContext();
+            materializeAssumedContext();
+        }
+        return isIntact;
+    }
+
+    private void load(RecordKey recordKey, byte[] packed) {
+        RecordVersions entry = WriteBatch.unpack(packed);
+        entry.versions().forEach(version -> hybridClock.observe(version.timestamp()));
+        updateIndexes(recordKey, RecordVersions.EMPTY, entry);
+    }
+
+    static Actor parseActor(String key) {
+        int end = key.lastIndexOf('#');
+        return new Actor(key.substring(0, end), Long.parseLong(key.substring(end + 1), 16));
+    }
+
+    private static Ranges unpackRanges(byte[] packed) {
+        return new Unpacker(packed, 0, packed.length).readRanges();
+    }
+
+    /** Removes the dots of a corrupt value from the context, so that peers send it again. */
+    private void markLost(RecordKey recordKey) {
+        context = context.without(dots(recordKey));
+        hasLostValues = true;
+    }
+
+    /**
+     * Returns whether dots were dropped while loading, so that continuing the actor's sequence
+     * could reuse them.
+     */
+    boolean hasLostValues() {
+        return hasLostValues;
+    }
+
+    CausalContext context() {
+        return context;
+    }
+
+    long size() {
+        return size;
+    }
+
+    int tombstoneCount() {
+        return tombstones.size();
+    }
+
+    ReplicaDigest digest() {
+        return digest;
+    }
+
+    /** Applies local changes and assigns versions to the replicated ones. */
+    void write(Actor self, List<Change> changes, Set<RecordKey> changedKeys) {
+        write(self, changes, WriteOrigin.USER, changedKeys);
+    }
+
+    void write(Actor self, List<Change> changes, WriteOrigin origin, Set<RecordKey> changedKeys) {
+        for (Change change : changes) {
+            RecordKey recordKey = RecordKey.of(change);
+            batch.put(recordKey, change.value());
+            if (isReplicated(recordKey.map())) {
+                RecordVersions before = batch.entry(recordKey);
+                if (change.value() != null || !before.isDeleted()) {
+                    writeVersion(
+                            self, recordKey, before, stamp(origin, before), change.value() == null);
+                    changedKeys.add(recordKey);
+                }
+            }
+        }
+    }
+
+    /** A generated value is no newer than the value it replaces, so concurrent edits win. */
+    private long stamp(WriteOrigin origin, RecordVersions replaced) {
+        return origin == WriteOrigin.GENERATED
+                ? replaced.versions().stream()
+                        .mapToLong(Version::timestamp)
+                        .max()
+                        .orElseGet(hybridClock::importTimestamp)
+                : hybridClock.next();
+    }
+
+    private void writeVersion(
+            Actor self,
+            RecordKey recordKey,
+            RecordVersions before,
+            long timestamp,
+            boolean isTombstone) {
+        var dot = new Dot(self, context.of(self).last() + 1);
+        context = context.with(dot);
+        var version = new Version(dot, timestamp, isTombstone, null);
+        put(recordKey, before, new RecordVersions(List.of(version), before.extraContext()));
+        counters.written.increment();
+    }
+
+    /** Gives the current values of the records new versions that supersede all known ones. */
+    void assignNewVersions(Actor self, Set<RecordKey> recordKeys, Set<RecordKey> changedKeys) {
+        for (RecordKey recordKey : recordKeys) {
+            boolean isTombstone = batch.value(recordKey) == null;
+            writeVersion(self, recordKey, batch.entry(recordKey), hybridClock.next(), isTombstone);
+            changedKeys.add(recordKey);
+        }
+    }
+
+    /** Returns the keys of replicated records that have no causal metadata. */
+    List<RecordKey> unversionedKeys(ReplicaStorage storage) {
+        var unversioned = new ArrayList<RecordKey>();
+        for (String map : storage.maps()) {
+            if (isReplicated(map)) {
+                storage.forEach(
+                        map,
+                        (key, value) -> {
+                            var recordKey = new RecordKey(map, key);
+                            if (batch.entry(recordKey).versions().isEmpty()) {
+                                unversioned.add(recordKey);
+                            }
+                        });
+            }
+        }
+        return unversioned;
+    }
+
+    /** Versions records that predate replication, with a timestamp older than any regular write. */
+    void importRecords(Actor self, List<RecordKey> recordKeys) {
+        long timestamp = hybridClock.importTimestamp();
+        for (RecordKey recordKey : recordKeys) {
+            RecordVersions before = batch.entry(recordKey);
+            if (before.versions().isEmpty() && batch.value(recordKey) != null) {
+                writeVersion(self, recordKey, before, timestamp, false);
+            }
+        }
+    }
+
+    /** Returns whether this replica has no records, tombstones or context. */
+    boolean isEmpty() {
+        return context.isEmpty() && size == 0 && tombstones.isEmpty();
+    }
+
+    /**
+     * Sets the context of the peer from which all records are being copied. It is stored once
+     * instead of with each record, because the local context covers it when the copy completes.
+     */
+    void assumeContext(CausalContext remoteContext) {
+        if (!remoteContext.equals(assumedContext)) {
+            assumedContext = remoteContext;
+            batch.put(
+                    ASSUMED_CONTEXT_KEY,
+                    remoteContext.isEmpty()
+                            ? null
+                            : new Packer().writeContext(remoteContext).toByteArray());
+        }
+    }
+
+    /** Stores the assumed context with each record after an interrupted copy. */
+    void materializeAssumedContext() {
+        if (!assumedContext.isEmpty()) {
+            Set<RecordKey> recordKeys = keysMatching(recordKey -> true);
+            recordKeys.addAll(tombstones);
+            for (RecordKey recordKey : recordKeys) {
+                RecordVersions entry = batch.entry(recordKey);
+                CausalContext extraContext =
+                        entry.extraContext().with(assumedContext).without(context);
+                put(recordKey, entry, new RecordVersions(entry.versions(), extraContext));
+            }
+            assumeContext(CausalContext.EMPTY);
+        }
+    }
+
+    /**
+     * Merges a remote record, given the sender's context. Returns whether the local versions
+     * changed.
+     */
+    boolean merge(ReplicatedRecord item, CausalContext senderContext) {
+        RecordKey recordKey = item.recordKey();
+        RecordVersions local = batch.entry(recordKey);
+        RecordVersions remote = item.entry();
+        var merged = new ArrayList<Version>();
+        for (Version version : local.versions()) {
+            Dot dot = version.dot();
+            Version remoteVersion = remote.find(dot);
+            if (remoteVersion != null) {
+                merged.add(context.covers(dot) ? version : remoteVersion);
+            } else if (!senderContext.covers(dot) && !remote.extraContext().covers(dot)) {
+                merged.add(version);
+            }
+        }
+        boolean changed = !merged.equals(local.versions());
+        for (Version version : remote.versions()) {
+            Dot dot = version.dot();
+            if (local.find(dot) == null
+                    && !context.covers(dot)
+                    && !local.extraContext().covers(dot)) {
+                merged.add(version);
+                changed = true;
+                observe(version);
+            }
+        }
+        for (Version version : remote.versions()) {
+            context = context.with(version.dot());
+        }
+        if (changed) {
+            CausalContext extraContext =
+                    local.extraContext()
+                            .with(remote.extraContext())
+                            .with(senderContext)
+                            .without(assumedContext)
+                            .without(context);
+            resolve(recordKey, local, merged, extraContext);
+        }
+        return changed;
+    }
+
+    private void observe(Version version) {
+        counters.merged.increment();
+        if (!hybridClock.observe(version.timestamp())) {
+            counters.skewed.increment();
+        }
+    }
+
+    /**
+     * Makes the winning version visible to readers and stores the values of its siblings in the
+     * metadata.
+     */
+    private void resolve(
+            RecordKey recordKey,
+            RecordVersions before,
+            List<Version> versions,
+            CausalContext extraContext) {
+        byte[] visibleValue = batch.value(recordKey);
+        List<Version> withValues =
+                versions.stream()
+                        .map(version -> attachValue(version, visibleValue))
+                        .filter(this::checkReadable)
+                        .toList();
+        Version winner = winner(recordKey, withValues);
+        byte[] value = winner == null ? null : winner.value();
+        if (!Arrays.equals(visibleValue, value)) {
+            batch.put(recordKey, value);
+        }
+        List<Version> stored =
+                withValues.stream().map(v -> v == winner ? v.withValue(null) : v).toList();
+        put(recordKey, before, new RecordVersions(stored, extraContext));
+    }
+
+    private static Version attachValue(Version version, byte @Nullable [] visibleValue) {
+        return version.isTombstone() || version.value() != null
+                ? version
+                : version.withValue(visibleValue);
+    }
+
+    /**
+     * Returns whether a version is readable. If not, removes its dot from the context so that it is
+     * fetched again.
+     */
+    private boolean checkReadable(Version version) {
+        boolean isReadable = version.isTombstone() || version.value() != null;
+        if (!isReadable) {
+            counters.unreadable.increment();
+            context = context.without(CausalContext.EMPTY.with(version.dot()));
+        }
+        return isReadable;
+    }
+
+    /** Selects the winners of all conflicts again after the priorities have changed. */
+    void reevaluateConflicts() {
+        for (RecordKey recordKey : List.copyOf(conflicted)) {
+            RecordVersions entry = batch.entry(recordKey);
+            resolve(recordKey, entry, entry.versions(), entry.extraContext());
+        }
+    }
+
+    int conflictCount() {
+        return conflicted.size();
+    }
+
+    private @Nullable Version winner(RecordKey recordKey, List<Version> versions) {
+        if (versions.size() < 2) {
+            return versions.isEmpty() ? null : versions.get(0);
+        }
+        counters.conflicts.increment();
+        return versions.stream()
+                .max(
+                        Comparator.<Version>comparingInt(version -> priorityOf(recordKey, version))
+                                .thenComparing(Version.BY_TIMESTAMP))
+                .get();
+    }
+
+    private int priorityOf(RecordKey recordKey, Version version) {
+        return priority.priorityOf(recordKey.map(), recordKey.key(), version.value());
+    }
+
+    private void put(RecordKey recordKey, RecordVersions before, RecordVersions after) {
+        updateIndexes(recordKey, before, after);
+        batch.put(recordKey, after);
+    }
+
+    private void updateIndexes(RecordKey recordKey, RecordVersions before, RecordVersions after) {
+        digest.toggle(recordKey, before);
+        digest.toggle(recordKey, after);
+        before.versions().forEach(version -> index.remove(version.dot()));
+        after.versions().forEach(version -> index.put(version.dot(), recordKey));
+        size += (after.isDeleted() ? 0 : 1) - (before.isDeleted() ? 0 : 1);
+        if (after.isDeleted()) {
+            tombstones.add(recordKey);
+        } else {
+            tombstones.remove(recordKey);
+        }
+        if (after.versions().size() > 1) {
+            conflicted.add(recordKey);
+        } else {
+            conflicted.remove(recordKey);
+        }
+    }
+
+    /** Merges a peer's context. All changes that it covers must have been applied. */
+    void mergeContext(CausalContext remoteContext) {
+        context = context.with(remoteContext);
+    }
+
+    /**
+     * Returns a record with the values of all its versions, or {@code null} if one is unreadable.
+     */
+    @Nullable ReplicatedRecord exportRecord(RecordKey recordKey) {
+        RecordVersions entry = batch.entry(recordKey);
+        byte[] visibleValue = batch.value(recordKey);
+        List<Version> withValues =
+                entry.versions().stream()
+                        .map(version -> attachValue(version, visibleValue))
+                        .toList();
+        for (Version version : withValues) {
+            if (!version.isTombstone() && version.value() == null) {
+                counters.unreadable.increment();
+                return null;
+            }
+        }
+        return new ReplicatedRecord(
+                recordKey, new RecordVersions(withValues, entry.extraContext().without(context)));
+    }
+
+    /**
+     * Returns a record with all its values, or {@code null} if it is unreadable or exceeds the size
+     * limit.
+     */
+    @Nullable ReplicatedRecord exportRecord(RecordKey recordKey, int maxBytes) {
+        ReplicatedRecord item = exportRecord(recordKey);
+        if (item != null && PullCursor.estimateBytes(item) > maxBytes) {
+            counters.oversized.increment();
+            return null;
+        }
+        return item;
+    }
+
+    /** Returns the dots of a record's current versions. */
+    CausalContext dots(RecordKey recordKey) {
+        CausalContext dots = CausalContext.EMPTY;
+        for (Version version : batch.entry(recordKey).versions()) {
+            dots = dots.with(version.dot());
+        }
+        return dots;
+    }
+
+    /** Returns the keys of records with a version that the given context does not cover. */
+    Set<RecordKey> keysMissingFrom(CausalContext remote) {
+        var recordKeys = new LinkedHashSet<RecordKey>();
+        index.forEach(context.without(remote), recordKeys::add);
+        return recordKeys;
+    }
+
+    Set<RecordKey> keysMatching(Predicate<RecordKey> condition) {
+        var recordKeys = new HashSet<RecordKey>();
+        index.forEach(
+                recordKey -> {
+                    if (condition.test(recordKey)) {
+                        recordKeys.add(recordKey);
+                    }
+                });
+        return recordKeys;
+    }
+
+    /**
+     * Purges the tombstones that all members have seen.
+     *
+     * @param isMember tests whether an actor can still deliver unseen changes
+     */
+    void purgeTombstones(Predicate<CausalContext> isSeenByAll, Predicate<Actor> isMember) {
+        var obsolete = new ArrayList<RecordKey>();
+        for (RecordKey recordKey : tombstones) {
+            RecordVersions entry = batch.entry(recordKey);
+            if (entry.extraContext().without(context).actors().stream().noneMatch(isMember)
+                    && isSeenByAll.test(dots(recordKey))) {
+                obsolete.add(recordKey);
+            }
+        }
+        for (RecordKey recordKey : obsolete) {
+            put(recordKey, batch.entry(recordKey), RecordVersions.EMPTY);
+            tombstones.remove(recordKey);
+            counters.purged.increment();
+        }
+    }
+
+    /** Returns and clears the pending changes, which must be durable before any message is sent. */
+    List<Change> drainChanges() {
+        context.changedSince(persistedContext)
+                .forEach(
+                        (actor, ranges) ->
+                                batch.put(
+                                        new RecordKey(CONTEXT_MAP, actor.toString()),
+                                        new Packer().writeRanges(ranges).toByteArray()));
+        persistedContext = context;
+        return batch.drain();
+    }
+}

@@ -1,0 +1,134 @@
+package io.patchbay.store.replication;
+
+import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** One end of an in-memory channel between two test nodes, with its own thread. */
+final class InMemoryConnection implements Connection {
+    private final ThreadLoop loop = new ThreadLoop();
+    private final int maxMessageBytes;
+    private @Nullable InMemoryConnection remote;
+    private @Nullable ConnectionHandler handler;
+
+    private InMemoryConnection(int maxMessageBytes) {
+        this.maxMessageBytes = maxMessageBytes;
+    }
+
+    /** Opens a channel and passes one end to each node. */
+    static InMemoryConnection connect(
+            int maxMessageBytes,
+            Function<Connection, ConnectionHandler> firstAcceptor,
+            Function<Connection, ConnectionHandler> secondAcceptor) {
+        var first = new InMemoryConnection(maxMessageBytes);
+        var second = new InMemoryConnection(maxMessageBytes);
+        first.remote = second;
+        second.remote = first;
+        first.loop.execute(() -> first.handler = firstAcceptor.apply(first));
+        second.loop.execute(() -> second.handler = secondAcceptor.apply(second));
+        return first;
+    }
+
+    void disconnect() {
+        closeLocal();
+        Objects.requireNonNull(remote).closeLocal();
+    }
+
+    private void closeLocal() {
+        loop.execute(
+                () -> {
+                    ConnectionHandler closedHandler = handler;
+                    handler = null;
+                    if (closedHandler != null) {
+                        closedHandler.closed();
+                    }
+                });
+        loop.executor.shutdown();
+    }
+
+    @Override
+    public EventLoopExecutor loop() {
+        return loop;
+    }
+
+    @Override
+    public ConnectionInfo info() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public int maxMessageBytes() {
+        return maxMessageBytes;
+    }
+
+    @Override
+    public void send(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
+        byte[] message = Arrays.copyOf(head, headLength + tailLength);
+        System.arraycopy(tail, tailOffset, message, headLength, tailLength);
+        InMemoryConnection target = Objects.requireNonNull(remote);
+        target.loop.execute(
+                () -> {
+                    if (target.handler != null) {
+                        target.handler.receive(message, 0, message.length);
+                    }
+                });
+    }
+
+    @Override
+    public long pendingBytes() {
+        return 0;
+    }
+
+    @Override
+    public void setReading(boolean enabled) {}
+
+    @Override
+    public void close(CloseReason reason) {
+        disconnect();
+    }
+
+    private static final class ThreadLoop implements EventLoopExecutor {
+        private final ScheduledExecutorService executor =
+                Executors.newSingleThreadScheduledExecutor(
+                        task -> Thread.ofPlatform().daemon().unstarted(task));
+
+        @Override
+        public void execute(Runnable task) {
+            try {
+                executor.execute(task);
+            } catch (RejectedExecutionException e) {
+                // Tasks submitted after shutdown are dropped.
+            }
+        }
+
+        @Override
+        public boolean inLoop() {
+            return true;
+        }
+
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public Timer schedule(Runnable task, Duration delay) {
+            Future<?> future = executor.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            return () -> future.cancel(false);
+        }
+    }
+}

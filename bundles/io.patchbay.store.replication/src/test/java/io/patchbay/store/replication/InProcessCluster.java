@@ -1,0 +1,203 @@
+package io.patchbay.store.replication;
+
+import static org.awaitility.Awaitility.await;
+
+import io.patchbay.api.cluster.ClusterIdentity.Verdict;
+import io.patchbay.api.store.Change;
+import io.patchbay.api.store.Store;
+import io.patchbay.testkit.MemoryStore;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A cluster of replicating nodes in one process. */
+final class InProcessCluster implements AutoCloseable {
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final Map<String, Member> members = new TreeMap<>();
+    private final List<InMemoryConnection> connections = new ArrayList<>();
+    private int messageLimit = 32 << 20;
+
+    /** A node of the test cluster. */
+    static final class Member implements Replication.BootstrapContext {
+        private final String name;
+        private final MemoryStore localStore;
+        private volatile CompletableFuture<Store> store = new CompletableFuture<>();
+        private final Replication replication;
+        private volatile boolean isShutdownRequested;
+        private volatile Runnable announcer = () -> {};
+        volatile Optional<String> blocker = Optional.empty();
+        volatile boolean completesBootstrap = true;
+
+        Member(String name, MemoryStore localStore) {
+            this.name = name;
+            this.localStore = localStore;
+            this.replication =
+                    new Replication(
+                            localStore,
+                            new MergeRules(),
+                            name,
+                            this::opened,
+                            reason -> isShutdownRequested = true,
+                            this);
+        }
+
+        private void opened(Store opened) {
+            if (completesBootstrap) {
+                opened.completeBootstrap();
+            }
+            store.complete(opened);
+        }
+
+        @Override
+        public Optional<String> blocker(Set<String> emptyNodes) {
+            return blocker;
+        }
+
+        @Override
+        public void announceIdentity() {
+            announcer.run();
+        }
+
+        @Override
+        public void withdrawStore() {
+            store = new CompletableFuture<>();
+        }
+
+        MemoryStore localStore() {
+            return localStore;
+        }
+
+        Replication replication() {
+            return replication;
+        }
+
+        /** Returns whether the node was expelled while its store was in use. */
+        boolean isShutdownRequested() {
+            return isShutdownRequested;
+        }
+
+        boolean hasStore() {
+            return store.isDone();
+        }
+
+        /** Waits until the store is available. */
+        Store store() throws Exception {
+            return store.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        }
+
+        void put(String map, String key, String value) throws Exception {
+            commit(Change.put(map, key, value.getBytes(StandardCharsets.UTF_8)));
+        }
+
+        void remove(String map, String key) throws Exception {
+            commit(Change.remove(map, key));
+        }
+
+        private void commit(Change change) throws Exception {
+            store().commit(List.of(change))
+                    .toCompletableFuture()
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        }
+
+        @Nullable String get(String map, String key) throws Exception {
+            return store().map(map)
+                    .get(key)
+                    .map(value -> new String(value, StandardCharsets.UTF_8))
+                    .orElse(null);
+        }
+
+        /** Waits until the key has the given value, or is absent if the value is {@code null}. */
+        void awaitValue(String map, String key, @Nullable String value) {
+            await().atMost(TIMEOUT).until(() -> Objects.equals(get(map, key), value));
+        }
+    }
+
+    Member start(String name) {
+        return start(name, new MemoryStore());
+    }
+
+    Member start(String name, MemoryStore localStore) {
+        var member = new Member(name, localStore);
+        members.put(name, member);
+        return member;
+    }
+
+    /** Excludes a node from future connections. */
+    void remove(String name) {
+        members.remove(name);
+    }
+
+    /** Sets the maximum message size of subsequent connections. */
+    void limitMessages(int bytes) {
+        messageLimit = bytes;
+    }
+
+    /** Connects every pair of nodes. */
+    void connectAll() {
+        List<Member> all = List.copyOf(members.values());
+        for (Member first : all) {
+            first.announcer =
+                    () ->
+                            all.forEach(
+                                    other ->
+                                            other.replication.negotiate(first.replication.claim()));
+            for (Member other : all) {
+                if (first != other) {
+                    handshake(first, other);
+                }
+            }
+        }
+        for (Member first : members.values()) {
+            var others = new TreeSet<>(members.keySet());
+            others.remove(first.name);
+            first.replication.updateMembership(others, false);
+            for (String other : others.tailSet(first.name)) {
+                Member second = members.get(other);
+                connections.add(
+                        InMemoryConnection.connect(
+                                messageLimit,
+                                connection ->
+                                        first.replication.openChannel(connection, second.name),
+                                connection ->
+                                        second.replication.openChannel(connection, first.name)));
+            }
+        }
+    }
+
+    private static void handshake(Member one, Member other) {
+        await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> {
+                            Verdict first = one.replication.negotiate(other.replication.claim());
+                            Verdict second = other.replication.negotiate(one.replication.claim());
+                            return first == Verdict.ACCEPT && second == Verdict.ACCEPT;
+                        });
+    }
+
+    /** Disconnects all nodes from each other. */
+    void partitionAll() {
+        connections.forEach(InMemoryConnection::disconnect);
+        connections.clear();
+        members.values().forEach(member -> member.replication.updateMembership(Set.of(), true));
+    }
+
+    @Override
+    public void close() {
+        partitionAll();
+        members.values().forEach(member -> member.replication.close());
+    }
+}

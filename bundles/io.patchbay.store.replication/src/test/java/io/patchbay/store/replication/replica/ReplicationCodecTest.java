@@ -1,0 +1,130 @@
+package io.patchbay.store.replication.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+
+class ReplicationCodecTest {
+    private static final Actor ACTOR = new Actor("n1", 77);
+    private static final CausalContext CONTEXT =
+            CausalContext.EMPTY.with(ACTOR, Ranges.of(1, 900)).with(new Dot(new Actor("n2", 5), 3));
+    private static final ReplicatedRecord RECORD =
+            new ReplicatedRecord(
+                    new RecordKey("users", "\0\ud800/ü\u20ac\ud83d\ude00"),
+                    new RecordVersions(
+                            List.of(
+                                    new Version(new Dot(ACTOR, 7), 1L << 60, false, new byte[300]),
+                                    new Version(new Dot(ACTOR, 8), 0, true, null)),
+                            CONTEXT));
+    private static final List<ReplicationMessage> MESSAGES =
+            List.of(
+                    new ReplicationMessage.Status(ACTOR, true, 12, CONTEXT, -5, true),
+                    new ReplicationMessage.Push(CONTEXT, List.of(RECORD, RECORD)),
+                    new ReplicationMessage.Pull(3, CONTEXT, null),
+                    new ReplicationMessage.Pull(3, CausalContext.EMPTY, PendingPull.allBuckets()),
+                    new ReplicationMessage.NextPage(3, 1),
+                    new ReplicationMessage.Page(3, 1, CONTEXT, List.of(RECORD), CONTEXT, false),
+                    new ReplicationMessage.Page(3, 2, CONTEXT, List.of(), CONTEXT, true),
+                    new ReplicationMessage.BucketDigests(
+                            CONTEXT, new ReplicaDigest().bucketHashes()),
+                    new ReplicationMessage.Expelled(ACTOR));
+
+    @Test
+    void roundTripsAllMessageTypes() {
+        for (ReplicationMessage message : MESSAGES) {
+            byte[] packed = ReplicationCodec.encode(message);
+            byte[] padded = new byte[packed.length + 5];
+            System.arraycopy(packed, 0, padded, 3, packed.length);
+
+            ReplicationMessage decoded = ReplicationCodec.decode(padded, 3, packed.length);
+
+            assertThat(ReplicationCodec.encode(decoded)).isEqualTo(packed);
+            assertThat(decoded.getClass()).isEqualTo(message.getClass());
+        }
+    }
+
+    /** Rolling upgrades require a stable wire format. */
+    @Test
+    void preservesWireFormat() {
+        var context = CausalContext.EMPTY.with(ACTOR, Ranges.of(1, 900)).with(new Dot(ACTOR, 903));
+        var versions =
+                List.of(
+                        new Version(new Dot(ACTOR, 7), 1L << 40, false, new byte[] {1, 2}),
+                        new Version(new Dot(ACTOR, 8), 5, true, null));
+        var extraContext = CausalContext.EMPTY.with(new Dot(new Actor("n2", 5), 3));
+        var items =
+                List.of(
+                        new ReplicatedRecord(
+                                new RecordKey("users", "joe"),
+                                new RecordVersions(versions, extraContext)));
+        String contextHex = "01026e314d02018307870700";
+        String recordsHex =
+                "01057573657273036a6f6502026e314d0780808080802002020102"
+                        + "026e314d08050001026e3205010300";
+
+        assertEncoding(
+                new ReplicationMessage.Status(ACTOR, true, 12, context, -5, true),
+                "01026e314d010c" + contextHex + "fbffffffffffffffff0101");
+        assertEncoding(new ReplicationMessage.Push(context, items), "02" + contextHex + recordsHex);
+        assertEncoding(new ReplicationMessage.Pull(3, context, null), "0303" + contextHex + "00");
+        assertEncoding(new ReplicationMessage.NextPage(3, 1), "040301");
+        assertEncoding(
+                new ReplicationMessage.Page(3, 1, context, items, context, true),
+                "050301" + contextHex + recordsHex + contextHex + "01");
+        assertEncoding(new ReplicationMessage.Expelled(ACTOR), "07026e314d");
+    }
+
+    private static void assertEncoding(ReplicationMessage message, String hex) {
+        byte[] expected = HexFormat.of().parseHex(hex);
+        assertThat(ReplicationCodec.encode(message)).asHexString().isEqualToIgnoringCase(hex);
+        assertThat(ReplicationCodec.encode(ReplicationCodec.decode(expected, 0, expected.length)))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void rejectsTruncatedOrTrailingBytes() {
+        for (ReplicationMessage message : MESSAGES) {
+            byte[] packed = ReplicationCodec.encode(message);
+            assertThatThrownBy(() -> ReplicationCodec.decode(packed, 0, packed.length - 1))
+                    .isInstanceOf(IllegalArgumentException.class);
+            byte[] longer = Arrays.copyOf(packed, packed.length + 1);
+            assertThatThrownBy(() -> ReplicationCodec.decode(longer, 0, longer.length))
+                    .isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    /** Actors are used as store keys. */
+    @Test
+    void rejectsInvalidActor() {
+        for (Actor actor : List.of(new Actor("n".repeat(256), 1), new Actor("n1", -1))) {
+            byte[] packed = ReplicationCodec.encode(new ReplicationMessage.Expelled(actor));
+
+            assertThatThrownBy(() -> ReplicationCodec.decode(packed, 0, packed.length))
+                    .isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    /** Arbitrary input must be decoded or rejected without excessive allocation. */
+    @Test
+    void handlesCorruptInputSafely() {
+        var random = new Random(1);
+        for (int i = 0; i < 20_000; i++) {
+            byte[] packed =
+                    ReplicationCodec.encode(MESSAGES.get(random.nextInt(MESSAGES.size()))).clone();
+            for (int flips = 0; flips < 3; flips++) {
+                packed[random.nextInt(packed.length)] = (byte) random.nextInt();
+            }
+            try {
+                assertThat(ReplicationCodec.decode(packed, 0, packed.length)).isNotNull();
+            } catch (IllegalArgumentException e) {
+                assertThat(e).hasMessageNotContaining("\n");
+            }
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.patchbay.store.replication.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.patchbay.store.replication.replica.Simulation.Fault;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+
+/** Tests that replicas converge to the expected state under random faults without losing writes. */
+class SimulationTest {
+    private static final long SEEDS = Long.getLong("simulation.seeds", 1000);
+    private static final long FIRST_SEED = Long.getLong("simulation.first", 1);
+
+    /** The number of replicas per simulation; 0 derives it from the seed. */
+    private static final int REPLICAS = Integer.getInteger("simulation.replicas", 0);
+
+    @Test
+    void convergesUnderRandomFaults() {
+        LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).forEach(seed -> run(seed, Fault.NONE));
+    }
+
+    /**
+     * Regression test: with this seed, a tombstone was purged while a membership record was being
+     * written.
+     */
+    @Test
+    void retainsTombstoneDuringMemberRegistration() {
+        run(3223, Fault.NONE);
+    }
+
+    /** Simulating 1,000 replicas takes minutes; see the bundle's README. */
+    @Test
+    void convergesWithManyReplicas() {
+        new Simulation(FIRST_SEED, 100, Fault.NONE).run(60);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    void detectsInjectedBug(Fault fault) {
+        OptionalLong failingSeed =
+                LongStream.range(1, 1000).filter(seed -> isDetected(seed, fault)).findFirst();
+
+        assertThat(failingSeed).isPresent();
+    }
+
+    private static boolean isDetected(long seed, Fault fault) {
+        try {
+            run(seed, fault);
+            return false;
+        } catch (AssertionError | RuntimeException e) {
+            return true;
+        }
+    }
+
+    private static void run(long seed, Fault fault) {
+        int size = REPLICAS > 0 ? REPLICAS : 2 + (int) (seed % 4);
+        try {
+            new Simulation(seed, size, fault).run(40 + (int) (seed % 60));
+        } catch (AssertionError | RuntimeException e) {
+            throw new AssertionError(
+                    "seed %d: replay it with -Dsimulation.first=%d -Dsimulation.seeds=1"
+                            .formatted(seed, seed),
+                    e);
+        }
+    }
+}
