@@ -36,6 +36,7 @@ class DependencyDirectionTest {
     private static final List<String> SHARED_LAYERS =
             List.of(
                     "io.patchbay.json",
+                    "io.patchbay.support",
                     "io.patchbay.expression",
                     "io.patchbay.net",
                     "io.patchbay.http");
@@ -45,6 +46,7 @@ class DependencyDirectionTest {
                     WAMP,
                     API,
                     "io.patchbay.json",
+                    "io.patchbay.support",
                     "io.patchbay.expression",
                     "io.patchbay.core",
                     "io.patchbay.security",

@@ -8,7 +8,7 @@ import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.ConfigReader;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
-import io.patchbay.api.http.PercentEncoding;
+import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.service.component.annotations.Component;

@@ -1,6 +1,5 @@
 package io.patchbay.gateway.outbound;
 
-import io.patchbay.api.http.PercentEncoding;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
@@ -8,6 +7,7 @@ import io.patchbay.gateway.outbound.AccessTokenProvider.RequestCredential;
 import io.patchbay.gateway.outbound.ServiceSpec.Procedure;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;

@@ -1,7 +1,7 @@
 package io.patchbay.gateway.outbound;
 
-import io.patchbay.api.http.PercentEncoding;
 import io.patchbay.api.session.WampException;
+import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 

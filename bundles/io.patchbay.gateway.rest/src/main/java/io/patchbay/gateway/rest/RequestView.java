@@ -1,9 +1,9 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.http.HttpRequest;
-import io.patchbay.api.http.PercentEncoding;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
+import io.patchbay.support.http.PercentEncoding;
 
 import org.jspecify.annotations.Nullable;
 

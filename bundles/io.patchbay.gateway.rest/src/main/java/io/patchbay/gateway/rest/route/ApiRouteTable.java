@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest.route;
 
-import io.patchbay.api.http.PercentEncoding;
 import io.patchbay.gateway.rest.route.PathTrie.Leaf;
+import io.patchbay.support.http.PercentEncoding;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.patchbay.management.rest.api;
 
-import io.patchbay.api.http.PercentEncoding;
+import io.patchbay.support.http.PercentEncoding;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;

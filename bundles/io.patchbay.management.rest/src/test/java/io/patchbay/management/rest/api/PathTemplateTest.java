@@ -2,7 +2,7 @@ package io.patchbay.management.rest.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.api.http.PercentEncoding;
+import io.patchbay.support.http.PercentEncoding;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package io.patchbay.api.http;
+package io.patchbay.support.http;
 
 import java.net.URLDecoder;
 import java.net.URLEncoder;
