@@ -10,9 +10,9 @@ import io.patchbay.bridge.spec.BridgeFile;
 import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
-import io.patchbay.bridge.support.PrivateFiles;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.io.PrivateFiles;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -65,7 +64,7 @@ public final class BridgeSpecRepository {
     public BridgeSpecRepository(Path directory) {
         this.cacheFile = directory.resolve("specifications.json");
         try {
-            PrivateFiles.createDirectory(directory);
+            PrivateFiles.createDirectories(directory);
             if (Files.exists(cacheFile)
                     && Json.read(Files.readAllBytes(cacheFile)) instanceof Map<?, ?> m) {
                 origin = String.valueOf(m.get(ORIGIN));
@@ -135,9 +134,7 @@ public final class BridgeSpecRepository {
 
     private void writeCache(Map<String, Object> json) {
         try {
-            Path tempFile = cacheFile.resolveSibling(cacheFile.getFileName() + ".new");
-            PrivateFiles.write(tempFile, Json.write(json));
-            Files.move(tempFile, cacheFile, StandardCopyOption.ATOMIC_MOVE);
+            PrivateFiles.writeAtomically(cacheFile, Json.write(json));
         } catch (IOException e) {
             LOG.warn("Failed to write specification cache {}", cacheFile, e);
         }

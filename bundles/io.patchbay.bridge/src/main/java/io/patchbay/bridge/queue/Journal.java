@@ -1,5 +1,6 @@
 package io.patchbay.bridge.queue;
 
+import io.patchbay.support.io.PrivateFiles;
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.Bytes;
 
@@ -94,9 +95,7 @@ public final class Journal implements AutoCloseable {
                         StandardOpenOption.CREATE,
                         StandardOpenOption.TRUNCATE_EXISTING,
                         StandardOpenOption.WRITE);
-        try (FileChannel directory = FileChannel.open(folder, StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        PrivateFiles.syncDirectory(folder);
         segments.put(start, file);
         activeSegmentStart = start;
         return created;

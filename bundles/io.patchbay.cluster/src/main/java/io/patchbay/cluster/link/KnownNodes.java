@@ -1,14 +1,13 @@
 package io.patchbay.cluster.link;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
-
 import io.patchbay.cluster.config.Addresses;
+import io.patchbay.support.io.PrivateFiles;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,15 +62,10 @@ public final class KnownNodes {
             return;
         }
         try {
-            Path directory = Files.createDirectories(file.toAbsolutePath().getParent());
-            Path temporary = Files.createTempFile(directory, "nodes", ".tmp");
-            Files.write(
-                    temporary,
-                    new TreeMap<>(nodes)
-                            .entrySet().stream()
-                                    .map(node -> node.getKey() + " " + node.getValue())
-                                    .toList());
-            Files.move(temporary, file, ATOMIC_MOVE, REPLACE_EXISTING);
+            var lines = new StringBuilder();
+            new TreeMap<>(nodes)
+                    .forEach((name, address) -> lines.append(name + " " + address + "\n"));
+            PrivateFiles.writeAtomically(file, lines.toString().getBytes(StandardCharsets.UTF_8));
             written = nodes;
         } catch (IOException e) {
             LOG.warn("Failed to write known nodes to {}: {}", file, e.toString());

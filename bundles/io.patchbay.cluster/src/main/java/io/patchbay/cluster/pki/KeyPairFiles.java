@@ -1,11 +1,12 @@
 package io.patchbay.cluster.pki;
 
+import io.patchbay.support.io.PrivateFiles;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -56,14 +57,8 @@ record KeyPairFiles(Path certificate, Path key) {
 
     void write(X509Certificate newCertificate, PrivateKey privateKey)
             throws IOException, GeneralSecurityException {
-        if (Files.getFileStore(key.toAbsolutePath().getParent())
-                .supportsFileAttributeView("posix")) {
-            Files.createFile(
-                    key,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------")));
-        }
-        Files.writeString(key, pem("PRIVATE KEY", privateKey.getEncoded()));
+        Files.writeString(
+                PrivateFiles.createFile(key), pem("PRIVATE KEY", privateKey.getEncoded()));
         Files.writeString(certificate, pem("CERTIFICATE", newCertificate.getEncoded()));
     }
 

@@ -1,7 +1,7 @@
 package io.patchbay.store.backup;
 
-import io.patchbay.store.file.Directories;
 import io.patchbay.store.file.StoredRecord;
+import io.patchbay.support.io.PrivateFiles;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -14,8 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
@@ -64,47 +62,30 @@ public final class BackupFile {
         if (Files.exists(file)) {
             throw new FileAlreadyExistsException(file.toString(), null, "the file already exists");
         }
-        Path temporary = file.resolveSibling(file.getFileName() + ".part");
-        Path directory = temporary.toAbsolutePath().resolveSibling("");
-        Directories.create(directory);
         var header =
                 BackupHeader.of(key.isPresent(), created, Long.parseUnsignedLong(incarnation, 16));
-        try {
-            writeTemporary(temporary, header, records, FrameCipher.of(header, key));
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
-        Directories.force(directory);
+        FrameCipher cipher = FrameCipher.of(header, key);
+        PrivateFiles.writeAtomically(file, channel -> writeTo(channel, header, records, cipher));
         return contents(header, records.size(), file);
     }
 
-    private static void writeTemporary(
-            Path temporary,
+    private static void writeTo(
+            FileChannel channel,
             BackupHeader header,
             Collection<StoredRecord> records,
             FrameCipher cipher)
             throws IOException {
-        try (var channel =
-                FileChannel.open(
-                        temporary,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE)) {
-            var out =
-                    new DataOutputStream(
-                            new BufferedOutputStream(
-                                    Channels.newOutputStream(channel), BUFFER_BYTES));
-            out.write(header.bytes());
-            try (var frames = new DataOutputStream(new FrameOutput(out, cipher))) {
-                frames.writeLong(records.size());
-                for (StoredRecord record : records) {
-                    frames.writeUTF(record.name());
-                    frames.writeInt(record.content().length);
-                    frames.write(record.content());
-                }
+        var out =
+                new DataOutputStream(
+                        new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES));
+        out.write(header.bytes());
+        try (var frames = new DataOutputStream(new FrameOutput(out, cipher))) {
+            frames.writeLong(records.size());
+            for (StoredRecord record : records) {
+                frames.writeUTF(record.name());
+                frames.writeInt(record.content().length);
+                frames.write(record.content());
             }
-            channel.force(true);
         }
     }
 

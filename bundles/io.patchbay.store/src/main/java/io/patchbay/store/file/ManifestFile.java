@@ -1,12 +1,13 @@
 package io.patchbay.store.file;
 
+import io.patchbay.support.io.PrivateFiles;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -48,19 +49,12 @@ final class ManifestFile implements Closeable {
 
     /** Replaces the manifest atomically and durably. */
     static void replace(Path directory, Position position) throws IOException {
-        Path temporary = directory.resolve(FILE_NAME + ".new");
-        try (var channel =
-                FileChannel.open(
-                        temporary,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE)) {
-            write(channel, 0, position);
-            write(channel, 1, position);
-            channel.force(true);
-        }
-        Files.move(temporary, directory.resolve(FILE_NAME), StandardCopyOption.ATOMIC_MOVE);
-        Directories.force(directory);
+        PrivateFiles.writeAtomically(
+                directory.resolve(FILE_NAME),
+                channel -> {
+                    write(channel, 0, position);
+                    write(channel, 1, position);
+                });
     }
 
     /** Returns the position in the newest valid slot, or empty if neither slot is valid. */

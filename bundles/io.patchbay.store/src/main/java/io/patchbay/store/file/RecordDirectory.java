@@ -1,5 +1,7 @@
 package io.patchbay.store.file;
 
+import io.patchbay.support.io.PrivateFiles;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -168,7 +170,7 @@ public final class RecordDirectory implements AutoCloseable {
                         ioStats);
         try {
             file.fill(scan.records());
-            Directories.force(directory.path());
+            PrivateFiles.syncDirectory(directory.path());
             var position =
                     new ManifestFile.Position(fileNumber, file.commitRecord().sequence(), false);
             ManifestFile.replace(directory.path(), position);

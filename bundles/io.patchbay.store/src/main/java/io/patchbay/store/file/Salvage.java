@@ -1,5 +1,7 @@
 package io.patchbay.store.file;
 
+import io.patchbay.support.io.PrivateFiles;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,7 +96,7 @@ public final class Salvage {
                 file.fill(records);
                 sequence = file.commitRecord().sequence();
             }
-            Directories.force(path);
+            PrivateFiles.syncDirectory(path);
             ManifestFile.replace(path, new ManifestFile.Position(fileNumber, sequence, true));
             return directory.file(fileNumber);
         }

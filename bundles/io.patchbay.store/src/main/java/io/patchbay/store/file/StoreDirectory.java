@@ -1,5 +1,7 @@
 package io.patchbay.store.file;
 
+import io.patchbay.support.io.PrivateFiles;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -59,7 +61,7 @@ final class StoreDirectory implements Closeable {
 
     private static FileChannel openLock(Path path) throws IOException {
         try {
-            Directories.create(path);
+            PrivateFiles.createDirectories(path);
             return FileChannel.open(
                     path.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (FileSystemException e) {
