@@ -7,7 +7,6 @@ import io.patchbay.api.cluster.Node;
 import io.patchbay.api.cluster.NodeRemovalListener;
 import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.SecretProvider;
-import io.patchbay.api.config.Secrets;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementEvents;
@@ -35,6 +34,7 @@ import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.spec.SpecNames;
 import io.patchbay.bridge.support.BlockingIoLoop;
+import io.patchbay.support.secret.Secrets;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;

@@ -2,7 +2,6 @@ package io.patchbay.bridge;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
 
-import io.patchbay.api.config.Secrets;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
@@ -15,6 +14,7 @@ import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.support.secret.Secrets;
 import io.patchbay.wamp.Payload;
 
 import java.io.IOException;

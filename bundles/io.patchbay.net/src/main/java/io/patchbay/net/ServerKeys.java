@@ -1,7 +1,7 @@
 package io.patchbay.net;
 
-import io.patchbay.api.config.FileWatch;
 import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.support.reload.FileWatch;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

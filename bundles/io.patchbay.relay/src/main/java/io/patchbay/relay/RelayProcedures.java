@@ -6,6 +6,7 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.relay.spec.RelaySpec;
+import io.patchbay.support.secret.Secrets;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Payload;
 
@@ -96,8 +97,7 @@ final class RelayProcedures {
         Map<String, Object> json = call.dictArg(SPEC);
         json.put(NAME, previous.name());
         json.putIfAbsent(ENABLED, previous.isEnabled());
-        PrivateKeyRedactor.restore(json, previous.json());
-        return put(read(json));
+        return put(read(Secrets.restoreRedacted(json, previous.json())));
     }
 
     private CompletionStage<Payload> setEnabled(ManagementCall call, boolean isEnabled) {
@@ -149,6 +149,6 @@ final class RelayProcedures {
     }
 
     private static Map<String, Object> redact(RelaySpec spec) {
-        return PrivateKeyRedactor.redact(spec.json());
+        return Secrets.redact(spec.json());
     }
 }

@@ -5,7 +5,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 import java.util.Optional;
 
 /**
- * An OSGi service that supplies secrets to {@link Secrets}. The reference {@code
+ * An OSGi service that resolves secret references in configuration. The reference {@code
  * $[vault:shop/password]} denotes the key {@code shop/password} of the provider {@code vault}.
  */
 @ConsumerType

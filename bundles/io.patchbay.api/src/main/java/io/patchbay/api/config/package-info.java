@@ -1,4 +1,4 @@
-/** Utilities for reading and validating configuration, resolving secrets and watching files. */
+/** Reading and validation of configuration, and the service that supplies secrets. */
 @NullMarked
 @Export
 @Version("1.0.0")

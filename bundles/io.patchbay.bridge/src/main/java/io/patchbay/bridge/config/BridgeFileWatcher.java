@@ -1,8 +1,8 @@
 package io.patchbay.bridge.config;
 
-import io.patchbay.api.config.FileWatch;
 import io.patchbay.bridge.spec.BridgeFile;
 import io.patchbay.bridge.spec.InvalidSpecException;
+import io.patchbay.support.reload.FileWatch;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,6 @@
 package io.patchbay.bridge.config;
 
-import io.patchbay.api.config.Secrets;
+import io.patchbay.support.secret.Secrets;
 
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.patchbay.gateway.outbound;
 
 import io.patchbay.api.config.SecretProvider;
-import io.patchbay.api.config.Secrets;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
@@ -11,6 +10,7 @@ import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.secret.Secrets;
 import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;

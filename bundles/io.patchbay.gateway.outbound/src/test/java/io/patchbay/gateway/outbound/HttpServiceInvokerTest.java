@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.patchbay.api.config.Secrets;
 import io.patchbay.api.session.LocalSession.CallHandler;
 import io.patchbay.api.session.WampException;
+import io.patchbay.support.secret.Secrets;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;

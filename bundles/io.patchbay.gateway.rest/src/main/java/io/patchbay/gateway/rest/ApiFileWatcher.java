@@ -1,11 +1,11 @@
 package io.patchbay.gateway.rest;
 
-import io.patchbay.api.config.FileWatch;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.gateway.rest.spec.Api;
 import io.patchbay.gateway.rest.spec.InvalidSpecException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.reload.FileWatch;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

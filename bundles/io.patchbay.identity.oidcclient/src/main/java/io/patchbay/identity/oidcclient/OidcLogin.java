@@ -2,9 +2,9 @@ package io.patchbay.identity.oidcclient;
 
 import io.patchbay.api.auth.FederatedLogins;
 import io.patchbay.api.config.SecretProvider;
-import io.patchbay.api.config.Secrets;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.LoginEndpoints;
+import io.patchbay.support.secret.Secrets;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.service.component.annotations.Activate;

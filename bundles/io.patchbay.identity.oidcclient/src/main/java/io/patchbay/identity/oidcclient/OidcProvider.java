@@ -1,6 +1,6 @@
 package io.patchbay.identity.oidcclient;
 
-import io.patchbay.api.config.Secrets;
+import io.patchbay.support.secret.Secrets;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.patchbay.identity.oidcclient;
 
 import io.patchbay.api.auth.FederatedLogins;
-import io.patchbay.api.config.Secrets;
+import io.patchbay.support.secret.Secrets;
 import io.patchbay.wamp.Uri;
 
 import java.util.Map;

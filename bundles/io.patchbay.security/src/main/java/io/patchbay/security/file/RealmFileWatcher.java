@@ -1,6 +1,5 @@
 package io.patchbay.security.file;
 
-import io.patchbay.api.config.FileWatch;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.BlockingPasswordHasher;
@@ -10,6 +9,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.support.reload.FileWatch;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.patchbay.api.config;
+package io.patchbay.support.reload;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,10 @@
-package io.patchbay.api.config;
+package io.patchbay.support.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.patchbay.api.config.SecretProvider;
+import io.patchbay.api.session.WampException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -9,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -78,6 +83,34 @@ class SecretsTest {
                                 "***",
                                 "sasl",
                                 Map.of("password", "$[env:PW]", "user", "joe")));
+    }
+
+    @Test
+    void redactsSecretsInLists() {
+        assertThat(Secrets.redact(Map.of("servers", List.of(Map.of("password", "x")))))
+                .isEqualTo(Map.of("servers", List.of(Map.of("password", "***"))));
+    }
+
+    @Test
+    void restoresSecretsOfReorderedListItems() {
+        var servers =
+                List.of(Map.of("host", "a", "password", "1"), Map.of("host", "b", "password", "2"));
+        var reordered = Map.of("servers", servers.reversed());
+
+        assertThat(Secrets.restoreRedacted(Secrets.redact(reordered), Map.of("servers", servers)))
+                .isEqualTo(reordered);
+    }
+
+    @Test
+    void restoresPrivateKeyOnlyForSameRealm() {
+        var previous = Map.of("realms", List.of(Map.of("uri", "a", "privkey", "bb")));
+        var edited =
+                Map.of("realms", List.of(Map.of("uri", "a", "authid", "joe", "privkey", "bb")));
+        var other = Map.of("realms", List.of(Map.of("uri", "b", "privkey", "bb")));
+
+        assertThat(Secrets.restoreRedacted(Secrets.redact(edited), previous)).isEqualTo(edited);
+        assertThatThrownBy(() -> Secrets.restoreRedacted(Secrets.redact(other), previous))
+                .isInstanceOf(WampException.class);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.patchbay.api.config;
+package io.patchbay.support.reload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,19 @@
-package io.patchbay.api.config;
+package io.patchbay.support.secret;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.config.SecretProvider;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.json.Json;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,7 +31,8 @@ public final class Secrets {
     private static final String REDACTED = "***";
     private static final Pattern SENSITIVE_KEY =
             Pattern.compile(
-                    "(?i)passw|secret|token(?!_path)|credential|jaas|private|authorization|^vars$");
+                    "(?i)passw|secret|token(?!_path)|credential|jaas|private|authorization|^vars$"
+                            + "|^privkey$");
 
     private final Map<String, SecretProvider> providers = new ConcurrentHashMap<>();
 
@@ -79,29 +90,62 @@ public final class Secrets {
         if (value instanceof Map<?, ?> map) {
             return redact(map, isSecret);
         }
+        if (value instanceof List<?> list && !isSecret) {
+            return list.stream().map(item -> redact(item, false)).toList();
+        }
         boolean isReference = value instanceof String text && isReference(text);
         return isSecret && !isReference ? REDACTED : value;
     }
 
     /**
      * Reverses {@link #redact}: returns a copy of the submitted settings in which each {@code ***}
-     * is replaced by the previous value.
+     * is replaced by the previous value. List items are matched by {@code uri}, {@code name} or
+     * their visible content, so that reordering a list does not move a secret to another item.
+     *
+     * @throws WampException if a redacted secret has no previous value
      */
     public static Map<String, Object> restoreRedacted(Map<?, ?> submitted, Map<?, ?> previous) {
         var restored = new LinkedHashMap<String, Object>();
         submitted.forEach(
                 (name, value) -> {
-                    Object previousValue = previous.get(name);
-                    Object effective =
-                            REDACTED.equals(value) && previousValue != null ? previousValue : value;
-                    restored.put(
-                            String.valueOf(name),
-                            value instanceof Map<?, ?> map
-                                            && previousValue instanceof Map<?, ?> previousMap
-                                    ? restoreRedacted(map, previousMap)
-                                    : effective);
+                    String key = String.valueOf(name);
+                    if (REDACTED.equals(value) && previous.get(key) == null) {
+                        throw ManagementError.exception(
+                                ManagementError.INVALID_VALUE,
+                                "'" + key + "' is redacted and has no previous value",
+                                key);
+                    }
+                    restored.put(key, restore(value, previous.get(key)));
                 });
         return restored;
+    }
+
+    private static Object restore(Object value, @Nullable Object previous) {
+        return switch (value) {
+            case Map<?, ?> map ->
+                    restoreRedacted(map, previous instanceof Map<?, ?> old ? old : Map.of());
+            case List<?> list ->
+                    restoreItems(list, previous instanceof List<?> old ? old : List.of());
+            case null, default -> REDACTED.equals(value) && previous != null ? previous : value;
+        };
+    }
+
+    private static List<Object> restoreItems(List<?> items, List<?> previous) {
+        var unmatched = new ArrayList<Object>(previous);
+        var restored = new ArrayList<Object>();
+        for (Object item : items) {
+            int index = unmatched.stream().map(Secrets::identity).toList().indexOf(identity(item));
+            restored.add(restore(item, index < 0 ? null : unmatched.remove(index)));
+        }
+        return restored;
+    }
+
+    private static String identity(Object item) {
+        Object id =
+                item instanceof Map<?, ?> map
+                        ? map.get(map.containsKey("uri") ? "uri" : "name")
+                        : null;
+        return new String(Json.canonical(id == null ? redact(item, false) : id), UTF_8);
     }
 
     private Optional<String> lookUp(String providerName, String key) {

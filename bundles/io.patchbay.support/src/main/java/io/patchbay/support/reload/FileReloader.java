@@ -1,0 +1,85 @@
+package io.patchbay.support.reload;
+
+import io.patchbay.api.health.ReadyCheck;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Loads a configuration file whenever it changes. After a failure, the last valid configuration
+ * stays in force; if there is none, {@link #waitingFor} reports the error. One thread at a time may
+ * poll.
+ */
+public final class FileReloader implements ReadyCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(FileReloader.class);
+
+    private final Path file;
+    private final FileWatch watch;
+    private final Loader loader;
+    private volatile Optional<String> startupError;
+    private String lastError = "";
+    private boolean isRetryDue;
+
+    /** Validates the whole file and only then applies it. */
+    @FunctionalInterface
+    public interface Loader {
+        /**
+         * Loads the file, which may not exist.
+         *
+         * @throws Exception if the file is rejected. An {@link IOException} or {@link
+         *     CompletionException} is retried at the next poll, any other when the file changes.
+         */
+        void load(Path file) throws Exception;
+    }
+
+    public FileReloader(Path file, Loader loader) {
+        this.file = file;
+        this.watch = new FileWatch(file);
+        this.loader = loader;
+        this.startupError = Optional.of(file + " has not been loaded yet");
+    }
+
+    /** Loads the file on the first call and after each change. Blocks, and logs any failure. */
+    public void poll() {
+        if (!watch.hasChanged() && !isRetryDue) {
+            return;
+        }
+        boolean wasRetry = isRetryDue;
+        isRetryDue = false;
+        try {
+            loader.load(file);
+            startupError = Optional.empty();
+            lastError = "";
+        } catch (Exception e) {
+            isRetryDue = e instanceof IOException || e instanceof CompletionException;
+            String error = file + ": " + (isRetryDue ? e : e.getMessage());
+            if (!wasRetry || !error.equals(lastError)) {
+                LOG.error(
+                        "Failed to load {}; {}",
+                        error,
+                        startupError.isPresent()
+                                ? "the router is not ready until the file is corrected"
+                                : "keeping the previous configuration");
+            }
+            lastError = error;
+            if (startupError.isPresent()) {
+                startupError = Optional.of(error);
+            }
+        }
+    }
+
+    /** Makes the next poll load a rejected file again, for example after a plug-in was added. */
+    public void retryIfRejected() {
+        isRetryDue = !lastError.isEmpty();
+    }
+
+    @Override
+    public Optional<String> waitingFor() {
+        return startupError;
+    }
+}

@@ -1,0 +1,52 @@
+package io.patchbay.support.reload;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+class FileReloaderTest {
+    private final List<Integer> loaded = new ArrayList<>();
+    @TempDir Path directory;
+
+    @Test
+    void isNotReadyUntilFirstValidFileAndThenKeepsIt() throws IOException {
+        Path file = Files.writeString(directory.resolve("number"), "one");
+        var reloader =
+                new FileReloader(file, path -> loaded.add(Integer.valueOf(Files.readString(path))));
+        reloader.poll();
+        assertThat(reloader.waitingFor().orElseThrow()).contains(file.toString(), "one");
+
+        for (String content : List.of("1", "two")) {
+            Files.writeString(file, content);
+            reloader.poll();
+            reloader.poll();
+            assertThat(reloader.waitingFor()).isEmpty();
+            assertThat(loaded).containsExactly(1);
+        }
+    }
+
+    @Test
+    void retriesTransientFailure() {
+        var reloader =
+                new FileReloader(
+                        directory,
+                        path -> {
+                            loaded.add(1);
+                            if (loaded.size() == 1) {
+                                throw new IOException("disk full");
+                            }
+                        });
+
+        reloader.poll();
+        assertThat(reloader.waitingFor()).isPresent();
+        reloader.poll();
+        assertThat(reloader.waitingFor()).isEmpty();
+    }
+}
