@@ -3,7 +3,8 @@ package io.patchbay.bridge;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
-import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.convert.LoopDetector;
@@ -16,7 +17,6 @@ import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ final class DryRun {
             } else {
                 outboundConverter();
             }
-        } catch (InvalidOptionException e) {
+        } catch (ConfigException e) {
             throw new InvalidSpecException(String.valueOf(e.getMessage()));
         } catch (IllegalStateException e) {
             LOG.debug(

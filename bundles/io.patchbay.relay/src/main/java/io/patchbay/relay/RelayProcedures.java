@@ -2,12 +2,12 @@ package io.patchbay.relay;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.support.secret.Secrets;
-import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.Payload;
 
 import java.util.Collection;
@@ -64,7 +64,7 @@ final class RelayProcedures {
     private RelaySpec read(Map<String, Object> json) {
         try {
             return specs.read(json);
-        } catch (InvalidOptionException e) {
+        } catch (ConfigException e) {
             throw ManagementError.exception(
                     ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), SPEC);
         }

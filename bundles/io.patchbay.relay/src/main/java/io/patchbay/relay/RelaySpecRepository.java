@@ -1,12 +1,12 @@
 package io.patchbay.relay;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
-import io.patchbay.wamp.InvalidOptionException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +44,7 @@ final class RelaySpecRepository {
             try {
                 RelaySpec spec = reader.read(json);
                 parsed.put(spec.name(), spec);
-            } catch (InvalidOptionException e) {
+            } catch (ConfigException e) {
                 LOG.error(
                         "{}: ignoring invalid relay bridge.{}: {}",
                         RelayComponent.FILE,
@@ -67,7 +67,7 @@ final class RelaySpecRepository {
                         (name, value) -> {
                             try {
                                 merged.put(name, reader.read(toStringMap(Json.read(value))));
-                            } catch (InvalidJsonException | InvalidOptionException e) {
+                            } catch (InvalidJsonException | ConfigException e) {
                                 LOG.error(
                                         "Ignoring invalid stored relay {}: {}",
                                         name,
@@ -85,7 +85,7 @@ final class RelaySpecRepository {
     /**
      * Parses a specification.
      *
-     * @throws InvalidOptionException if a field is invalid
+     * @throws ConfigException if a field is invalid
      */
     RelaySpec read(Map<String, Object> json) {
         return reader.read(json);

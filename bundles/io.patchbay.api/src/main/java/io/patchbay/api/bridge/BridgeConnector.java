@@ -1,6 +1,7 @@
 package io.patchbay.api.bridge;
 
-import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -59,7 +60,7 @@ public interface BridgeConnector {
      * @param name the link name, unique in the cluster and suitable for client IDs and logs
      * @param settings the link configuration; keys that have not been read when this method returns
      *     are reported to the operator as unknown
-     * @throws InvalidOptionException if a setting is invalid; the link stays closed until it is
+     * @throws ConfigException if a setting is invalid; the link stays closed until it is
      *     reconfigured
      * @throws Exception on a transient failure; the bridge retries with backoff
      */

@@ -1,6 +1,7 @@
 package io.patchbay.api.bridge;
 
-import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.annotation.versioning.ConsumerType;
@@ -24,7 +25,7 @@ public interface BrokerConnection extends AutoCloseable {
      * @param options the constant {@code options} of the mapping's action. Options that contain
      *     expressions are passed with each record instead. Keys that have not been read when this
      *     method returns are reported to the operator as unknown
-     * @throws InvalidOptionException if an option is invalid; the mapping stays stopped until it is
+     * @throws ConfigException if an option is invalid; the mapping stays stopped until it is
      *     changed
      * @throws Exception on a transient failure; the bridge retries later
      */

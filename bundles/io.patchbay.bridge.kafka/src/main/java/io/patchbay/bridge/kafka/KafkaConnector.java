@@ -2,7 +2,7 @@ package io.patchbay.bridge.kafka;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
-import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.config.ConfigReader;
 
 import org.osgi.service.component.annotations.Component;
 

@@ -3,7 +3,7 @@ package io.patchbay.bridge.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
-import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Dict;
 
 import org.jspecify.annotations.Nullable;

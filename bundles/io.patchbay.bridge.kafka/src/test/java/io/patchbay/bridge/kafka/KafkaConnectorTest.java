@@ -8,16 +8,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
-import io.patchbay.api.bridge.ConfigReader;
 import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.itests.brokers.TokenServer;
 import io.patchbay.testkit.RecordingRecordHandler;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOptionException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -368,11 +368,11 @@ class KafkaConnectorTest {
     @Test
     void identifiesInvalidOption() {
         assertThatThrownBy(() -> KafkaFixture.connect(Map.of("endpoints", "localhost")))
-                .isInstanceOf(InvalidOptionException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("endpoints");
         try (BrokerConnection connection = KafkaFixture.connect()) {
             assertThatThrownBy(() -> connection.sink("out", options("required_acks", "some")))
-                    .isInstanceOf(InvalidOptionException.class)
+                    .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("required_acks");
         }
     }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
-import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.itests.brokers.KafkaBroker;
 import io.patchbay.testkit.TestCertificate;
 import io.patchbay.wamp.Dict;

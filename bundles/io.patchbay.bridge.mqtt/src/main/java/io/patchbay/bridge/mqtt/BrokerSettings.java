@@ -2,8 +2,8 @@ package io.patchbay.bridge.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.patchbay.api.bridge.ConfigReader;
-import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +74,7 @@ record BrokerSettings(
                     null);
             return context.getSocketFactory();
         } catch (GeneralSecurityException | IOException e) {
-            throw new InvalidOptionException("tls", e.getMessage(), "valid PEM files");
+            throw new ConfigException("/tls has invalid PEM files: " + e.getMessage());
         }
     }
 

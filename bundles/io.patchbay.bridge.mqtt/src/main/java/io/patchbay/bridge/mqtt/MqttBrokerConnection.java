@@ -1,10 +1,10 @@
 package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.bridge.BrokerConnection;
-import io.patchbay.api.bridge.ConfigReader;
 import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

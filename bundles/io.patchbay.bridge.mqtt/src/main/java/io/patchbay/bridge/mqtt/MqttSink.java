@@ -1,10 +1,10 @@
 package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.bridge.BridgeRecord;
-import io.patchbay.api.bridge.ConfigReader;
 import io.patchbay.api.bridge.OrderingBarrier;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.config.ConfigReader;
 
 import org.jspecify.annotations.Nullable;
 

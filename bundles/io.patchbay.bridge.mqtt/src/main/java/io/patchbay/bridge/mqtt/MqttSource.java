@@ -1,9 +1,9 @@
 package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.bridge.BridgeRecord;
-import io.patchbay.api.bridge.ConfigReader;
 import io.patchbay.api.bridge.RecordHandler;
 import io.patchbay.api.bridge.Source;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Dict;
 
 import org.eclipse.paho.client.mqttv3.MqttTopic;

@@ -1,6 +1,6 @@
 package io.patchbay.bridge.mqtt;
 
-import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.config.ConfigReader;
 
 import org.jspecify.annotations.Nullable;
 

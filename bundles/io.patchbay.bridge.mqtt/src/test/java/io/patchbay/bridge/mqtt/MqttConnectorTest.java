@@ -8,16 +8,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
-import io.patchbay.api.bridge.ConfigReader;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.bridge.Source;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.itests.brokers.MqttBroker;
 import io.patchbay.itests.brokers.MqttBroker.Kind;
 import io.patchbay.testkit.RecordingRecordHandler;
 import io.patchbay.testkit.TestCertificate;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.InvalidOptionException;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -335,11 +335,11 @@ class MqttConnectorTest {
     @Test
     void identifiesInvalidOption() throws Exception {
         assertThatThrownBy(() -> connect(Kind.ARTEMIS, "endpoint", "nowhere"))
-                .isInstanceOf(InvalidOptionException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("endpoint");
         try (BrokerConnection connection = connect(Kind.ARTEMIS)) {
             assertThatThrownBy(() -> connection.sink("out", options("qos", 3)))
-                    .isInstanceOf(InvalidOptionException.class)
+                    .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("qos");
             assertThatThrownBy(
                             () ->
@@ -348,7 +348,7 @@ class MqttConnectorTest {
                                             1,
                                             options("topics", "a"),
                                             new RecordingRecordHandler(true)))
-                    .isInstanceOf(InvalidOptionException.class)
+                    .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("group");
         }
     }

@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
-import io.patchbay.api.bridge.ConfigReader;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Uri;
 

@@ -10,9 +10,9 @@ import com.sun.net.httpserver.HttpServer;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
-import io.patchbay.api.bridge.ConfigReader;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
@@ -182,6 +182,6 @@ class HttpConnectorTest {
                                         .open(
                                                 "shop",
                                                 ConfigReader.of(Map.of("url", "example.com"))))
-                .hasMessageContaining("option 'url' is \"example.com\"");
+                .hasMessageContaining("/url is \"example.com\"");
     }
 }

@@ -1,7 +1,7 @@
 package io.patchbay.bridge.convert;
 
 import io.patchbay.api.bridge.BridgeRecord;
-import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.InvalidSpecException;

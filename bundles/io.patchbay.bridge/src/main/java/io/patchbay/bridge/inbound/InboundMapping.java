@@ -2,8 +2,8 @@ package io.patchbay.bridge.inbound;
 
 import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.bridge.BrokerConnection;
-import io.patchbay.api.bridge.ConfigReader;
 import io.patchbay.api.bridge.Source;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.BridgeRecordCodec;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.convert.LoopDetector;

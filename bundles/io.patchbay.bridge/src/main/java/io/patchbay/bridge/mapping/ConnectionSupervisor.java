@@ -2,11 +2,11 @@ package io.patchbay.bridge.mapping;
 
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
-import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.support.Backoff;
 import io.patchbay.bridge.support.ErrorMessages;
-import io.patchbay.wamp.InvalidOptionException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -150,7 +150,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
             }
             LOG.info("Link {} is open", name);
             return current;
-        } catch (InvalidOptionException e) {
+        } catch (ConfigException e) {
             recordOpenFailure(String.valueOf(e.getMessage()), e);
             synchronized (this) {
                 awaitVersionChange(expectedVersion);

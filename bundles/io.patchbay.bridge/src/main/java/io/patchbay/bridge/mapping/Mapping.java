@@ -1,6 +1,7 @@
 package io.patchbay.bridge.mapping;
 
 import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
@@ -10,7 +11,6 @@ import io.patchbay.bridge.support.Backoff;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
-import io.patchbay.wamp.InvalidOptionException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,9 +126,7 @@ public abstract class Mapping implements AutoCloseable {
             try {
                 processConnection(connection);
                 attempts = 0;
-            } catch (InvalidSpecException
-                    | InvalidOptionException
-                    | UnsupportedOperationException e) {
+            } catch (InvalidSpecException | ConfigException | UnsupportedOperationException e) {
                 recordFailure(String.valueOf(e.getMessage()), e);
                 awaitLinkChange();
             } catch (InterruptedException e) {

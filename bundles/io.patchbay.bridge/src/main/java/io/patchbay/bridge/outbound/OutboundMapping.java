@@ -1,8 +1,8 @@
 package io.patchbay.bridge.outbound;
 
 import io.patchbay.api.bridge.BrokerConnection;
-import io.patchbay.api.bridge.ConfigReader;
 import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.OutboundConverter;
 import io.patchbay.bridge.convert.TemplateContext;

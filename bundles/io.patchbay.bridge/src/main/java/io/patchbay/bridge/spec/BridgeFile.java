@@ -1,9 +1,9 @@
 package io.patchbay.bridge.spec;
 
-import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
-import io.patchbay.wamp.InvalidOptionException;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ public record BridgeFile(List<LinkSpec> links, List<MappingSpec> mappings) {
                         "unknown option " + String.join(", ", file.unusedKeys()));
             }
             return new BridgeFile(links, mappings);
-        } catch (InvalidJsonException | InvalidOptionException e) {
+        } catch (InvalidJsonException | ConfigException e) {
             throw new InvalidSpecException(String.valueOf(e.getMessage()));
         }
     }

@@ -1,7 +1,7 @@
 package io.patchbay.bridge.spec;
 
-import io.patchbay.api.bridge.ConfigReader;
-import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,7 +26,7 @@ public record LinkSpec(String name, String connector, Map<String, Object> settin
             settings.remove(NAME);
             settings.remove(CONNECTOR);
             return new LinkSpec(name, connector, settings);
-        } catch (InvalidOptionException e) {
+        } catch (ConfigException e) {
             throw new InvalidSpecException(String.valueOf(e.getMessage()));
         }
     }

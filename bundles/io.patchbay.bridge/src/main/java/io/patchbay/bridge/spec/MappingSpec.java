@@ -1,7 +1,7 @@
 package io.patchbay.bridge.spec;
 
-import io.patchbay.api.bridge.ConfigReader;
-import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.MatchPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -93,7 +93,7 @@ public record MappingSpec(
                         "unknown option " + String.join(", ", options.unusedKeys()));
             }
             return spec;
-        } catch (InvalidOptionException e) {
+        } catch (ConfigException e) {
             throw new InvalidSpecException(String.valueOf(e.getMessage()));
         }
     }

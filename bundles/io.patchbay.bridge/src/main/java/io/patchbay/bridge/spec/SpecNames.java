@@ -1,6 +1,6 @@
 package io.patchbay.bridge.spec;
 
-import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.config.ConfigReader;
 
 import java.util.regex.Pattern;
 

@@ -62,15 +62,15 @@ class BridgeFileTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{'kind': 'realm'}|option 'kind' is \"realm\", expected one of broker_bridge",
-                "{'subscription': []}|unknown option subscription",
+                "{'kind': 'realm'}|/kind is \"realm\", expected one of broker_bridge",
+                "{'subscription': []}|unknown option /subscription",
                 "{'subscriptions': [{'bridge': 'x', 'action': {}}]}|bridges-1: expected either",
                 "{'subscriptions': [{'name': 'a/b', 'bridge': 'x', 'from': {}, 'action': {}}]}"
-                        + "|a/b: option 'name' is \"a/b\", expected up to 100 letters",
+                        + "|a/b: /name is \"a/b\", expected up to 100 letters",
                 "{'subscriptions': [{'bridge': 'x', 'from': {}, 'action': {}, 'queue':"
-                        + " {'when_full': 'panic'}}]}|option 'queue.when_full' is \"panic\"",
+                        + " {'when_full': 'panic'}}]}|/queue/when_full is \"panic\"",
                 "{'subscriptions': [{'bridge': 'x', 'from': {}, 'action': {}, 'shrads': 2}]}"
-                        + "|unknown option shrads",
+                        + "|unknown option /shrads",
                 "{'subscriptions': [|line 1, column"
             })
     void identifiesInvalidField(String json, String expectedMessage) {

@@ -1,9 +1,9 @@
 package io.patchbay.relay.spec;
 
-import io.patchbay.api.bridge.ConfigReader;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.transport.ConnectOptions;
 import io.patchbay.relay.spec.KeySpec.Source;
-import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
@@ -53,7 +53,7 @@ public final class RelaySpecReader {
     /**
      * Parses a specification.
      *
-     * @throws InvalidOptionException for the first invalid field
+     * @throws ConfigException for the first invalid field
      */
     public RelaySpec read(Map<String, Object> json) {
         ConfigReader options = ConfigReader.of(json);
@@ -84,16 +84,8 @@ public final class RelaySpecReader {
                         outage.getInt("max_bytes", 8 << 20, 0, 1 << 30),
                         readRealms(options),
                         json);
-        rejectUnknownOptions(options);
+        options.rejectUnknownKeys();
         return spec;
-    }
-
-    private static void rejectUnknownOptions(ConfigReader options) {
-        List<String> unknown = options.unusedKeys();
-        if (!unknown.isEmpty()) {
-            throw new InvalidOptionException(
-                    unknown.getFirst(), "unknown", "a supported option name");
-        }
     }
 
     private ConnectOptions readConnectOptions(ConfigReader options) {
@@ -210,7 +202,7 @@ public final class RelaySpecReader {
                         key,
                         readRoutes(options, "procedures"),
                         readRoutes(options, "topics"));
-        rejectUnknownOptions(options);
+        options.rejectUnknownKeys();
         return realm;
     }
 
@@ -222,13 +214,12 @@ public final class RelaySpecReader {
         List<Source> sources =
                 Arrays.stream(Source.values()).filter(source -> options.has(key(source))).toList();
         if (sources.size() != 1) {
-            throw new InvalidOptionException(
-                    "cryptosign", null, "exactly one of privkey_env_var, privkey_file and privkey");
+            throw options.invalid("exactly one of privkey_env_var, privkey_file and privkey");
         }
         Source source = sources.getFirst();
         String value = options.getString(key(source));
         if (source == Source.PRIVKEY && !KeySpec.isKey(value)) {
-            throw new InvalidOptionException("privkey", "***", "32 bytes in hexadecimal");
+            throw options.get("privkey").invalidSecret("32 bytes in hexadecimal");
         }
         return new KeySpec(
                 publicKey,
@@ -269,7 +260,7 @@ public final class RelaySpecReader {
                         !direction.equals("out"),
                         isStatic,
                         isTopic && options.getBoolean("retain", false));
-        rejectUnknownOptions(options);
+        options.rejectUnknownKeys();
         return route;
     }
 

@@ -3,9 +3,9 @@ package io.patchbay.relay.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
-import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -58,11 +58,11 @@ class RelaySpecReaderTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "\"name\": \"core\" | \"name\": \"a b\" | option 'name'",
-                "[::1]:18085 | somewhere | 'endpoint' is \"somewhere\", expected host:port",
-                "\"tls\" | \"quic\" | 'transport' is \"quic\", expected one of tcp, tls",
-                "1.2, 1.3 | 1.0 | 'tls_opts.versions'",
-                "\"wildcard\" | \"regex\" | 'topics[0].match'",
+                "\"name\": \"core\" | \"name\": \"a b\" | /name",
+                "[::1]:18085 | somewhere | /endpoint is \"somewhere\", expected host:port",
+                "\"tls\" | \"quic\" | /transport is \"quic\", expected one of tcp, tls",
+                "1.2, 1.3 | 1.0 | 'tls_opts/versions'",
+                "\"wildcard\" | \"regex\" | 'topics[0]/match'",
                 "com.acme..on | wamp.session. | expected a valid, non-reserved URI or pattern",
                 "\"topics\" | \"topix\" | 'topix'",
                 "\"parallelism\" | \"paralelism\" | 'paralelism'",
@@ -70,7 +70,7 @@ class RelaySpecReaderTest {
             })
     void identifiesInvalidOption(String original, String replacement, String expectedMessage) {
         assertThatThrownBy(() -> read(VALID_SPEC.replace(original, replacement)))
-                .isInstanceOf(InvalidOptionException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(expectedMessage);
     }
 
