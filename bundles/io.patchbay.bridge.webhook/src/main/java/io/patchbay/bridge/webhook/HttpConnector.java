@@ -8,17 +8,16 @@ import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.service.component.annotations.Component;
 
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -26,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -54,12 +53,16 @@ public final class HttpConnector implements BridgeConnector {
                 settings.getString("secret", ""),
                 timeout,
                 new Semaphore(settings.getInt("connections", 16, 1, 1000)),
-                HttpClient.newBuilder().connectTimeout(timeout).build());
+                new BoundedHttpClient(timeout));
     }
 
     /** Posts to paths under a base URL. The semaphore limits the number of concurrent requests. */
     private record WebhookConnection(
-            String url, String secret, Duration timeout, Semaphore permits, HttpClient client)
+            String url,
+            String secret,
+            Duration timeout,
+            Semaphore permits,
+            BoundedHttpClient client)
             implements BrokerConnection {
         @Override
         public Sink sink(String mapping, ConfigReader options) {
@@ -81,15 +84,10 @@ public final class HttpConnector implements BridgeConnector {
                         SendResult.rejected("cannot build the webhook request: " + e));
             }
             permits.acquireUninterruptibly();
-            CompletableFuture<HttpResponse<Void>> exchange =
-                    client.sendAsync(request, BodyHandlers.discarding());
-            return exchange.thenApply(HttpConnector::classifyResponse)
-                    .completeOnTimeout(TIMED_OUT, timeout.toNanos(), TimeUnit.NANOSECONDS)
-                    .whenComplete(
-                            (result, failure) -> {
-                                exchange.cancel(true);
-                                permits.release();
-                            });
+            return client.sendDiscardingBody(request, timeout)
+                    .thenApply(HttpConnector::classifyResponse)
+                    .exceptionallyCompose(HttpConnector::retryOnTimeout)
+                    .whenComplete((result, failure) -> permits.release());
         }
 
         private HttpRequest buildRequest(BridgeRecord record) {
@@ -121,7 +119,7 @@ public final class HttpConnector implements BridgeConnector {
 
         @Override
         public void close() {
-            client.shutdownNow();
+            client.close();
         }
     }
 
@@ -140,5 +138,11 @@ public final class HttpConnector implements BridgeConnector {
                             ? SendResult.retry(cause)
                             : SendResult.rejected(cause);
         };
+    }
+
+    private static CompletionStage<SendResult> retryOnTimeout(Throwable failure) {
+        return failure.getCause() instanceof TimeoutException
+                ? CompletableFuture.completedStage(TIMED_OUT)
+                : CompletableFuture.failedStage(failure);
     }
 }

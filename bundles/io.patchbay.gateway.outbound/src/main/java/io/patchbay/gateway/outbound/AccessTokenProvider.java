@@ -3,6 +3,7 @@ package io.patchbay.gateway.outbound;
 import io.patchbay.api.session.WampException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
@@ -28,6 +29,7 @@ import java.util.stream.Collectors;
  */
 final class AccessTokenProvider {
     private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(30);
+    private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
     /** A pending or fetched token and its expiry time. */
     private record CachedToken(CompletableFuture<String> token, long[] expiryNanos) {}
@@ -99,7 +101,7 @@ final class AccessTokenProvider {
         }
         var next = new CachedToken(new CompletableFuture<>(), new long[1]);
         current = next;
-        client.send(buildTokenRequest(), FETCH_TIMEOUT)
+        client.send(buildTokenRequest(), FETCH_TIMEOUT, MAX_RESPONSE_BYTES)
                 .whenComplete((response, failure) -> handleTokenResponse(next, response));
         return next.token;
     }

@@ -7,7 +7,9 @@ import io.patchbay.gateway.outbound.AccessTokenProvider.RequestCredential;
 import io.patchbay.gateway.outbound.ServiceSpec.Procedure;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.http.PercentEncoding;
+import io.patchbay.support.http.ResponseTooLargeException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -16,7 +18,6 @@ import io.patchbay.wamp.WampError;
 import org.jspecify.annotations.Nullable;
 
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
@@ -55,14 +56,15 @@ final class HttpServiceInvoker {
                     Pattern.CASE_INSENSITIVE);
 
     private static final int INITIAL_BACKOFF_MS = 100;
+    private static final int MAX_RESPONSE_BYTES = 25_000_000;
 
     private final BoundedHttpClient client;
     private final ServiceSpec service;
     private final AccessTokenProvider tokenProvider;
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    HttpServiceInvoker(HttpClient http, ServiceSpec service) {
-        this.client = new BoundedHttpClient(http);
+    HttpServiceInvoker(BoundedHttpClient client, ServiceSpec service) {
+        this.client = client;
         this.service = service;
         this.tokenProvider = new AccessTokenProvider(client, service.auth());
     }
@@ -118,7 +120,8 @@ final class HttpServiceInvoker {
                 throw new CancellationException();
             }
             CompletableFuture<HttpResponse<byte[]>> future =
-                    client.send(buildRequest(this, credential), service.timeout());
+                    client.send(
+                            buildRequest(this, credential), service.timeout(), MAX_RESPONSE_BYTES);
             finished.whenComplete((ignored, failure) -> future.cancel(true));
             return future;
         }
@@ -232,7 +235,9 @@ final class HttpServiceInvoker {
     }
 
     private static boolean isConnectionFailure(@Nullable Throwable cause) {
-        return !(cause instanceof WampException || cause instanceof CancellationException)
+        return !(cause instanceof WampException
+                        || cause instanceof CancellationException
+                        || cause instanceof ResponseTooLargeException)
                 && !isTimeout(cause);
     }
 
@@ -243,6 +248,9 @@ final class HttpServiceInvoker {
     private static WampException toWampException(@Nullable Throwable cause) {
         if (cause instanceof WampException wampException) {
             return wampException;
+        }
+        if (cause instanceof ResponseTooLargeException) {
+            return failure(BAD_GATEWAY, String.valueOf(cause.getMessage()));
         }
         return isTimeout(cause)
                 ? failure(WampError.TIMEOUT, "the request to the service timed out")

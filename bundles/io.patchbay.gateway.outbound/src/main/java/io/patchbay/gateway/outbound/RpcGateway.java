@@ -10,6 +10,7 @@ import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.secret.Secrets;
 import io.patchbay.wamp.Payload;
 
@@ -24,7 +25,6 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -63,8 +63,7 @@ public final class RpcGateway implements ManagementProcedures {
 
     private final LocalSessions sessions;
     private final Store store;
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(8)).build();
+    private final BoundedHttpClient http = new BoundedHttpClient(Duration.ofSeconds(8));
     private final Secrets secrets = new Secrets();
     private final Map<String, RunningService> running = new HashMap<>();
     private final Map<String, String> errors = new HashMap<>();
@@ -122,7 +121,7 @@ public final class RpcGateway implements ManagementProcedures {
         running.values().forEach(entry -> entry.registrations.close());
         running.clear();
         isClosed = true;
-        http.shutdownNow();
+        http.close();
     }
 
     /** Converts dotted configuration keys to nested maps, by service name. */

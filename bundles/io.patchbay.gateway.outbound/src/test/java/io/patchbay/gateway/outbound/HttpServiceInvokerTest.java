@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.patchbay.api.session.LocalSession.CallHandler;
 import io.patchbay.api.session.WampException;
+import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.secret.Secrets;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -25,7 +26,7 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.http.HttpClient;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -43,7 +44,7 @@ class HttpServiceInvokerTest {
     private static final String STALLED_RESPONSE =
             "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf";
 
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final BoundedHttpClient http = new BoundedHttpClient(Duration.ofMinutes(1));
     private final BlockingQueue<String> requestHeads = new LinkedBlockingQueue<>();
     private final BlockingQueue<Socket> closedByClient = new LinkedBlockingQueue<>();
     private volatile String response = COMPLETE_RESPONSE;
@@ -58,7 +59,7 @@ class HttpServiceInvokerTest {
     @AfterEach
     void stopServer() throws IOException {
         server.close();
-        http.shutdownNow();
+        http.close();
     }
 
     private void accept() {

@@ -1,7 +1,4 @@
-package io.patchbay.gateway.outbound;
-
-import io.patchbay.api.session.WampException;
-import io.patchbay.wamp.Payload;
+package io.patchbay.support.http;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,14 +11,18 @@ import java.util.concurrent.Flow;
 
 /**
  * Aggregates a response body. If it exceeds the size limit, stops reading and fails with {@link
- * WampException}.
+ * ResponseTooLargeException}.
  */
 final class BoundedBodySubscriber implements BodySubscriber<byte[]> {
-    private static final int MAX_BYTES = 25_000_000;
 
     private final BodySubscriber<byte[]> delegate = BodySubscribers.ofByteArray();
-    private long remainingBytes = MAX_BYTES;
+    private final int maxBytes;
+    private long receivedBytes;
     private Flow.@Nullable Subscription upstream;
+
+    BoundedBodySubscriber(int maxBytes) {
+        this.maxBytes = maxBytes;
+    }
 
     @Override
     public CompletionStage<byte[]> getBody() {
@@ -36,15 +37,12 @@ final class BoundedBodySubscriber implements BodySubscriber<byte[]> {
 
     @Override
     public void onNext(List<ByteBuffer> buffers) {
-        remainingBytes -= buffers.stream().mapToLong(ByteBuffer::remaining).sum();
-        if (remainingBytes >= 0) {
+        receivedBytes += buffers.stream().mapToLong(ByteBuffer::remaining).sum();
+        if (receivedBytes <= maxBytes) {
             delegate.onNext(buffers);
         } else if (upstream != null) {
+            delegate.onError(new ResponseTooLargeException(maxBytes));
             upstream.cancel();
-            delegate.onError(
-                    new WampException(
-                            HttpServiceInvoker.BAD_GATEWAY,
-                            Payload.of("the response body exceeds " + MAX_BYTES + " bytes")));
         }
     }
 
