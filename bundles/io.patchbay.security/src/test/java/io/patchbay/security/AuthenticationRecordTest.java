@@ -8,6 +8,7 @@ import io.patchbay.api.auth.AccessTokens.TokenResponse;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmPasswordHasher;
@@ -60,12 +61,13 @@ class AuthenticationRecordTest {
             """
                     .formatted(
                             """
-            "authmethods": ["password", "trust", "ticket"],
+            "authmethods": ["password", "trust", "ticket", "jwt"],
             "password_opts": {"params": {"iterations": 1, "memory": 8}},
             "groups": [{"name": "staff"}, {"name": "ops"}, {"name": "banned"}],
             "sources": [
               {"usernames": "all", "authmethod": "password", "cidr": "0.0.0.0/0"},
               {"usernames": "all", "authmethod": "trust", "cidr": "0.0.0.0/0"},
+              {"usernames": "all", "authmethod": "jwt", "cidr": "0.0.0.0/0"},
               {"usernames": "all", "authmethod": "ticket", "cidr": "0.0.0.0/0"}],
             "grants": [
               {"roles": ["ops"], "permissions": ["wamp.call"], "uri": "app.admin"},
@@ -206,6 +208,21 @@ class AuthenticationRecordTest {
     }
 
     @Test
+    void ticketDoesNotOutliveTheJwt() {
+        long expiry = now.getEpochSecond() + 60;
+        Identity claimed =
+                Identity.ofUser("Joe", "jwt").withAuthentication(Authentication.unbound(A, expiry));
+        Identity joe = login(A, claimed);
+
+        assertThat(hello(A, null).authorizeJoin(claimed, Dict.EMPTY))
+                .isEqualTo(new JoinDecision.Admitted(joe));
+        assertThat(issue(A, joe).ticket().expiresAt()).isEqualTo(expiry);
+
+        now = now.plusSeconds(60);
+        assertThatThrownBy(() -> issue(A, joe)).hasMessageContaining("has expired");
+    }
+
+    @Test
     void credentialsDoNotGainGroupsAddedLater() {
         Identity joe = login(A, "joe");
         TicketIssuer.IssuedTicket issued = issue(A, joe);
@@ -248,7 +265,7 @@ class AuthenticationRecordTest {
     void realmFileDoesNotReviveTokens() {
         String token = grant(login(A, "joe")).orElseThrow().accessToken();
         kit.loadRealms(REALMS.replace("joe", "jim"));
-        done(operations.execute((recordTransaction, happenings) -> {}));
+        done(operations.execute((recordTransaction, events) -> {}));
         kit.loadRealms(REALMS);
 
         assertThat(tokens.verifyAccessToken(A, token)).isEmpty();
@@ -292,6 +309,26 @@ class AuthenticationRecordTest {
 
         done(users.changePassword(A, "joe", "second password", null));
         assertThat(tickets.holder(A, ticket)).isEmpty();
+    }
+
+    @Test
+    void rehashingKeepsEarlierTicketsAndTokensValid() {
+        Identity joe = login(A, "joe");
+        String ticket = issue(A, joe).token();
+        TokenResponse granted = grant(joe).orElseThrow();
+        var oldHash = kit.repository().findUser(A, "joe").orElseThrow().passwordHash();
+        var newHash = done(passwords.hash(PASSWORD, kit.repository().realm(A).orElseThrow()));
+
+        done(users.replacePasswordHash(A, "joe", oldHash, newHash));
+        done(operations.execute((transaction, events) -> {})); // awaits any revocation
+
+        assertThat(kit.repository().findUser(A, "joe").orElseThrow().passwordHash())
+                .isNotEqualTo(oldHash);
+        assertThat(tickets.holder(A, ticket)).isPresent();
+        assertThat(tokens.verifyAccessToken(A, granted.accessToken())).isPresent();
+        assertThat(done(tokens.refresh(A, "app", granted.refreshToken().orElseThrow())))
+                .isPresent();
+        assertThat(grant(joe)).isPresent();
     }
 
     @Test
@@ -358,7 +395,7 @@ class AuthenticationRecordTest {
                 kit.repository().findUser(A, "joe").orElseThrow().credentialsDigest());
         done(
                 operations.execute(
-                        (recordTransaction, happenings) ->
+                        (recordTransaction, events) ->
                                 recordTransaction.put(
                                         RecordId.ticket(A, "joe", "local", "", ""), stored)));
 

@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * What a realm verified when it admitted an {@link Identity}. Later decisions use this record
- * because a name can be reassigned to another account. Immutable; created by the realm and never
- * sent to clients.
+ * because a name can be reassigned to another account. Immutable; created by the realm, except for
+ * {@link #unbound}, and never sent to clients.
  *
  * @param realm the realm whose credentials were verified. An SSO realm only if the client proved a
  *     password, key or ticket of that realm; otherwise the realm of the session
@@ -32,5 +32,15 @@ public record Authentication(
 
     public Authentication {
         roleLimit = roleLimit == null ? null : List.copyOf(roleLimit);
+    }
+
+    /**
+     * Returns a record with which an authentication method reports the expiry of a realm user's
+     * credential. The realm binds it to the account at admission.
+     *
+     * @param expiresAt in seconds since the epoch
+     */
+    public static Authentication unbound(Uri realm, long expiresAt) {
+        return new Authentication(realm, "", "", null, Math.min(expiresAt, NO_EXPIRY));
     }
 }

@@ -50,11 +50,9 @@ public final class JwtAuth implements AuthMethod {
         return findIssuer(request, token)
                 .map(issuer -> issuer.verify(token))
                 .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()))
-                .thenApply(
-                        subject ->
-                                AuthOutcome.of(
-                                        subject.filter(found -> found.matchesAuthid(request))
-                                                .map(JwtSubject::identity)));
+                .thenApply(subject -> subject.filter(found -> found.matchesAuthid(request)))
+                .thenApply(subject -> subject.map(found -> found.identity(request.realm())))
+                .thenApply(AuthOutcome::of);
     }
 
     /** Finds the trusted issuer named by the token's unverified {@code iss} claim. */

@@ -1,8 +1,10 @@
 package io.patchbay.auth.jwt;
 
 import io.patchbay.api.auth.AuthRequest;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
 
 import java.util.List;
 
@@ -10,8 +12,9 @@ import java.util.List;
  * The subject and roles of a verified JWT.
  *
  * @param roles the roles granted by the token; empty if the realm determines them
+ * @param expiresAt the {@code exp} claim, in seconds since the epoch
  */
-record JwtSubject(String authid, List<String> roles) {
+record JwtSubject(String authid, List<String> roles, long expiresAt) {
     /** Returns whether HELLO either has no authid or names this subject. */
     boolean matchesAuthid(AuthRequest request) {
         return !request.details().has("authid")
@@ -19,9 +22,10 @@ record JwtSubject(String authid, List<String> roles) {
                 || authid.equals(request.details().string("authid"));
     }
 
-    Identity identity() {
+    Identity identity(Uri realm) {
         return roles.isEmpty()
                 ? Identity.ofUser(authid, JwtAuth.NAME)
+                        .withAuthentication(Authentication.unbound(realm, expiresAt))
                 : new Identity(
                         authid,
                         roles.get(0),

@@ -128,11 +128,14 @@ final class TokenVerifier {
                 || authid.length() > MAX_AUTHID_LENGTH) {
             return Optional.empty();
         }
+        long expiresAt = claims.getExpirationTime().toInstant().getEpochSecond();
         if (settings.rolesClaim().isEmpty()) {
-            return Optional.of(new JwtSubject(authid, List.of()));
+            return Optional.of(new JwtSubject(authid, List.of(), expiresAt));
         }
         List<String> roles = roles(claims);
-        return roles.isEmpty() ? Optional.empty() : Optional.of(new JwtSubject(authid, roles));
+        return roles.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new JwtSubject(authid, roles, expiresAt));
     }
 
     private List<String> roles(JWTClaimsSet claims) {

@@ -597,4 +597,14 @@ class JwtAuthTest {
         assertThat(settings.allowsJwksUrl("http://127.0.0.1:8080/keys")).isFalse();
         assertThat(settings.allowsJwksUrl("http://keys.example.com/")).isFalse();
     }
+
+    @Test
+    void reportsTokenExpiryToTheRealm() {
+        addIssuer();
+        Instant expiry = Instant.now().plusSeconds(600);
+
+        Identity joe = assertAccepted(outcome(signed(claims().expirationTime(Date.from(expiry)))));
+
+        assertThat(joe.authentication().expiresAt()).isEqualTo(expiry.getEpochSecond());
+    }
 }

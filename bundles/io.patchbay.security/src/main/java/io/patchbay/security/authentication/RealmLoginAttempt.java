@@ -4,6 +4,7 @@ import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.password.PasswordOptions;
@@ -181,7 +182,7 @@ final class RealmLoginAttempt implements LoginAttempt {
                     AccountSnapshot.of(
                             security, authenticated.authid()); // resolved by the auth method
         }
-        JoinDecision decision = security.authorizeJoin(bound(authenticated), details);
+        JoinDecision decision = security.authorizeJoin(bindToAccount(authenticated), details);
         if (decision instanceof JoinDecision.Admitted admitted) {
             Identity identity = admitted.identity();
             if (isSourceAllowed(identity)) {
@@ -199,10 +200,23 @@ final class RealmLoginAttempt implements LoginAttempt {
     /**
      * Binds the identity to the account that was challenged, which may have been replaced since.
      */
-    private Identity bound(Identity authenticated) {
-        if (authenticated.authentication() != null
+    private Identity bindToAccount(Identity authenticated) {
+        Authentication claimed = authenticated.authentication();
+        if ((claimed != null && !claimed.account().isEmpty())
                 || !authenticated.authprovider().equals(Identity.REALM_USER)) {
             return authenticated;
+        }
+        if (claimed != null) {
+            return Optional.ofNullable(snapshot)
+                    .flatMap(AccountSnapshot::account)
+                    .map(
+                            found ->
+                                    found.authentication(
+                                            security.uri(),
+                                            claimed.roleLimit(),
+                                            claimed.expiresAt()))
+                    .map(authenticated::withAuthentication)
+                    .orElse(authenticated);
         }
         return account.filter(userAccount -> userAccount.username().equals(authenticated.authid()))
                 .map(

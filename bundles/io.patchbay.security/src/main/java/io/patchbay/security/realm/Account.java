@@ -41,7 +41,9 @@ public record Account(UserRecord user, UserRecord credentialOwner) {
                 Authentication.NO_EXPIRY);
     }
 
-    Authentication authentication(Uri realm, @Nullable List<String> roleLimit, long expiresAt) {
+    /** Returns the record of a login with a credential that limits roles or expires. */
+    public Authentication authentication(
+            Uri realm, @Nullable List<String> roleLimit, long expiresAt) {
         return new Authentication(
                 realm, id(), credentialOwner.credentialsDigest(), roleLimit, expiresAt);
     }

@@ -232,7 +232,7 @@ public record UserRecord(
                         new UserRevision(revision.id(), credentialsDigest(), revision.changedBy()));
     }
 
-    UserRecord withRevision(UserRevision newHash) {
+    UserRecord withRevision(UserRevision newRevision) {
         return new UserRecord(
                 username,
                 isEnabled,
@@ -242,7 +242,7 @@ public record UserRecord(
                 meta,
                 ssoRealmUri,
                 passwordHash,
-                newHash);
+                newRevision);
     }
 
     /** Omits the credentials. */

@@ -154,7 +154,7 @@ public final class TicketIssuer implements AutoCloseable {
     }
 
     /**
-     * Issues a ticket, in the place of the one that the user has for the same.
+     * Issues a ticket, replacing the user's ticket with the same scope.
      *
      * @param user the identity of the issuing session
      * @param session its ID, or 0 if there is no open session
@@ -167,6 +167,11 @@ public final class TicketIssuer implements AutoCloseable {
                         .find(realm)
                         .flatMap(security -> security.bind(user, session))
                         .orElseThrow(() -> notAuthenticated(user));
+        if (authentication(user).expiresAt() <= clock.instant().getEpochSecond()) {
+            throw new OperationRejectedException(
+                    OperationRejectedException.NOT_ALLOWED,
+                    "the credential that authenticated this session has expired");
+        }
         Uri authrealm = scope.realm() == null ? authentication(user).realm() : realm;
         return keys.getOrCreate(authrealm)
                 .thenCompose(
