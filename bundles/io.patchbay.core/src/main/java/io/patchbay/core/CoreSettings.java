@@ -1,7 +1,7 @@
 package io.patchbay.core;
 
 import io.patchbay.api.config.Settings;
-import io.patchbay.core.session.Limits;
+import io.patchbay.core.runtime.Limits;
 
 import java.time.Duration;
 import java.util.Map;

@@ -10,7 +10,7 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
-import io.patchbay.core.session.Limits;
+import io.patchbay.core.runtime.Limits;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.dynamic.AuthProcedureClient;

@@ -1,6 +1,6 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.core.session.SizeEstimator;
+import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Payload;
 

@@ -1,8 +1,8 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.realm.HistoryRule;
-import io.patchbay.core.cluster.WallClock;
 import io.patchbay.core.registry.LongMap;
+import io.patchbay.core.runtime.WallClock;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 

@@ -1,6 +1,7 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.core.session.LoopState;
+import io.patchbay.core.runtime.LoopState;
+import io.patchbay.core.session.EncodedEvent;
 
 import org.jspecify.annotations.Nullable;
 

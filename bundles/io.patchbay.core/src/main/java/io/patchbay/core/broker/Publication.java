@@ -2,7 +2,8 @@ package io.patchbay.core.broker;
 
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.cluster.RemoteRealm;
-import io.patchbay.core.session.FlowControlled;
+import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -143,7 +144,7 @@ final class Publication implements Consumer<Subscription> {
     /**
      * Creates the retained event.
      *
-     * @param publishedMicros the publication time from {@link io.patchbay.core.cluster.WallClock}
+     * @param publishedMicros the publication time from {@link io.patchbay.core.runtime.WallClock}
      * @param ttlNanos the time to live, or 0 for no expiry
      */
     RetainedEvent toRetainedEvent(long publishedMicros, long ttlNanos, long bytes) {

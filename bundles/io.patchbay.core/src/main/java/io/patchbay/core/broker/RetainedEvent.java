@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 /**
  * An event retained for later subscribers. Immutable.
  *
- * @param publishedMicros the publication time from {@link io.patchbay.core.cluster.WallClock}
+ * @param publishedMicros the publication time from {@link io.patchbay.core.runtime.WallClock}
  * @param details the {@code EVENT.Details} common to all subscribers
  * @param payload the payload, detached from the transport buffer
  * @param filter the subscriber filter of the publication

@@ -1,5 +1,6 @@
 package io.patchbay.core.broker;
 
+import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Uri;
 

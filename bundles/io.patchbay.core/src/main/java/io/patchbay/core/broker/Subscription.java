@@ -1,8 +1,8 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.core.cluster.RemoteRealm;
-import io.patchbay.core.cluster.RouteEntry;
-import io.patchbay.core.session.LoopState;
+import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.runtime.LoopState;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 

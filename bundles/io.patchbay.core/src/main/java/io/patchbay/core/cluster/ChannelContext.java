@@ -2,8 +2,8 @@ package io.patchbay.core.cluster;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.transport.BurstBudget;
-import io.patchbay.core.session.Limits;
-import io.patchbay.core.session.RouterCounters;
+import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.SessionContext;
 
 import java.util.List;

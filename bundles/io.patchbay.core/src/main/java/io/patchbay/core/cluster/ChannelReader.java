@@ -3,6 +3,8 @@ package io.patchbay.core.cluster;
 import io.patchbay.core.meta.SurrogateSession;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.LongMap;
+import io.patchbay.core.remote.RouteDigest;
+import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;

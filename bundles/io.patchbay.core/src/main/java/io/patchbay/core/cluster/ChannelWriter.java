@@ -2,7 +2,9 @@ package io.patchbay.core.cluster;
 
 import io.patchbay.api.transport.Connection;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.session.LoopState;
+import io.patchbay.core.remote.RouteDigest;
+import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.runtime.LoopState;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.WithPayload;
 import io.patchbay.wamp.Payload;

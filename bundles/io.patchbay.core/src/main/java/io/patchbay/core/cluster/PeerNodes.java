@@ -2,6 +2,8 @@ package io.patchbay.core.cluster;
 
 import io.patchbay.api.cluster.Node;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.remote.RouteDigest;
+import io.patchbay.core.remote.RouteEntry;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,11 +2,11 @@ package io.patchbay.core.cluster;
 
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
-import io.patchbay.core.broker.EncodedEvent;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.Features;
-import io.patchbay.core.session.FlowControlled;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;

@@ -1,8 +1,8 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.session.FlowControlled;
-import io.patchbay.core.session.LoopState;
+import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.core.runtime.LoopState;
 
 /**
  * A back-pressure handle for a sender on another node: either a remote publisher, or the remote

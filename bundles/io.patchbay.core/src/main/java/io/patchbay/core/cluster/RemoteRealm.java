@@ -1,6 +1,7 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Call;

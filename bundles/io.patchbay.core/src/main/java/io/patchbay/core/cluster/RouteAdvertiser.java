@@ -1,6 +1,8 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.remote.RouteDigest;
+import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,8 @@ package io.patchbay.core.cluster;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.Registry;
+import io.patchbay.core.remote.RouteDigest;
+import io.patchbay.core.remote.RouteEntry;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

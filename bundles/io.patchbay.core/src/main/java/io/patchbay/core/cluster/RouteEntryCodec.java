@@ -1,6 +1,7 @@
 package io.patchbay.core.cluster;
 
-import io.patchbay.core.dealer.InvocationPolicy;
+import io.patchbay.core.balance.InvocationPolicy;
+import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.ByteSink;

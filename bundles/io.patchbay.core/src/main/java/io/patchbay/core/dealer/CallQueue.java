@@ -1,6 +1,6 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.core.session.Limits;
+import io.patchbay.core.runtime.Limits;
 import io.patchbay.wamp.Payload;
 
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.core.session.ErrorText;
-import io.patchbay.core.session.FlowControlled;
+import io.patchbay.core.runtime.ErrorText;
+import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;

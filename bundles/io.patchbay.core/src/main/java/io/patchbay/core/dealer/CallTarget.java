@@ -1,6 +1,6 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.core.dealer.balance.Candidate;
+import io.patchbay.core.balance.Candidate;
 import io.patchbay.core.session.RouterSession;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.core.session.TimerWheel;
+import io.patchbay.core.runtime.TimerWheel;
 import io.patchbay.wamp.WampError;
 
 /** The router-side timeout of one call. Confined to the caller's event loop. */

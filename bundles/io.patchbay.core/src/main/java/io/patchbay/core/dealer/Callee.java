@@ -1,9 +1,9 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.api.realm.Feature;
-import io.patchbay.core.cluster.WallClock;
+import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.core.runtime.WallClock;
 import io.patchbay.core.session.ClientRole;
-import io.patchbay.core.session.FlowControlled;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Interrupt;

@@ -1,5 +1,7 @@
 package io.patchbay.core.dealer;
 
+import io.patchbay.core.balance.InvocationPolicy;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

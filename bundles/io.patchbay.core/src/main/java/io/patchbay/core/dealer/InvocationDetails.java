@@ -2,8 +2,8 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.session.Identity;
-import io.patchbay.core.meta.SessionDetails;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionDetails;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 

@@ -1,5 +1,6 @@
 package io.patchbay.core.dealer;
 
+import io.patchbay.core.balance.InvocationPolicy;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;

@@ -1,8 +1,10 @@
 package io.patchbay.core.dealer;
 
+import io.patchbay.core.balance.Balancer;
+import io.patchbay.core.balance.BalancerState;
+import io.patchbay.core.balance.InvocationPolicy;
 import io.patchbay.core.cluster.RemoteRealm;
-import io.patchbay.core.cluster.RouteEntry;
-import io.patchbay.core.dealer.balance.Balancer;
+import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;

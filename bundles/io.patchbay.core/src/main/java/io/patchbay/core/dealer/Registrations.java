@@ -2,10 +2,11 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Feature;
+import io.patchbay.core.balance.InvocationPolicy;
 import io.patchbay.core.cluster.RemoteRealm;
-import io.patchbay.core.cluster.RouteEntry;
 import io.patchbay.core.meta.MetaEvents;
 import io.patchbay.core.registry.Registry;
+import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;

@@ -1,8 +1,9 @@
 package io.patchbay.core.dealer;
 
+import io.patchbay.core.balance.InvocationPolicy;
 import io.patchbay.core.cluster.PeerProxySession;
 import io.patchbay.core.cluster.RemoteRealm;
-import io.patchbay.core.cluster.RouteEntry;
+import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.session.RouterSession;
 
 import org.jspecify.annotations.Nullable;

@@ -4,6 +4,7 @@ import io.patchbay.api.realm.Feature;
 import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionDetails;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 

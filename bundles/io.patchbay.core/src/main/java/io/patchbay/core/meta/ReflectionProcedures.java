@@ -1,7 +1,7 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.session.SizeEstimator;
+import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;

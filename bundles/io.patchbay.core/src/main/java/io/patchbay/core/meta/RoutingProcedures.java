@@ -13,6 +13,7 @@ import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.Realms;
 import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionDetails;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;

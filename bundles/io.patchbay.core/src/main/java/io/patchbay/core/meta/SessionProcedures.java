@@ -1,9 +1,10 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.NameList;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.SizeEstimator;
+import io.patchbay.core.session.SessionDetails;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.WampError;
 

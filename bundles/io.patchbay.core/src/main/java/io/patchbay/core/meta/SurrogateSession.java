@@ -2,10 +2,10 @@ package io.patchbay.core.meta;
 
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.core.broker.EncodedEvent;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.runtime.LoopState;
+import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.Features;
-import io.patchbay.core.session.LoopState;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionContext;
 import io.patchbay.core.session.SessionOutput;

@@ -1,6 +1,7 @@
 package io.patchbay.core.session;
 
 import io.patchbay.api.permission.Action;
+import io.patchbay.core.runtime.ErrorText;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;

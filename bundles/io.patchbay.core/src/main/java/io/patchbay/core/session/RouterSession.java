@@ -8,14 +8,18 @@ import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.core.broker.EncodedEvent;
 import io.patchbay.core.broker.Subscriber;
 import io.patchbay.core.dealer.Callee;
 import io.patchbay.core.dealer.PendingCalls;
 import io.patchbay.core.dealer.PendingInvocations;
 import io.patchbay.core.meta.MetaEvents;
+import io.patchbay.core.realm.MessageDispatcher;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.LongMap;
+import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.runtime.LoopState;
+import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
@@ -169,7 +173,7 @@ public final class RouterSession implements Session, FlowControlled {
     }
 
     /** Returns whether the client is a router component, which acts on operator configuration. */
-    boolean isInProcess() {
+    public boolean isInProcess() {
         return features == Features.LOCAL;
     }
 
@@ -471,7 +475,7 @@ public final class RouterSession implements Session, FlowControlled {
         return pauses > 0;
     }
 
-    void closeSlowConsumer() {
+    public void closeSlowConsumer() {
         if (open) {
             counters().sessionsTooSlow.increment();
             output.closeSlowConsumer();

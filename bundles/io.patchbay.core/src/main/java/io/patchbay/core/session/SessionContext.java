@@ -2,6 +2,8 @@ package io.patchbay.core.session;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.transport.BurstBudget;
+import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.runtime.RouterCounters;
 
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package io.patchbay.core.session;
 
-import io.patchbay.core.broker.EncodedEvent;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Uri;

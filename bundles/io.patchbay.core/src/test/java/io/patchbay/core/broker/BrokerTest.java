@@ -3,7 +3,7 @@ package io.patchbay.core.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
-import io.patchbay.core.session.Limits;
+import io.patchbay.core.runtime.Limits;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.RouterKit;
-import io.patchbay.core.session.Limits;
+import io.patchbay.core.runtime.Limits;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;

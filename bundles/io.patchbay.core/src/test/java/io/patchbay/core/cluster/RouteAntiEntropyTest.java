@@ -3,6 +3,7 @@ package io.patchbay.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;

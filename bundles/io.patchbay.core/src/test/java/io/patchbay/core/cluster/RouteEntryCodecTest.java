@@ -2,7 +2,8 @@ package io.patchbay.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.core.dealer.InvocationPolicy;
+import io.patchbay.core.balance.InvocationPolicy;
+import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.ByteSink;

@@ -1,0 +1,16 @@
+package io.patchbay.core.balance;
+
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Selects a candidate uniformly at random. */
+public final class RandomBalancer implements Balancer {
+    @Override
+    public int choose(Candidate[] candidates, long key) {
+        return ThreadLocalRandom.current().nextInt(candidates.length);
+    }
+
+    @Override
+    public boolean isOrdered() {
+        return false;
+    }
+}

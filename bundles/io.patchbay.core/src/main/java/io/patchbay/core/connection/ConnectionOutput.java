@@ -1,0 +1,100 @@
+package io.patchbay.core.connection;
+
+import io.patchbay.api.transport.Connection;
+import io.patchbay.core.runtime.LoopState;
+import io.patchbay.core.session.EncodedEvent;
+import io.patchbay.core.session.SessionOutput;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Message.ToClient;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.codec.MessageCodec;
+
+/** The session output for a client connected through a transport. */
+final class ConnectionOutput implements SessionOutput {
+    private final WampConnectionHandler handler;
+    private final Connection connection;
+    private final MessageCodec codec;
+    private final LoopState loopState;
+    private int pauseCount;
+
+    ConnectionOutput(
+            WampConnectionHandler handler,
+            Connection connection,
+            MessageCodec codec,
+            LoopState loopState) {
+        this.handler = handler;
+        this.connection = connection;
+        this.codec = codec;
+        this.loopState = loopState;
+    }
+
+    @Override
+    public boolean send(ToClient message) {
+        codec.encode(message);
+        Payload tail = codec.tail();
+        if (codec.headLength() + tail.length() > connection.maxMessageBytes()) {
+            return false;
+        }
+        loopState.sent(message.type());
+        connection.send(
+                codec.head(), codec.headLength(), tail.bytes(), tail.offset(), tail.length());
+        return true;
+    }
+
+    @Override
+    public boolean send(EncodedEvent event) {
+        byte[] bytes = event.bytes(codec);
+        if (bytes.length > connection.maxMessageBytes()) {
+            return false;
+        }
+        loopState.sent(Message.EVENT);
+        connection.send(bytes, bytes.length, bytes, 0, 0);
+        return true;
+    }
+
+    @Override
+    public long pendingBytes() {
+        return connection.pendingBytes();
+    }
+
+    @Override
+    public long writtenBytes() {
+        return connection.writtenBytes();
+    }
+
+    @Override
+    public boolean isOrdered() {
+        return connection.isOrdered();
+    }
+
+    @Override
+    public void pause() {
+        if (pauseCount++ == 0) {
+            connection.setReading(false);
+        }
+    }
+
+    @Override
+    public void resume() {
+        if (--pauseCount == 0) {
+            connection.setReading(true);
+        }
+    }
+
+    @Override
+    public void shutDown(Uri reason, Dict details) {
+        handler.shutDown(reason, details);
+    }
+
+    @Override
+    public void failed(RuntimeException e) {
+        handler.failed(e);
+    }
+
+    @Override
+    public void closeSlowConsumer() {
+        handler.closeSlowConsumer();
+    }
+}

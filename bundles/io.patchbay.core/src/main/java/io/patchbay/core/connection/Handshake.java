@@ -1,0 +1,360 @@
+package io.patchbay.core.connection;
+
+import io.patchbay.api.auth.AuthExchange;
+import io.patchbay.api.auth.AuthOutcome;
+import io.patchbay.api.auth.AuthRequest;
+import io.patchbay.api.auth.Principal;
+import io.patchbay.api.realm.JoinDecision;
+import io.patchbay.api.realm.JoinDecision.Rejected;
+import io.patchbay.api.realm.LoginAttempt;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.WampException;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.runtime.ErrorText;
+import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.Features;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Ids;
+import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Message.Hello;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.ProtocolViolationException;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The opening handshake of one client, from HELLO to WELCOME or ABORT. Confined to the client's
+ * event loop.
+ */
+public final class Handshake {
+    private static final Logger LOG = LoggerFactory.getLogger(Handshake.class);
+
+    /** The ABORT or GOODBYE message used while this node is isolated. */
+    public static final String ISOLATED =
+            "this node is isolated: too few cluster nodes are reachable";
+
+    private final HandshakeService service;
+    private final HandshakeClient client;
+    private final Hello hello;
+    private final long id = Ids.random();
+    private @Nullable Realm realm;
+    private @Nullable LoginAttempt login;
+    private @Nullable AuthExchange exchange;
+    private String method = "";
+    private List<String> offeredMethods = List.of();
+    private Features features = Features.NONE;
+    private boolean challenged;
+    private @Nullable Runnable realmsLoadedCallback;
+
+    Handshake(HandshakeService service, HandshakeClient client, Hello hello) {
+        this.service = service;
+        this.client = client;
+        this.hello = hello;
+    }
+
+    /**
+     * Starts the handshake.
+     *
+     * @throws ProtocolViolationException if HELLO is malformed
+     */
+    public void start() {
+        Dict roles;
+        try {
+            roles = hello.details().dict("roles");
+            features = Features.of(roles);
+            offeredMethods = parseOfferedMethods();
+        } catch (InvalidOptionException e) {
+            throw new ProtocolViolationException("HELLO: " + e.getMessage());
+        }
+        if (Stream.of(ClientRole.values()).noneMatch(role -> roles.has(role.wireName()))) {
+            throw new ProtocolViolationException("HELLO announces none of the client roles");
+        }
+        if (!hello.realm().isValid(UriRule.LOOSE)) {
+            client.abort(WampError.INVALID_URI, "'" + hello.realm() + "' is not a valid realm");
+            return;
+        }
+        findRealm();
+    }
+
+    /**
+     * Looks up the realm. During startup, waits for the realms to load before treating it as
+     * missing.
+     */
+    private void findRealm() {
+        realmsLoadedCallback = null;
+        boolean loaded = service.areRealmsLoaded();
+        Optional<Realm> found = service.realm(hello);
+        if (found.isPresent()) {
+            join(found.get());
+        } else if (loaded) {
+            runAsyncStep(
+                    () -> service.autoCreateRealm(hello, client.info()),
+                    exists -> joinAutoCreatedRealm());
+        } else {
+            realmsLoadedCallback = () -> client.loop().execute(this::retryFindRealm);
+            service.whenRealmsLoaded(realmsLoadedCallback);
+        }
+    }
+
+    private void joinAutoCreatedRealm() {
+        service.realm(hello)
+                .ifPresentOrElse(
+                        this::join,
+                        () ->
+                                client.abort(
+                                        WampError.NO_SUCH_REALM,
+                                        "there is no realm '" + hello.realm() + "'"));
+    }
+
+    private void retryFindRealm() {
+        runIfActive(this::findRealm);
+    }
+
+    /**
+     * Returns whether the handshake is waiting for the realms to load rather than for the client.
+     */
+    boolean waitsForRealms() {
+        return realmsLoadedCallback != null;
+    }
+
+    /** Stops waiting for the realms to load. */
+    public void cancel() {
+        if (realmsLoadedCallback != null) {
+            service.removeLoadCallback(realmsLoadedCallback);
+        }
+    }
+
+    private List<String> parseOfferedMethods() {
+        hello.details().string("authid");
+        hello.details().string("authrole");
+        hello.details().strings("x_authroles");
+        hello.details().string("agent");
+        List<String> methods = hello.details().strings("authmethods");
+        return methods.isEmpty() ? List.of("anonymous") : methods;
+    }
+
+    private void join(Realm found) {
+        if (!service.acceptsSessions(found)) {
+            client.abort(WampError.UNAVAILABLE, ISOLATED);
+            return;
+        }
+        Dict details = hello.details();
+        LoginAttempt attempt = found.security().login(details.string("authid"), client.info());
+        realm = found;
+        login = attempt;
+        Optional<Rejected> rejection = attempt.rejection();
+        if (rejection.isPresent()) {
+            reject(rejection.get());
+            return;
+        }
+        Optional<HandshakeService.NamedMethod> chosen = selectMethod(attempt);
+        if (chosen.isEmpty()) {
+            client.abort(
+                    WampError.NO_MATCHING_AUTH_METHOD,
+                    "realm '"
+                            + found.uri()
+                            + "' allows none of the offered authentication methods for this connection");
+        } else if (!chosen.get().method().requiredCredentials().isEmpty()
+                && !details.has("authid")) {
+            handleFailure(new InvalidOptionException("authid", null, "a username"));
+        } else {
+            startAuthentication(chosen.get(), attempt);
+        }
+    }
+
+    /**
+     * Selects the first allowed method for which the user has credentials. Falls back to the first
+     * allowed method to prevent user enumeration.
+     */
+    private Optional<HandshakeService.NamedMethod> selectMethod(LoginAttempt attempt) {
+        Uri uri = hello.realm();
+        ConnectionInfo connection = client.info();
+        List<HandshakeService.NamedMethod> candidates =
+                offeredMethods.stream()
+                        .distinct()
+                        .filter(attempt::allowsMethod)
+                        .map(service::method)
+                        .flatMap(Optional::stream)
+                        .filter(candidate -> candidate.method().supports(uri, connection))
+                        .toList();
+        return candidates.stream()
+                .filter(
+                        candidate ->
+                                attempt.hasCredentials(
+                                        candidate.name(), candidate.method().requiredCredentials()))
+                .findFirst()
+                .or(() -> candidates.stream().findFirst());
+    }
+
+    private void startAuthentication(HandshakeService.NamedMethod chosen, LoginAttempt attempt) {
+        method = chosen.name();
+        runAsyncStep(
+                () -> attempt.principal(method, id, hello.details()),
+                principal -> startAuthentication(chosen, principal));
+    }
+
+    private void startAuthentication(HandshakeService.NamedMethod chosen, Principal principal) {
+        var request = new AuthRequest(hello.realm(), id, hello.details(), client.info(), principal);
+        runAsyncStep(
+                () -> {
+                    AuthExchange started = chosen.method().begin(request);
+                    exchange = started;
+                    return started.start();
+                },
+                this::handleOutcome);
+    }
+
+    /**
+     * Handles AUTHENTICATE.
+     *
+     * @throws ProtocolViolationException if no CHALLENGE is outstanding
+     */
+    public void authenticate(Message.Authenticate message) {
+        AuthExchange current = exchange;
+        if (current == null || !challenged) {
+            throw new ProtocolViolationException("received AUTHENTICATE without a CHALLENGE");
+        }
+        challenged = false;
+        if (abortIfRejected()) {
+            return;
+        }
+        runAsyncStep(
+                () -> current.authenticate(message.signature(), message.extra()),
+                this::handleOutcome);
+    }
+
+    /**
+     * Rechecks the login and aborts if it is now rejected, for example because concurrent failures
+     * triggered throttling.
+     */
+    private boolean abortIfRejected() {
+        Optional<Rejected> rejection = Objects.requireNonNull(login).rejection();
+        rejection.ifPresent(this::reject);
+        return rejection.isPresent();
+    }
+
+    /**
+     * Runs an asynchronous step and continues on the event loop. A thrown exception is treated as a
+     * failed stage.
+     */
+    private <T> void runAsyncStep(Supplier<CompletionStage<T>> step, Consumer<T> onSuccess) {
+        CompletionStage<T> stage;
+        try {
+            stage = step.get();
+        } catch (RuntimeException e) {
+            stage = CompletableFuture.failedStage(e);
+        }
+        Runnable releaseMemory = client.retainMemory();
+        stage.whenComplete(
+                (result, failure) -> {
+                    releaseMemory.run();
+                    if (client.loop().inLoop()) {
+                        onStepComplete(result, failure, onSuccess);
+                    } else {
+                        client.loop().execute(() -> onStepComplete(result, failure, onSuccess));
+                    }
+                });
+    }
+
+    /** Returns the client-supplied session attributes. */
+    private Dict attributes() {
+        String agent = hello.details().string("agent");
+        return agent == null ? Dict.EMPTY : Dict.of("agent", ErrorText.truncate(agent));
+    }
+
+    private <T> void onStepComplete(
+            @Nullable T result, @Nullable Throwable failure, Consumer<T> onSuccess) {
+        runIfActive(
+                () -> {
+                    if (result == null) {
+                        handleFailure(failure);
+                    } else {
+                        onSuccess.accept(result);
+                    }
+                });
+    }
+
+    /** Runs a step unless the handshake has ended in the meantime. */
+    private void runIfActive(Runnable step) {
+        if (!client.isEstablishing(this)) {
+            return;
+        }
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            client.onInternalError(e); // a completion stage would swallow the exception
+        }
+    }
+
+    private void handleOutcome(AuthOutcome outcome) {
+        switch (outcome) {
+            case AuthOutcome.Accepted accepted -> join(accepted.identity());
+            case AuthOutcome.Challenge challenge -> {
+                challenged = true;
+                client.challenge(new Message.Challenge(method, challenge.extra()));
+            }
+            case AuthOutcome.Rejected rejected -> {
+                Objects.requireNonNull(login).failed();
+                reject(JoinDecision.AUTHENTICATION_FAILED);
+            }
+        }
+    }
+
+    private void join(Identity authenticated) {
+        if (abortIfRejected()) {
+            return;
+        }
+        switch (Objects.requireNonNull(login).authorizeJoin(authenticated, hello.details())) {
+            case JoinDecision.Admitted admitted -> admit(admitted.identity());
+            case Rejected rejection -> reject(rejection);
+        }
+    }
+
+    private void admit(Identity identity) {
+        Realm joinedRealm = Objects.requireNonNull(realm);
+        client.admit(joinedRealm, id, identity, features, attributes());
+        if (!Objects.requireNonNull(login).confirmJoin(identity)) {
+            client.abort(
+                    WampError.AUTHENTICATION_FAILED,
+                    "the user account changed during authentication");
+        } else if (!service.acceptsSessions(joinedRealm)) {
+            client.abort(WampError.UNAVAILABLE, ISOLATED);
+        } else {
+            client.welcome();
+        }
+    }
+
+    private void reject(Rejected rejection) {
+        client.abort(rejection.reason(), rejection.message());
+    }
+
+    private void handleFailure(@Nullable Throwable failure) {
+        Throwable cause = WampException.unwrap(failure);
+        if (cause instanceof WampException wampException) {
+            client.abort(wampException.error(), "authentication is temporarily unavailable");
+        } else if (cause instanceof InvalidOptionException invalid) {
+            client.abort(WampError.INVALID_ARGUMENT, String.valueOf(invalid.getMessage()));
+        } else {
+            LOG.error(
+                    "Authentication method {} failed unexpectedly; rejecting the client",
+                    method,
+                    cause);
+            reject(JoinDecision.AUTHENTICATION_FAILED);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.patchbay.core.connection;
+
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.session.Features;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Uri;
+
+/**
+ * The callbacks through which a {@link Handshake} drives a joining client. Confined to the client's
+ * event loop.
+ */
+public interface HandshakeClient {
+    EventLoopExecutor loop();
+
+    ConnectionInfo info();
+
+    /** Returns whether the given handshake is still the active one. */
+    boolean isEstablishing(Handshake handshake);
+
+    /** Sends a CHALLENGE. The response must be passed to {@link Handshake#authenticate}. */
+    void challenge(Message.Challenge challenge);
+
+    /** Creates the session and adds it to the realm, without notifying the client yet. */
+    void admit(Realm realm, long id, Identity identity, Features features, Dict attributes);
+
+    /** Completes the handshake with WELCOME. */
+    void welcome();
+
+    /** Rejects the client with ABORT. */
+    void abort(Uri reason, String text);
+
+    /** Ends the handshake after an unexpected exception in the router. */
+    void onInternalError(RuntimeException cause);
+
+    /** See {@link io.patchbay.api.transport.Connection#retainMemory}. */
+    default Runnable retainMemory() {
+        return () -> {};
+    }
+}

@@ -1,0 +1,118 @@
+package io.patchbay.core.connection;
+
+import io.patchbay.api.auth.AuthMethod;
+import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.Realms;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message.Hello;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+
+/**
+ * Resolves realms and authentication methods, creates handshakes and builds WELCOME details.
+ * Thread-safe.
+ */
+public final class HandshakeService {
+    private static final BiFunction<Uri, ConnectionInfo, CompletionStage<Boolean>> NO_AUTO_CREATE =
+            (realm, client) -> CompletableFuture.completedStage(false);
+
+    private final Realms realms;
+    private final String agent;
+    private final Map<String, AuthMethod> methods = new ConcurrentHashMap<>();
+    private volatile BiFunction<Uri, ConnectionInfo, CompletionStage<Boolean>> realmCreator =
+            NO_AUTO_CREATE;
+
+    private volatile boolean isolated;
+
+    public HandshakeService(Realms realms, String agent) {
+        this.realms = realms;
+        this.agent = agent;
+    }
+
+    public void add(String name, AuthMethod method) {
+        methods.put(name, method);
+    }
+
+    public void remove(AuthMethod method) {
+        methods.values().remove(method);
+    }
+
+    /** Sets whether this node is isolated, in which case only the master realm accepts sessions. */
+    public void setIsolated(boolean value) {
+        isolated = value;
+    }
+
+    boolean acceptsSessions(Realm realm) {
+        return !isolated || realm.uri().equals(RealmDirectory.MASTER);
+    }
+
+    Optional<Realm> realm(Hello hello) {
+        return realms.find(hello.realm());
+    }
+
+    /** Returns whether the realms are loaded. Until then, a missing realm may still appear. */
+    boolean areRealmsLoaded() {
+        return realms.areLoaded();
+    }
+
+    /** Runs a task, on any thread, once the realms are loaded. */
+    void whenRealmsLoaded(Runnable task) {
+        realms.whenLoaded(task);
+    }
+
+    /** Removes a callback that has not run yet. */
+    void removeLoadCallback(Runnable task) {
+        realms.removeLoadCallback(task);
+    }
+
+    /** Sets the function that creates missing realms on demand, or {@code null} to disable it. */
+    public void setRealmCreator(
+            @Nullable BiFunction<Uri, ConnectionInfo, CompletionStage<Boolean>> creator) {
+        realmCreator = creator == null ? NO_AUTO_CREATE : creator;
+    }
+
+    /** Tries to create the requested realm. The stage yields whether it now exists. */
+    CompletionStage<Boolean> autoCreateRealm(Hello hello, ConnectionInfo client) {
+        return realmCreator.apply(hello.realm(), client);
+    }
+
+    Optional<NamedMethod> method(String name) {
+        return Optional.ofNullable(methods.get(name)).map(method -> new NamedMethod(name, method));
+    }
+
+    /** An authentication method with its {@code authmethod} name. */
+    record NamedMethod(String name, AuthMethod method) {}
+
+    /** Creates a handshake without starting it. */
+    public Handshake newHandshake(HandshakeClient client, Hello hello) {
+        return new Handshake(this, client, hello);
+    }
+
+    /** Builds {@code WELCOME.Details} with the router's features and the client's identity. */
+    Dict welcomeDetails(RouterSession session) {
+        var details = new LinkedHashMap<String, Object>();
+        details.put("realm", session.realm().toString());
+        details.put("agent", agent);
+        details.put("roles", session.joinedRealm().announcedRoles());
+        details.put("authid", session.identity().authid());
+        details.put("authrole", session.identity().authrole());
+        details.put("authmethod", session.identity().authmethod());
+        details.put("authprovider", session.identity().authprovider());
+        if (!session.identity().authextra().isEmpty()) {
+            details.put("authextra", session.identity().authextra().asMap());
+        }
+        return Dict.of(details);
+    }
+}

@@ -1,0 +1,402 @@
+package io.patchbay.core.connection;
+
+import io.patchbay.api.serializer.Serializer;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.transport.CloseReason;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.runtime.ErrorText;
+import io.patchbay.core.runtime.LoopState;
+import io.patchbay.core.runtime.RouterCounters;
+import io.patchbay.core.session.Features;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionContext;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Message.Abort;
+import io.patchbay.wamp.Message.Goodbye;
+import io.patchbay.wamp.Message.Hello;
+import io.patchbay.wamp.Message.Welcome;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.MessageCodec;
+import io.patchbay.wamp.codec.ProtocolViolationException;
+import io.patchbay.wamp.format.DecodeBudget;
+import io.patchbay.wamp.format.Format;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * The router-side WAMP state machine of a connection. A connection can carry several sessions in
+ * sequence.
+ *
+ * <p>Specification: Basic Profile, "Sessions".
+ */
+public final class WampConnectionHandler implements ConnectionHandler, HandshakeClient {
+    private static final Logger LOG = LoggerFactory.getLogger(WampConnectionHandler.class);
+
+    private enum State {
+        /** No session; waiting for HELLO. */
+        CLOSED,
+        /** HELLO was received and the handshake is in progress. */
+        ESTABLISHING,
+        ESTABLISHED,
+        /** The router sent GOODBYE and is waiting for the reply. */
+        SHUTTING_DOWN,
+        /** The connection is closed; no messages are sent or handled. */
+        DISCONNECTED
+    }
+
+    private final Connection connection;
+    private final MessageCodec codec;
+    private final LoopState loopState;
+    private final SessionContext context;
+    private final HandshakeService handshakeService;
+    private final Consumer<WampConnectionHandler> onClose;
+    private final ConnectionOutput output;
+    private State state = State.CLOSED;
+    private @Nullable Handshake handshake;
+    private @Nullable RouterSession session;
+    private EventLoopExecutor.@Nullable Timer deadline;
+
+    /**
+     * @param onClose called once when the connection closes
+     */
+    public WampConnectionHandler(
+            Connection connection,
+            Serializer serializer,
+            LoopState loopState,
+            SessionContext context,
+            HandshakeService handshakeService,
+            Consumer<WampConnectionHandler> onClose) {
+        this.connection = connection;
+        this.codec = serializer.codec(loopState.codecs());
+        this.loopState = loopState;
+        this.context = context;
+        this.handshakeService = handshakeService;
+        this.onClose = onClose;
+        this.output = new ConnectionOutput(this, connection, codec, loopState);
+        setDeadline(context.limits().helloTimeout(), this::onHandshakeTimeout);
+    }
+
+    public Format format() {
+        return codec.format();
+    }
+
+    @Override
+    public EventLoopExecutor loop() {
+        return loopState.loop();
+    }
+
+    @Override
+    public ConnectionInfo info() {
+        return connection.info();
+    }
+
+    Connection connection() {
+        return connection;
+    }
+
+    /** Closes the connection after message handling threw an exception. */
+    void failed(RuntimeException e) {
+        if (e instanceof ProtocolViolationException) {
+            abort(WampError.PROTOCOL_VIOLATION, String.valueOf(e.getMessage()));
+        } else {
+            onInternalError(e);
+        }
+    }
+
+    @Override
+    public void receive(byte[] data, int offset, int length) {
+        if (state == State.DISCONNECTED) {
+            return;
+        }
+        try {
+            Message message = codec.decode(data, offset, length);
+            loopState.received(message.type());
+            handle(message);
+        } catch (RuntimeException e) {
+            failed(e);
+        }
+    }
+
+    private void handle(Message message) {
+        RouterSession established = session;
+        if (established != null && state == State.ESTABLISHED) {
+            handle(established, message);
+        } else if (message instanceof Abort) {
+            finish(CloseReason.NORMAL);
+        } else {
+            switch (state) {
+                case CLOSED -> open(message);
+                case ESTABLISHING -> authenticate(message);
+                case SHUTTING_DOWN -> awaitGoodbye(message);
+                default -> {}
+            }
+        }
+    }
+
+    private void handle(RouterSession established, Message message) {
+        switch (message) {
+            case Goodbye m -> established.whenHandled(this::onGoodbye);
+            case Abort m -> finish(CloseReason.NORMAL);
+            default -> {
+                established.handle(message);
+                established.pauseIfCongested();
+            }
+        }
+    }
+
+    private void open(Message message) {
+        if (!(message instanceof Hello hello)) {
+            throw new ProtocolViolationException(
+                    "received "
+                            + RouterCounters.messageName(message.type())
+                            + " before a session was established");
+        }
+        if (!reserveMemory(hello.details())) {
+            return;
+        }
+        state = State.ESTABLISHING;
+        handshake = handshakeService.newHandshake(this, hello);
+        handshake.start();
+    }
+
+    private void authenticate(Message message) {
+        if (!(message instanceof Message.Authenticate response) || handshake == null) {
+            throw new ProtocolViolationException(
+                    "received "
+                            + RouterCounters.messageName(message.type())
+                            + " while the session was being established");
+        }
+        Handshake current = handshake;
+        if (reserveMemory(response.extra())) {
+            current.authenticate(response);
+        }
+    }
+
+    /** Charges a dictionary that the handshake holds; aborts if the budget has no room for it. */
+    private boolean reserveMemory(Dict decoded) {
+        boolean reserved = connection.reserveMemory(DecodeBudget.sizeOf(decoded.asMap()));
+        if (!reserved) {
+            abort(
+                    WampError.UNAVAILABLE,
+                    "the memory budget for unauthenticated clients is exhausted");
+        }
+        return reserved;
+    }
+
+    @Override
+    public Runnable retainMemory() {
+        return connection.retainMemory();
+    }
+
+    private void awaitGoodbye(Message message) {
+        if (message instanceof Goodbye) {
+            finish(CloseReason.GOING_AWAY);
+        }
+    }
+
+    /** Replies to the client's GOODBYE and leaves the connection open for another session. */
+    private void onGoodbye() {
+        output.send(new Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
+        endSession();
+        state = State.CLOSED;
+        connection.distrust();
+        setDeadline(context.limits().helloTimeout(), this::onRejoinTimeout);
+    }
+
+    /** Sends a CHALLENGE. */
+    @Override
+    public void challenge(Message.Challenge challenge) {
+        output.send(challenge);
+    }
+
+    @Override
+    public void admit(Realm realm, long id, Identity identity, Features features, Dict attributes) {
+        var joined =
+                new RouterSession(
+                        id,
+                        realm,
+                        identity,
+                        connection.info(),
+                        features,
+                        attributes,
+                        context,
+                        loopState,
+                        output);
+        session = joined;
+        joined.join();
+    }
+
+    @Override
+    public void welcome() {
+        RouterSession joined = Objects.requireNonNull(session);
+        connection.markAuthenticated();
+        if (output.send(new Welcome(joined.id(), handshakeService.welcomeDetails(joined)))) {
+            cancelDeadline();
+            handshake = null;
+            state = State.ESTABLISHED;
+        } else {
+            abort(
+                    WampError.PAYLOAD_SIZE_EXCEEDED,
+                    "WELCOME exceeds the client's maximum message size");
+        }
+    }
+
+    @Override
+    public boolean isEstablishing(Handshake candidate) {
+        return state == State.ESTABLISHING && handshake == candidate;
+    }
+
+    private void onRejoinTimeout() {
+        if (state == State.CLOSED) {
+            finish(CloseReason.NORMAL);
+        } else {
+            onHandshakeTimeout();
+        }
+    }
+
+    private void onHandshakeTimeout() {
+        if (handshake != null && handshake.waitsForRealms()) {
+            abort(WampError.UNAVAILABLE, "this node has not loaded its realms yet");
+            return;
+        }
+        abort(
+                WampError.PROTOCOL_VIOLATION,
+                "no session was established within "
+                        + context.limits().helloTimeout().toMillis()
+                        + " ms");
+    }
+
+    /** Sends ABORT and closes the connection. */
+    @Override
+    public void abort(Uri reason, String text) {
+        if (state == State.DISCONNECTED) {
+            return;
+        }
+        context.counters().aborted(reason);
+        if (reason.equals(WampError.PROTOCOL_VIOLATION)) {
+            context.counters()
+                    .protocolViolations
+                    .log(info().remote(), ErrorText.truncate(text), loop().nanoTime());
+        }
+        LOG.debug(
+                "Aborting connection from {} with {}: {}",
+                connection.info().remote(),
+                reason,
+                ErrorText.truncate(text));
+        output.send(new Abort(Dict.of("message", ErrorText.truncate(text)), reason, Payload.EMPTY));
+        finish(
+                reason.equals(WampError.PROTOCOL_VIOLATION)
+                        ? CloseReason.PROTOCOL_VIOLATION
+                        : CloseReason.REFUSED);
+    }
+
+    /** Logs an unexpected exception and closes only this connection. */
+    @Override
+    public void onInternalError(RuntimeException cause) {
+        context.counters().internalErrors.increment();
+        LOG.error(
+                "Closing session {} from {} after an internal error",
+                session == null ? "(none)" : session.id(),
+                connection.info().remote(),
+                cause);
+        finish(CloseReason.INTERNAL_ERROR);
+    }
+
+    void closeSlowConsumer() {
+        LOG.info(
+                "Disconnecting slow consumer {} with {} outbound bytes pending",
+                connection.info().remote(),
+                connection.pendingBytes());
+        finish(CloseReason.TOO_SLOW);
+    }
+
+    @Override
+    public void onProtocolViolation(String description) {
+        abort(WampError.PROTOCOL_VIOLATION, description);
+    }
+
+    @Override
+    public void drained() {
+        if (session != null) {
+            session.drained();
+        }
+    }
+
+    @Override
+    public void shutDown(Uri reason) {
+        shutDown(reason, Dict.EMPTY);
+    }
+
+    /**
+     * @param details the GOODBYE details
+     */
+    void shutDown(Uri reason, Dict details) {
+        switch (state) {
+            case ESTABLISHED -> {
+                endSession();
+                state = State.SHUTTING_DOWN;
+                output.send(new Goodbye(details, reason));
+                setDeadline(
+                        context.limits().goodbyeTimeout(), () -> finish(CloseReason.GOING_AWAY));
+            }
+            case ESTABLISHING -> abort(reason, "the router is closing this connection");
+            case CLOSED -> finish(CloseReason.GOING_AWAY);
+            default -> {}
+        }
+    }
+
+    @Override
+    public void closed() {
+        finish(CloseReason.NORMAL);
+    }
+
+    private void finish(CloseReason reason) {
+        if (state == State.DISCONNECTED) {
+            return;
+        }
+        state = State.DISCONNECTED;
+        cancelDeadline();
+        if (handshake != null) {
+            handshake.cancel();
+            handshake = null;
+        }
+        try {
+            endSession();
+        } finally {
+            connection.close(reason);
+            onClose.accept(this);
+        }
+    }
+
+    private void endSession() {
+        if (session != null) {
+            session.end();
+            session = null;
+        }
+    }
+
+    private void setDeadline(Duration delay, Runnable task) {
+        cancelDeadline();
+        deadline = loopState.loop().schedule(task, delay);
+    }
+
+    private void cancelDeadline() {
+        if (deadline != null) {
+            deadline.cancel();
+            deadline = null;
+        }
+    }
+}

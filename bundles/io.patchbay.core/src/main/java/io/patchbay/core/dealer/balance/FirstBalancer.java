@@ -1,9 +1,0 @@
-package io.patchbay.core.dealer.balance;
-
-/** Selects the callee that registered first; the others are standbys. */
-public final class FirstBalancer implements Balancer {
-    @Override
-    public int choose(Candidate[] candidates, long key) {
-        return 0;
-    }
-}

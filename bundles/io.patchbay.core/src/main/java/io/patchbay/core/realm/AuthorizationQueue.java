@@ -1,0 +1,86 @@
+package io.patchbay.core.realm;
+
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionOutput;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Queues a session's messages in order while an asynchronous authorization is pending, and pauses
+ * reading if the queue grows large. Confined to the session's event loop.
+ */
+final class AuthorizationQueue {
+    /** The number of queued messages at which reading is paused. */
+    private static final int PAUSE_THRESHOLD = 1000;
+
+    private final RouterSession session;
+    private final SessionOutput output;
+    private final Deque<Runnable> tasks = new ArrayDeque<>();
+
+    /** The bytes added since the queue was last empty. */
+    private long bytes;
+
+    private boolean isWaiting;
+    private boolean isPaused;
+
+    AuthorizationQueue(RouterSession session, SessionOutput output) {
+        this.session = session;
+        this.output = output;
+    }
+
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    /**
+     * Suspends the queue until the stage completes, normally or exceptionally, then runs the task
+     * ahead of all others.
+     */
+    void await(CompletionStage<?> stage, Runnable task) {
+        isWaiting = true;
+        tasks.addFirst(task);
+        stage.whenComplete((result, failure) -> session.loopState().loop().execute(this::drain));
+    }
+
+    /**
+     * Appends a task.
+     *
+     * @param size the payload size in bytes
+     */
+    void add(int size, Runnable task) {
+        if (tasks.size() >= session.limits().maxPendingCalls()) {
+            session.closeSlowConsumer();
+            return;
+        }
+        tasks.addLast(task);
+        bytes += size;
+        if (!isPaused
+                && (tasks.size() >= PAUSE_THRESHOLD || bytes > session.limits().throttleBytes())) {
+            isPaused = true;
+            output.pause();
+        }
+    }
+
+    private void drain() {
+        isWaiting = false;
+        while (!isWaiting && session.isOpen() && !tasks.isEmpty()) {
+            try {
+                tasks.removeFirst().run();
+            } catch (RuntimeException e) {
+                output.failed(e);
+            }
+        }
+        if (!session.isOpen()) {
+            tasks.clear();
+        }
+        if (tasks.isEmpty()) {
+            bytes = 0;
+            if (isPaused) {
+                isPaused = false;
+                output.resume();
+            }
+        }
+    }
+}

@@ -1,0 +1,260 @@
+package io.patchbay.core.realm;
+
+import io.patchbay.api.permission.Action;
+import io.patchbay.api.permission.SessionPermissions;
+import io.patchbay.api.realm.Feature;
+import io.patchbay.core.broker.Broker;
+import io.patchbay.core.dealer.Dealer;
+import io.patchbay.core.dealer.PendingCall;
+import io.patchbay.core.runtime.RouterCounters;
+import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.session.SessionOutput;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Ids;
+import io.patchbay.wamp.InvalidOptionException;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.codec.ProtocolViolationException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Checks a session's messages for request ID order and disabled features, then dispatches them to
+ * the broker or dealer. Confined to the session's event loop.
+ */
+public final class MessageDispatcher {
+    /** Number of ended progressive calls whose late parts are recognized. */
+    private static final int MAX_ENDED_PROGRESSIVE_CALLS = 10_000;
+
+    private final RouterSession session;
+    private final SessionOutput output;
+    private final AuthorizationQueue authorizationQueue;
+    private long lastRequest;
+
+    /** Created by the first progressive call. */
+    private @Nullable ProgressiveCallTracker progressiveCalls;
+
+    public MessageDispatcher(RouterSession session, SessionOutput output) {
+        this.session = session;
+        this.output = output;
+        this.authorizationQueue = new AuthorizationQueue(session, output);
+    }
+
+    /**
+     * Handles a client message, deferring it while an authorization is pending.
+     *
+     * @throws ProtocolViolationException if the message is not allowed in an established session
+     */
+    public void handle(Message message) {
+        if (authorizationQueue.isWaiting() && !isResponse(message)) {
+            Message detached = message.detach();
+            int bytes =
+                    message instanceof Message.WithPayload carrier ? carrier.payload().length() : 0;
+            authorizationQueue.add(bytes, () -> handle(detached));
+            return;
+        }
+        CompletionStage<?> decision =
+                session.permissions().requiresAsyncCheck() ? prepareAuthorization(message) : null;
+        if (decision == null) {
+            process(message);
+        } else {
+            Message detached = message.detach();
+            authorizationQueue.await(decision, () -> process(detached));
+        }
+    }
+
+    /**
+     * Returns whether the message is a callee response. These bypass the queue: they need no
+     * authorization, and the pending authorization may depend on them.
+     */
+    private static boolean isResponse(Message message) {
+        return message instanceof Message.Yield || message instanceof Message.Error;
+    }
+
+    /** Runs a task after all messages received so far have been handled. */
+    public void whenHandled(Runnable task) {
+        if (authorizationQueue.isWaiting()) {
+            authorizationQueue.add(0, task);
+        } else {
+            task.run();
+        }
+    }
+
+    /** Starts asynchronous authorization, or returns {@code null} if none is needed. */
+    private @Nullable CompletionStage<?> prepareAuthorization(Message message) {
+        SessionPermissions permissions = session.permissions();
+        try {
+            return switch (message) {
+                case Message.Call m ->
+                        permissions.prepare(Action.CALL, m.procedure(), MatchPolicy.EXACT);
+                case Message.Publish m ->
+                        permissions.prepare(Action.PUBLISH, m.topic(), MatchPolicy.EXACT);
+                case Message.Subscribe m ->
+                        permissions.prepare(
+                                Action.SUBSCRIBE, m.topic(), MatchPolicy.of(m.options()));
+                case Message.Register m ->
+                        permissions.prepare(
+                                Action.REGISTER, m.procedure(), MatchPolicy.of(m.options()));
+                default -> null;
+            };
+        } catch (InvalidOptionException e) {
+            return null; // dispatch rejects the invalid option
+        }
+    }
+
+    private void process(Message message) {
+        try {
+            dispatch(message);
+        } catch (InvalidOptionException e) {
+            reject(message, WampError.INVALID_ARGUMENT, e);
+        } catch (FeatureDisabledException e) {
+            reject(message, WampError.OPTION_NOT_ALLOWED, e);
+        }
+    }
+
+    private void dispatch(Message message) {
+        Broker broker = session.joinedRealm().broker();
+        Dealer dealer = session.joinedRealm().dealer();
+        switch (message) {
+            case Message.Call m -> call(m);
+            case Message.Yield m -> dealer.yield(session, m);
+            case Message.Publish m -> broker.publish(session, checkRequest(m, m.options()));
+            case Message.Error m -> dealer.fail(session, m);
+            case Message.Subscribe m -> broker.subscribe(session, checkRequest(m, m.options()));
+            case Message.Unsubscribe m -> broker.unsubscribe(session, checkRequestId(m));
+            case Message.Register m -> dealer.register(session, checkRequest(m, m.options()));
+            case Message.Unregister m -> dealer.unregister(session, checkRequestId(m));
+            case Message.Cancel m -> dealer.cancel(session, checkFeatures(m, m.options()));
+            case Message.EventReceived m -> {} // the router never requests acknowledgements
+            default -> throw unexpected(message);
+        }
+    }
+
+    /** Dispatches a CALL, the only request that may reuse an ID, to continue a progressive call. */
+    private void call(Message.Call message) {
+        Dealer dealer = session.joinedRealm().dealer();
+        PendingCall pending = session.calls().get(message.request());
+        boolean isContinuation = trackProgressiveCall(message);
+        if (pending != null) {
+            dealer.continueCall(pending, message);
+        } else if (isContinuation || isLateContinuation(message)) {
+            session.counters().lateCallPartsDropped.increment();
+        } else {
+            dealer.call(session, checkRequest(message, message.options()));
+        }
+    }
+
+    /** Records the message and returns whether it continues an earlier progressive call. */
+    private boolean trackProgressiveCall(Message.Call message) {
+        if (progressiveCalls == null) {
+            if (!ProgressiveCallTracker.hasMoreParts(message)) {
+                return false;
+            }
+            progressiveCalls = new ProgressiveCallTracker();
+        }
+        return progressiveCalls.record(
+                message, (long) session.calls().size() + MAX_ENDED_PROGRESSIVE_CALLS);
+    }
+
+    /**
+     * Returns whether sequential request IDs show that the message belongs to a call that has
+     * ended. Specification: Advanced Profile, "Progressive Call Invocations".
+     */
+    private boolean isLateContinuation(Message.Call message) {
+        return message.request() <= lastRequest
+                && session.supports(ClientRole.CALLER, Feature.PROGRESSIVE_CALL_INVOCATIONS)
+                && areIdsSequential();
+    }
+
+    private boolean areIdsSequential() {
+        return session.limits().sequentialIds() && output.isOrdered();
+    }
+
+    static ProtocolViolationException unexpected(Message message) {
+        return new ProtocolViolationException(
+                "received "
+                        + RouterCounters.messageName(message.type())
+                        + " in an established session");
+    }
+
+    private void reject(Message message, Uri error, RuntimeException e) {
+        long request =
+                switch (message) {
+                    case Message.Request m -> m.request();
+                    case Message.Cancel m -> m.request();
+                    default -> throw new ProtocolViolationException(String.valueOf(e.getMessage()));
+                };
+        session.counters().rejected(error);
+        if (message instanceof Message.Publish m && !mayBeAcknowledged(m)) {
+            session.counters().publishesRejected.increment();
+            return;
+        }
+        if (message instanceof Message.Cancel && e instanceof FeatureDisabledException) {
+            return; // clients cannot handle an ERROR for CANCEL; the call continues
+        }
+        session.send(
+                new Message.Error(
+                        message.type(),
+                        request,
+                        Dict.EMPTY,
+                        error,
+                        Payload.of(String.valueOf(e.getMessage()))));
+    }
+
+    /**
+     * Returns {@code false} only if {@code acknowledge} is absent or {@code false}. An invalid
+     * value counts as set.
+     */
+    private static boolean mayBeAcknowledged(Message.Publish message) {
+        Object acknowledge = message.options().get("acknowledge");
+        return acknowledge != null && !acknowledge.equals(false);
+    }
+
+    private <M extends Message.Request> M checkRequestId(M message) {
+        if (areIdsSequential() && message.request() != Ids.next(lastRequest)) {
+            throw new ProtocolViolationException(
+                    "request id "
+                            + message.request()
+                            + " is not sequential, expected "
+                            + Ids.next(lastRequest));
+        }
+        lastRequest = message.request();
+        return message;
+    }
+
+    private <M extends Message.Request> M checkRequest(M message, Dict options) {
+        return checkFeatures(checkRequestId(message), options);
+    }
+
+    private <M extends Message> M checkFeatures(M message, Dict options) {
+        Feature disabled =
+                session.isInProcess()
+                        ? null
+                        : session.joinedRealm().findDisabledFeature(message.type(), options);
+        if (disabled != null) {
+            throw new FeatureDisabledException(disabled);
+        }
+        return message;
+    }
+
+    /**
+     * Signals that a request requires a feature that is disabled in the realm. Has no stack trace.
+     */
+    private static final class FeatureDisabledException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        FeatureDisabledException(Feature feature) {
+            super(
+                    "feature " + feature.wireName() + " is disabled in this realm",
+                    null,
+                    false,
+                    false);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.patchbay.core.runtime;
+
+import org.jspecify.annotations.Nullable;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+
+/** Estimates the size in bytes of a WAMP value, including nested values. */
+public final class SizeEstimator {
+    private static final int VALUE_OVERHEAD_BYTES = 8;
+
+    private SizeEstimator() {}
+
+    public static long of(@Nullable Object value) {
+        return VALUE_OVERHEAD_BYTES
+                + switch (value) {
+                    case String text -> text.length();
+                    case byte[] binary -> binary.length;
+                    case BigInteger number -> number.bitLength() / Byte.SIZE;
+                    case List<?> list -> list.stream().mapToLong(SizeEstimator::of).sum();
+                    case Map<?, ?> map ->
+                            map.entrySet().stream()
+                                    .mapToLong(entry -> of(entry.getKey()) + of(entry.getValue()))
+                                    .sum();
+                    case null, default -> 0;
+                };
+    }
+}
