@@ -39,7 +39,7 @@ public final class FakeRealm implements LocalSessions, EventTaps {
 
     public record Publication(Payload payload, CompletableFuture<Long> result) {}
 
-    private record InstalledTap(String topic, boolean isPrefix, LocalSession.TapHandler handler) {
+    private record InstalledTap(String topic, boolean isPrefix, EventTaps.TapHandler handler) {
         boolean matches(String published) {
             return isPrefix ? published.startsWith(topic) : published.equals(topic);
         }
@@ -78,7 +78,7 @@ public final class FakeRealm implements LocalSessions, EventTaps {
 
     @Override
     public Tap openTap(
-            Identity owner, Uri realm, MatchPolicy match, Uri topic, LocalSession.TapHandler sink) {
+            Identity owner, Uri realm, MatchPolicy match, Uri topic, EventTaps.TapHandler sink) {
         var tap = new InstalledTap(topic.toString(), match == MatchPolicy.PREFIX, sink);
         taps.add(tap);
         return new Tap() {

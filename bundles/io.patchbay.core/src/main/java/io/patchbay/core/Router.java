@@ -16,6 +16,7 @@ import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
+import io.patchbay.api.session.LocalSessions.RealmListener;
 import io.patchbay.api.session.RawSession;
 import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.session.Session;
@@ -464,7 +465,7 @@ public final class Router
 
     @Override
     public Tap openTap(
-            Identity owner, Uri realm, MatchPolicy match, Uri topic, LocalSession.TapHandler sink) {
+            Identity owner, Uri realm, MatchPolicy match, Uri topic, EventTaps.TapHandler sink) {
         return realms.taps().openTap(owner, realm, match, topic, sink);
     }
 

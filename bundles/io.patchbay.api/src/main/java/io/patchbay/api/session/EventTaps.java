@@ -1,16 +1,19 @@
 package io.patchbay.api.session;
 
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
+import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /**
- * Passes the events published on this node to sinks that must not miss any. Unlike {@link
- * LocalSession#tap}, a tap needs no session, so it can precede its realm and outlive its bundle. A
- * service of the core. Thread-safe.
+ * Passes the events published on this node to sinks that must not miss any. A tap needs no session,
+ * so it can precede its realm and outlive its bundle. A service of the core. Thread-safe.
  */
 @ProviderType
 public interface EventTaps {
@@ -20,8 +23,7 @@ public interface EventTaps {
      *
      * @param owner matched against the exclude and eligible lists of publishers
      */
-    Tap openTap(
-            Identity owner, Uri realm, MatchPolicy match, Uri topic, LocalSession.TapHandler sink);
+    Tap openTap(Identity owner, Uri realm, MatchPolicy match, Uri topic, TapHandler sink);
 
     /** Closes the owner's suspended taps. Call this after opening their replacements. */
     void closeSuspendedTaps(Identity owner);
@@ -44,5 +46,21 @@ public interface EventTaps {
         /** Removes the tap, unless it is suspended. Idempotent. */
         @Override
         void close();
+    }
+
+    /**
+     * Receives the events of a publish tap. Called concurrently on the publishers' threads, in
+     * order per publisher; must not block. The payload is detached and may be stored and shared.
+     */
+    @ConsumerType
+    interface TapHandler {
+        /**
+         * Handles a published event. A publisher that requested an acknowledgement receives
+         * PUBLISHED when the stage completes, or ERROR if it fails. The router applies
+         * back-pressure to publishers while too much is pending.
+         *
+         * @param details the event details, plus {@code retain} if the publisher set it
+         */
+        CompletionStage<Void> onPublish(long publication, Dict details, Payload payload);
     }
 }

@@ -39,16 +39,6 @@ public interface LocalSession extends Session, AutoCloseable {
     /** Subscribes to a topic. The stage yields the handle for unsubscribing. */
     CompletionStage<Handle> subscribe(Uri topic, Dict options, EventHandler handler);
 
-    /**
-     * Installs a publish tap, which receives every matching event published on this node, for
-     * consumers that must not lose events. A tap is not visible as a subscription. Events published
-     * on other nodes go only to the taps on those nodes.
-     *
-     * @param options as for {@link #subscribe}; only {@code match} is used
-     * @return the handle for removing the tap; its ID has no meaning
-     */
-    CompletionStage<Handle> tap(Uri topic, Dict options, TapHandler handler);
-
     /** Registers a procedure. The stage yields the handle for unregistering. */
     CompletionStage<Handle> register(Uri procedure, Dict options, CallHandler handler);
 
@@ -91,13 +81,13 @@ public interface LocalSession extends Session, AutoCloseable {
         }
     }
 
-    /** A subscription, registration or tap of the session. */
+    /** A subscription or registration of the session. */
     @ProviderType
     interface Handle {
         /** Returns the subscription or registration ID. */
         long id();
 
-        /** Unsubscribes, unregisters or removes the tap. */
+        /** Unsubscribes or unregisters. */
         CompletionStage<Void> release();
     }
 
@@ -105,22 +95,6 @@ public interface LocalSession extends Session, AutoCloseable {
     @ConsumerType
     interface EventHandler {
         void onEvent(long publication, Dict details, Payload payload);
-    }
-
-    /**
-     * Receives the events of a publish tap. Called concurrently on the publishers' threads, in
-     * order per publisher; must not block. The payload is detached and may be stored and shared.
-     */
-    @ConsumerType
-    interface TapHandler {
-        /**
-         * Handles a published event. A publisher that requested an acknowledgement receives
-         * PUBLISHED when the stage completes, or ERROR if it fails. The router applies
-         * back-pressure to publishers while too much is pending.
-         *
-         * @param details the event details, plus {@code retain} if the publisher set it
-         */
-        CompletionStage<Void> onPublish(long publication, Dict details, Payload payload);
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.patchbay.bridge.outbound;
 
-import io.patchbay.api.session.LocalSession;
+import io.patchbay.api.session.EventTaps;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * arrive before the outbox is open, which delays their acknowledgement. Publishing threads only
  * take a short lock and never wait for I/O.
  */
-public final class OutboxWriter implements LocalSession.TapHandler {
+public final class OutboxWriter implements EventTaps.TapHandler {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxWriter.class);
 
     /**

@@ -4,8 +4,8 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.HistoryRule;
+import io.patchbay.api.session.EventTaps.TapHandler;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.session.LocalSession.TapHandler;
 import io.patchbay.core.cluster.RemoteRealm;
 import io.patchbay.core.meta.MetaEvents;
 import io.patchbay.core.realm.Realm;
@@ -199,7 +199,8 @@ public final class Broker {
                     WampError.UNAVAILABLE,
                     "subscription limit reached: this session has " + count + " subscriptions");
         }
-        return checkCapacity(validator, subscriptions.accepts(match, topic));
+        return subscriptions.accepts(match, topic)
+                || validator.reject(WampError.UNAVAILABLE, Registry.PATTERN_LIMIT_MESSAGE);
     }
 
     private boolean checkCapacity(
@@ -214,11 +215,6 @@ public final class Broker {
                                 + "' has reached the limit of "
                                 + Shards.MAX_KEYS
                                 + " shard keys");
-    }
-
-    private static boolean checkCapacity(RequestValidator validator, boolean isAccepted) {
-        return isAccepted
-                || validator.reject(WampError.UNAVAILABLE, Registry.PATTERN_LIMIT_MESSAGE);
     }
 
     private @Nullable Subscriber findSubscriber(
@@ -429,37 +425,16 @@ public final class Broker {
     }
 
     /**
-     * Installs a tap for events published on this node under a topic or pattern, until {@link
-     * #removeTap} is called. Runs on the session's event loop.
-     *
-     * @return the tap, or {@code null} if the request was rejected with an ERROR
-     */
-    public @Nullable PublishTap addTap(
-            RouterSession session, Subscribe message, TapHandler handler) {
-        MatchPolicy match = MatchPolicy.of(message.options());
-        var validator = RequestValidator.of(session, message);
-        if (!validator.isValid(message.topic(), match)
-                || !validator.isAllowed(Action.SUBSCRIBE, message.topic(), match)
-                || !checkCapacity(validator, taps.accepts(match, message.topic()))) {
-            return null;
-        }
-        var tap =
-                new PublishTap(event -> event.isEligible(session), match, message.topic(), handler);
-        taps.add(tap);
-        return tap;
-    }
-
-    /**
      * Passes matching events to the handler until {@link #removeTap}. Thread-safe.
      *
      * @return null if the limit on wildcard patterns is reached
      */
-    public @Nullable PublishTap tap(
+    public @Nullable PublishTap addTap(
             Identity owner, MatchPolicy match, Uri topic, TapHandler handler) {
         if (!taps.accepts(match, topic)) {
             return null;
         }
-        var tap = new PublishTap(event -> event.isEligible(owner), match, topic, handler);
+        var tap = new PublishTap(owner, match, topic, handler);
         taps.add(tap);
         return tap;
     }

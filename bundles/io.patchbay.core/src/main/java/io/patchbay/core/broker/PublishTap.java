@@ -1,6 +1,7 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.session.LocalSession.TapHandler;
+import io.patchbay.api.session.EventTaps.TapHandler;
+import io.patchbay.api.session.Identity;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -10,26 +11,24 @@ import org.slf4j.LoggerFactory;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 
 /**
- * A tap or a session inside the router that keeps what is published here. Whoever publishes more
- * than is being kept is not read from meanwhile. Any thread.
+ * Passes matching events published on this node to a handler, and applies back-pressure to
+ * publishers while the handler falls behind. Thread-safe.
  */
 public final class PublishTap {
     private static final Logger LOG = LoggerFactory.getLogger(PublishTap.class);
     private static final long MAX_PENDING_BYTES = 1L << 20;
     private static final long EVENT_OVERHEAD_BYTES = 128;
 
-    final Predicate<Publication> isEligible;
+    final Identity owner;
     final MatchPolicy match;
     final Uri topic;
     private final TapHandler handler;
     private final AtomicLong pendingBytes = new AtomicLong();
 
-    PublishTap(
-            Predicate<Publication> isEligible, MatchPolicy match, Uri topic, TapHandler handler) {
-        this.isEligible = isEligible;
+    PublishTap(Identity owner, MatchPolicy match, Uri topic, TapHandler handler) {
+        this.owner = owner;
         this.match = match;
         this.topic = topic;
         this.handler = handler;

@@ -88,7 +88,7 @@ final class PublishTapRegistry {
 
         void accept(PublishTap[] taps) {
             for (PublishTap tap : taps) {
-                if (tap.isEligible.test(publication)) {
+                if (publication.isEligible(tap.owner)) {
                     stored = both(stored, tap.dispatch(publication, publisher));
                 }
             }

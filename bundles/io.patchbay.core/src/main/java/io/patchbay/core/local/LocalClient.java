@@ -6,7 +6,6 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.core.broker.PublishTap;
 import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.LoopState;
@@ -55,7 +54,6 @@ final class LocalClient implements LocalSession, SessionOutput {
     private final Map<Long, List<Listener>> subscriptions = new HashMap<>();
     private final Map<Long, CallHandler> registrations = new HashMap<>();
     private final Map<Long, CompletionStage<Payload>> invocations = new HashMap<>();
-    private final List<PublishTap> taps = new ArrayList<>(0);
     private long lastRequest;
     private volatile boolean hasEnded;
 
@@ -233,65 +231,6 @@ final class LocalClient implements LocalSession, SessionOutput {
             CompletionStage<Void> released = response.thenAccept(done -> removeListener(this));
             loopState.loop().execute(() -> unsubscribe(this, response));
             return released;
-        }
-    }
-
-    @Override
-    public CompletionStage<Handle> tap(Uri topic, Dict options, TapHandler handler) {
-        var response = new CompletableFuture<Handle>();
-        loopState
-                .loop()
-                .execute(() -> keep(new Message.Subscribe(0, options, topic), handler, response));
-        return response;
-    }
-
-    private void keep(
-            Message.Subscribe message, TapHandler handler, CompletableFuture<Handle> response) {
-        if (!session.isOpen()) {
-            response.completeExceptionally(SESSION_CLOSED);
-            return;
-        }
-        var rejection = new CompletableFuture<Message>();
-        requests.put(message.request(), rejection);
-        try {
-            PublishTap tap = session.joinedRealm().broker().addTap(session, message, handler);
-            if (tap == null) {
-                rejection.whenComplete(
-                        (ignored, failure) -> response.completeExceptionally(failure));
-            } else {
-                taps.add(tap);
-                response.complete(new TapHandle(tap));
-            }
-        } catch (RuntimeException e) {
-            response.completeExceptionally(e);
-        } finally {
-            requests.remove(message.request());
-        }
-    }
-
-    /** The handle of a publish tap. */
-    private final class TapHandle implements Handle {
-        private final PublishTap tap;
-
-        TapHandle(PublishTap tap) {
-            this.tap = tap;
-        }
-
-        @Override
-        public long id() {
-            return 0;
-        }
-
-        @Override
-        public CompletionStage<Void> release() {
-            return CompletableFuture.runAsync(
-                    () -> LocalClient.this.release(tap), loopState.loop()::execute);
-        }
-    }
-
-    private void release(PublishTap tap) {
-        if (taps.remove(tap)) {
-            session.joinedRealm().broker().removeTap(tap);
         }
     }
 
@@ -547,7 +486,6 @@ final class LocalClient implements LocalSession, SessionOutput {
         }
         hasEnded = true;
         session.end();
-        List.copyOf(taps).forEach(this::release);
         requests.values().forEach(future -> future.completeExceptionally(SESSION_CLOSED));
         requests.clear();
         subscriptions.clear();

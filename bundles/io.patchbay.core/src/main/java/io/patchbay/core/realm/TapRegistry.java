@@ -1,8 +1,8 @@
 package io.patchbay.core.realm;
 
 import io.patchbay.api.session.EventTaps;
+import io.patchbay.api.session.EventTaps.TapHandler;
 import io.patchbay.api.session.Identity;
-import io.patchbay.api.session.LocalSession.TapHandler;
 import io.patchbay.core.broker.PublishTap;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
@@ -98,7 +98,7 @@ public final class TapRegistry implements EventTaps {
             } else if (!isValidIn(realm)) {
                 error = "cannot subscribe to '" + topic + "': invalid URI";
             } else {
-                publishTap = realm.broker().tap(owner, match, topic, this);
+                publishTap = realm.broker().addTap(owner, match, topic, this);
                 error =
                         publishTap == null
                                 ? "cannot subscribe to '" + topic + "': too many wildcard patterns"

@@ -1,13 +1,13 @@
 package io.patchbay.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.session.LocalSession;
-import io.patchbay.api.session.WampException;
+import io.patchbay.api.session.EventTaps;
+import io.patchbay.api.session.Identity;
 import io.patchbay.core.RouterKit;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -22,14 +22,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 
 class PublishTapTest {
     private static final String TOPIC = "com.example.topic";
     private static final Dict ACKNOWLEDGE = Dict.of("acknowledge", true);
 
     private final RouterKit kit = new RouterKit(2);
-    private final LocalSession session = kit.local("joe");
     private final List<Payload> tapped = new ArrayList<>();
     private final List<CompletableFuture<Void>> promises = new ArrayList<>();
 
@@ -38,24 +36,26 @@ class PublishTapTest {
         kit.close();
     }
 
-    private LocalSession.Handle tap(String topic, Dict options) {
-        CompletionStage<LocalSession.Handle> handle =
-                session.tap(
-                        Uri.of(topic),
-                        options,
-                        (publication, details, payload) -> {
-                            tapped.add(payload);
-                            promises.add(new CompletableFuture<>());
-                            return promises.getLast();
-                        });
-        kit.settle();
-        return handle.toCompletableFuture().join();
+    private void tap(String topic) {
+        tap(
+                MatchPolicy.EXACT,
+                topic,
+                (publication, details, payload) -> {
+                    tapped.add(payload);
+                    promises.add(new CompletableFuture<>());
+                    return promises.getLast();
+                });
+    }
+
+    private void tap(MatchPolicy match, String topic, EventTaps.TapHandler handler) {
+        var owner = new Identity("joe", "joe", "local", "test", Dict.EMPTY);
+        kit.realms().taps().openTap(owner, Uri.of(RouterKit.REALM), match, Uri.of(topic), handler);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void acknowledgesAfterTapCompletes(int loop) {
-        tap(TOPIC, Dict.EMPTY);
+        tap(TOPIC);
         TestClient publisher = kit.join(loop);
 
         publisher.publish(TOPIC, ACKNOWLEDGE, Payload.of("news"));
@@ -72,7 +72,7 @@ class PublishTapTest {
 
     @Test
     void sendsErrorWhenTapFails() {
-        tap(TOPIC, Dict.EMPTY);
+        tap(TOPIC);
         TestClient publisher = kit.join(1);
 
         publisher.publish(TOPIC, ACKNOWLEDGE, Payload.of("news"));
@@ -86,9 +86,9 @@ class PublishTapTest {
     @Test
     void includesTopicAndRetainFlagInDetails() {
         var received = new ArrayList<Dict>();
-        session.tap(
-                Uri.of("com."),
-                Dict.of("match", "prefix"),
+        tap(
+                MatchPolicy.PREFIX,
+                "com.",
                 (publication, details, payload) -> {
                     received.add(details);
                     return CompletableFuture.completedStage(null);
@@ -107,7 +107,7 @@ class PublishTapTest {
 
     @Test
     void pausesPublisherWhileTapFallsBehind() {
-        tap(TOPIC, Dict.EMPTY);
+        tap(TOPIC);
         TestClient publisher = kit.join(1);
         String largePayload = "x".repeat(1 << 20);
 
@@ -124,7 +124,7 @@ class PublishTapTest {
 
     @Test
     void receivesMetaEvents() {
-        tap("wamp.session.on_join", Dict.EMPTY);
+        tap("wamp.session.on_join");
 
         TestClient joining = kit.join(1);
         kit.settle();
@@ -133,33 +133,5 @@ class PublishTapTest {
         assertThat(tapped.getFirst().args().getFirst())
                 .asString()
                 .contains("session=" + joining.session());
-    }
-
-    @Test
-    void stopsAfterReleaseOrSessionClose() {
-        LocalSession.Handle handle = tap(TOPIC, Dict.EMPTY);
-        tap("com.example.other", Dict.EMPTY);
-        TestClient publisher = kit.join(1);
-
-        handle.release();
-        kit.settle();
-        publisher.publish(TOPIC, "news");
-        kit.settle();
-        session.close();
-        kit.settle();
-        publisher.publish("com.example.other", "news");
-        kit.settle();
-
-        assertThat(tapped).isEmpty();
-    }
-
-    @Test
-    void rejectsInvalidTopic() {
-        CompletableFuture<LocalSession.Handle> handle =
-                session.tap(Uri.of("no topic"), Dict.EMPTY, (publication, details, payload) -> null)
-                        .toCompletableFuture();
-        kit.settle();
-
-        assertThatThrownBy(handle::join).hasCauseInstanceOf(WampException.class);
     }
 }
