@@ -6,8 +6,11 @@ import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.core.cluster.PeerNodes;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.connection.WampConnectionHandler;
+import io.patchbay.core.meta.MetaApi;
+import io.patchbay.core.meta.MetaEvents;
 import io.patchbay.core.realm.Realms;
 import io.patchbay.core.runtime.Limits;
 import io.patchbay.core.runtime.LoopState;
@@ -67,7 +70,12 @@ final class MemoryRouter implements SessionContext {
     private final Identity identity;
     private final StoredRealmDirectory directory;
     private final RouterCounters counters = new RouterCounters();
-    private final Realms realms = new Realms(new EventHistoryStore(List::of));
+    private final Realms realms =
+            new Realms(
+                    new EventHistoryStore(List::of),
+                    new PeerNodes(this::realms),
+                    MetaEvents::new,
+                    MetaApi::new);
     private final HandshakeService handshakeService = new HandshakeService(realms, "bench");
     private final InlineEventLoop loop = new InlineEventLoop();
     private final LoopState state = new LoopState(loop);
@@ -187,5 +195,9 @@ final class MemoryRouter implements SessionContext {
     @Override
     public boolean isDraining() {
         return false;
+    }
+
+    private Realms realms() {
+        return realms;
     }
 }

@@ -30,12 +30,15 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.core.broker.EventHistoryStore;
 import io.patchbay.core.cluster.InitialSyncCheck;
+import io.patchbay.core.cluster.PeerNodes;
 import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.connection.Handshake;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.connection.WampConnectionHandler;
 import io.patchbay.core.local.LocalRealmSessions;
 import io.patchbay.core.local.SerialLoop;
+import io.patchbay.core.meta.MetaApi;
+import io.patchbay.core.meta.MetaEvents;
 import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.Realms;
@@ -43,6 +46,7 @@ import io.patchbay.core.runtime.Limits;
 import io.patchbay.core.runtime.LoopRegistry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
+import io.patchbay.core.session.RouterHost;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -108,7 +112,7 @@ public final class Router
                 ReadyCheck,
                 Runnable,
                 ClusterProtocol,
-                RoutingProtocol.Host {
+                RouterHost {
 
     static final String PID = "io.patchbay.core";
 
@@ -189,10 +193,12 @@ public final class Router
     private final LoopRegistry loops = new LoopRegistry();
     private final RouterCounters counters = new RouterCounters();
     private final EventHistoryStore historyStore = new EventHistoryStore(this::serializers);
-    private final Realms realms = new Realms(historyStore);
+    private final PeerNodes peerNodes = new PeerNodes(this::realms);
+    private final Realms realms =
+            new Realms(historyStore, peerNodes, MetaEvents::new, MetaApi::new);
     private final RoutingProcedures routingProcedures = new RoutingProcedures(realms);
-    private final RoutingProtocol routingProtocol = new RoutingProtocol(this, realms);
-    private final InitialSyncCheck initialSyncCheck = new InitialSyncCheck(realms.peerNodes());
+    private final RoutingProtocol routingProtocol = new RoutingProtocol(this, realms, peerNodes);
+    private final InitialSyncCheck initialSyncCheck = new InitialSyncCheck(peerNodes);
     private final HandshakeService handshakeService;
     private final SerialLoop localLoop = new SerialLoop("patchbay-local");
     private final LocalSessions localSessions;
@@ -413,7 +419,7 @@ public final class Router
     /** Binds the cluster service, which is absent on a standalone router. */
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     void addCluster(Cluster cluster) {
-        realms.peerNodes().setLocalNodeName(cluster.self().name());
+        peerNodes.setLocalNodeName(cluster.self().name());
         clusters.put(cluster, cluster.watch(reachableNodes -> setIsolated(cluster.isIsolated())));
     }
 
@@ -628,5 +634,9 @@ public final class Router
     @Override
     public boolean isDraining() {
         return draining;
+    }
+
+    private Realms realms() {
+        return realms;
     }
 }

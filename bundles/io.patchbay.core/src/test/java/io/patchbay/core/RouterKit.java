@@ -16,16 +16,20 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.core.cluster.PeerNodes;
 import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.connection.WampConnectionHandler;
 import io.patchbay.core.local.LocalRealmSessions;
+import io.patchbay.core.meta.MetaApi;
+import io.patchbay.core.meta.MetaEvents;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.Realms;
 import io.patchbay.core.runtime.Limits;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.TimerWheel;
+import io.patchbay.core.session.RouterHost;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.dynamic.AuthProcedureClient;
@@ -70,7 +74,7 @@ import java.util.stream.IntStream;
  * asserts that no session state has leaked. {@link AcrossNodes} turns it into a cluster, so that
  * single-node tests also run across nodes.
  */
-public final class RouterKit implements ConnectionAcceptor, RoutingProtocol.Host, AutoCloseable {
+public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoCloseable {
     public static final String REALM = "realm1";
     public static final Serializer JSON = new JsonSerializer();
     public static final Serializer MSGPACK = new MsgPackSerializer();
@@ -91,7 +95,9 @@ public final class RouterKit implements ConnectionAcceptor, RoutingProtocol.Host
             """;
 
     private final EventHistoryStore historyStore = new EventHistoryStore(this::serializers);
-    private final Realms realms = new Realms(historyStore);
+    private final PeerNodes peerNodes = new PeerNodes(this::realms);
+    private final Realms realms =
+            new Realms(historyStore, peerNodes, MetaEvents::new, MetaApi::new);
     private final HandshakeService handshakeService = new HandshakeService(realms, "Patchbay-test");
     private final RouterCounters counters = new RouterCounters();
     private final List<Authorizer> authorizers = new ArrayList<>();
@@ -128,7 +134,7 @@ public final class RouterKit implements ConnectionAcceptor, RoutingProtocol.Host
 
     private static int clusterSize = 1;
 
-    private final RoutingProtocol routingProtocol = new RoutingProtocol(this, realms);
+    private final RoutingProtocol routingProtocol = new RoutingProtocol(this, realms, peerNodes);
     private final Node node;
     private final List<RouterKit> otherNodes;
     private List<MemoryChannel> channels = List.of();
@@ -173,7 +179,7 @@ public final class RouterKit implements ConnectionAcceptor, RoutingProtocol.Host
         this.loops = loops;
         this.node = new Node(name, 1);
         this.otherNodes = otherNodes;
-        realms.peerNodes().setLocalNodeName(name);
+        peerNodes.setLocalNodeName(name);
         this.loops.forEach(loop -> states.put(loop, new LoopState(loop)));
         this.localSessions = new LocalRealmSessions(realms, handshakeService, this, loop(0));
         try {
@@ -294,6 +300,10 @@ public final class RouterKit implements ConnectionAcceptor, RoutingProtocol.Host
 
     public Realm realm() {
         return realms.find(Uri.of(REALM)).orElseThrow();
+    }
+
+    public PeerNodes peerNodes() {
+        return peerNodes;
     }
 
     public Realms realms() {

@@ -151,6 +151,42 @@ class DependencyDirectionTest {
             slices().assignedFrom(new ByBundle()).should().beFreeOfCycles();
 
     @ArchTest
+    static final ArchRule packagesFormNoCycles =
+            slices().matching("io.patchbay.(**)").should().beFreeOfCycles();
+
+    /** Each package of the core may depend only on the packages of earlier layers. */
+    @ArchTest
+    static void coreIsLayered(JavaClasses classes) {
+        List<List<String>> layers =
+                List.of(
+                        List.of("registry", "runtime", "balance"),
+                        List.of("session"),
+                        List.of("remote"),
+                        List.of("broker", "dealer"),
+                        List.of("realm"),
+                        List.of("meta", "connection"),
+                        List.of("cluster", "local"));
+        for (int i = 0; i < layers.size(); i++) {
+            for (String name : layers.get(i)) {
+                String[] forbidden =
+                        layers.stream()
+                                .skip(i)
+                                .flatMap(List::stream)
+                                .filter(other -> !other.equals(name))
+                                .map(other -> "io.patchbay.core." + other)
+                                .toArray(String[]::new);
+                noClasses()
+                        .that()
+                        .resideInAPackage("io.patchbay.core." + name)
+                        .should()
+                        .dependOnClassesThat()
+                        .resideInAnyPackage(forbidden)
+                        .check(classes);
+            }
+        }
+    }
+
+    @ArchTest
     static void siblingBundlesAreIndependent(JavaClasses classes) {
         for (String bundle : BUNDLES) {
             noSiblingDependencies(bundle).check(classes);

@@ -6,16 +6,16 @@ import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.api.session.EventTaps.TapHandler;
 import io.patchbay.api.session.Identity;
-import io.patchbay.core.cluster.RemoteRealm;
-import io.patchbay.core.meta.MetaEvents;
-import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.Registry;
+import io.patchbay.core.remote.RealmPeers;
+import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.runtime.WallClock;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
+import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
@@ -54,11 +54,22 @@ public final class Broker {
     private final RetainedEvents retained = new RetainedEvents();
     private final PublishTapRegistry taps;
     private final History history;
+    private final RealmPolicy policy;
+    private final RealmPeers peers;
+    private final SubscriptionListener listener;
 
     /**
      * @param historyStore the store for durable event history
      */
-    public Broker(Uri realm, EventHistoryStore historyStore) {
+    public Broker(
+            RealmPolicy policy,
+            EventHistoryStore historyStore,
+            RealmPeers peers,
+            SubscriptionListener listener) {
+        Uri realm = policy.uri();
+        this.policy = policy;
+        this.peers = peers;
+        this.listener = listener;
         this.subscriptions = new Registry<>(realm);
         this.taps = new PublishTapRegistry(realm);
         this.history = new History(realm, historyStore);
@@ -127,7 +138,8 @@ public final class Broker {
         return retained.bytes();
     }
 
-    public void subscribe(RouterSession session, Subscribe message) {
+    public void subscribe(BrokerSession state, Subscribe message) {
+        RouterSession session = state.session();
         MatchPolicy match = MatchPolicy.of(message.options());
         boolean getsRetained = message.options().bool("get_retained", false);
         String key = shardKey(message.options());
@@ -135,12 +147,12 @@ public final class Broker {
         var validator = RequestValidator.of(session, message);
         if (!validator.isValid(topic, match)
                 || !validator.isAllowed(Action.SUBSCRIBE, topic, match)
-                || !checkCapacity(session, validator, topic, match)
+                || !checkCapacity(state, validator, topic, match)
                 || !checkCapacity(validator, topic, match, key)) {
             return;
         }
-        Subscriber existing = findSubscriber(session, topic, match);
-        Subscriber subscriber = existing == null ? join(session, topic, match) : existing;
+        Subscriber existing = findSubscriber(state, topic, match);
+        Subscriber subscriber = existing == null ? join(state, topic, match) : existing;
         if (!Objects.equals(subscriber.shardKey, key)) {
             setShardKey(subscriber, key);
         }
@@ -161,7 +173,6 @@ public final class Broker {
 
     /** Sets the subscriber's shard key. With a {@code null} key it receives all events. */
     private void setShardKey(Subscriber subscriber, @Nullable String key) {
-        Realm realm = subscriber.session.joinedRealm();
         subscriptions.compute(
                 subscriber.subscription.match(),
                 subscriber.subscription.topic(),
@@ -170,7 +181,7 @@ public final class Broker {
                             subscriber.subscription.adjustShardCount(subscriber.shardKey, -1);
                     boolean keyAdded = subscriber.subscription.adjustShardCount(key, 1);
                     if (keyRemoved || keyAdded) {
-                        realm.peerNodes().onRouteChanged(realm, subscriber.subscription, 0);
+                        peers.onRouteChanged(subscriber.subscription, 0);
                     }
                     return entry;
                 });
@@ -179,7 +190,7 @@ public final class Broker {
 
     private void replayRetained(Subscriber subscriber) {
         RouterSession session = subscriber.session;
-        if (!session.joinedRealm().isEnabled(Feature.EVENT_RETENTION)) {
+        if (!session.policy().isEnabled(Feature.EVENT_RETENTION)) {
             return;
         }
         if (subscriber.subscription.match() == MatchPolicy.EXACT) {
@@ -191,10 +202,11 @@ public final class Broker {
     }
 
     private boolean checkCapacity(
-            RouterSession session, RequestValidator validator, Uri topic, MatchPolicy match) {
-        int count = session.subscriptions().size();
+            BrokerSession state, RequestValidator validator, Uri topic, MatchPolicy match) {
+        RouterSession session = state.session();
+        int count = state.subscriptions().size();
         if (count >= session.limits().maxSubscriptions()
-                && findSubscriber(session, topic, match) == null) {
+                && findSubscriber(state, topic, match) == null) {
             return validator.reject(
                     WampError.UNAVAILABLE,
                     "subscription limit reached: this session has " + count + " subscriptions");
@@ -217,13 +229,13 @@ public final class Broker {
                                 + " shard keys");
     }
 
-    private @Nullable Subscriber findSubscriber(
-            RouterSession session, Uri topic, MatchPolicy match) {
+    private @Nullable Subscriber findSubscriber(BrokerSession state, Uri topic, MatchPolicy match) {
         Subscription subscription = subscriptions.find(match, topic);
-        return subscription == null ? null : session.subscriptions().get(subscription.id());
+        return subscription == null ? null : state.subscriptions().get(subscription.id());
     }
 
-    private Subscriber join(RouterSession session, Uri topic, MatchPolicy match) {
+    private Subscriber join(BrokerSession state, Uri topic, MatchPolicy match) {
+        RouterSession session = state.session();
         Subscription subscription =
                 subscriptions.compute(
                         match,
@@ -235,21 +247,20 @@ public final class Broker {
                                             : entry;
                             boolean isNew = target.isOrphaned();
                             if (target.adjustSubscriberCount(1) == 1) {
-                                session.joinedRealm()
-                                        .peerNodes()
-                                        .onRouteChanged(session.joinedRealm(), target, 1);
+                                peers.onRouteChanged(target, 1);
                             }
-                            MetaEvents.subscribed(session, target, isNew);
+                            listener.subscribed(session, target, isNew);
                             return target;
                         });
         var subscriber = new Subscriber(session, Objects.requireNonNull(subscription));
         subscription.join(subscriber);
-        session.subscriptions().put(subscription.id(), subscriber);
+        state.subscriptions().put(subscription.id(), subscriber);
         return subscriber;
     }
 
-    public void unsubscribe(RouterSession session, Unsubscribe message) {
-        Subscriber subscriber = session.subscriptions().get(message.subscription());
+    public void unsubscribe(BrokerSession state, Unsubscribe message) {
+        RouterSession session = state.session();
+        Subscriber subscriber = state.subscriptions().get(message.subscription());
         var validator = RequestValidator.of(session, message);
         if (subscriber == null) {
             validator.reject(
@@ -259,8 +270,8 @@ public final class Broker {
                 Action.UNSUBSCRIBE,
                 subscriber.subscription.topic(),
                 subscriber.subscription.match())) {
-            session.subscriptions().remove(message.subscription());
-            leave(subscriber);
+            state.subscriptions().remove(message.subscription());
+            remove(subscriber);
             session.send(new Unsubscribed(message.request(), Dict.EMPTY));
         }
     }
@@ -274,12 +285,13 @@ public final class Broker {
      * @param reason the reason sent to the client, or {@code null}
      * @return whether the session was subscribed
      */
-    public boolean revoke(RouterSession session, long subscription, @Nullable String reason) {
-        Subscriber subscriber = session.subscriptions().remove(subscription);
+    public boolean revoke(BrokerSession state, long subscription, @Nullable String reason) {
+        RouterSession session = state.session();
+        Subscriber subscriber = state.subscriptions().remove(subscription);
         if (subscriber == null) {
             return false;
         }
-        leave(subscriber);
+        remove(subscriber);
         if (session.supports(ClientRole.SUBSCRIBER, Feature.SUBSCRIPTION_REVOCATION)) {
             Dict details = Dict.of("subscription", subscription);
             session.send(
@@ -292,7 +304,8 @@ public final class Broker {
      * Removes a subscriber from its subscription. It must already have been removed from its
      * session.
      */
-    public void leave(Subscriber subscriber) {
+    private void remove(Subscriber subscriber) {
+        subscriber.isRemoved = true;
         Subscription subscription = subscriber.subscription;
         if (subscriber.shardKey != null) {
             setShardKey(subscriber, null);
@@ -302,14 +315,17 @@ public final class Broker {
                 subscription.match(),
                 subscription.topic(),
                 (entry, ids) -> {
-                    Realm realm = subscriber.session.joinedRealm();
                     if (subscription.adjustSubscriberCount(-1) == 0) {
-                        realm.peerNodes().onRouteChanged(realm, subscription, -1);
+                        peers.onRouteChanged(subscription, -1);
                     }
-                    MetaEvents.unsubscribed(
-                            subscriber.session, subscription, subscription.isEmpty());
+                    listener.unsubscribed(subscriber.session, subscription, subscription.isEmpty());
                     return releaseIfEmpty(subscription, ids);
                 });
+    }
+
+    /** Removes the subscriptions of a session that has ended. */
+    public void leave(BrokerSession state) {
+        state.session().releaseAll(state.subscriptions(), this::remove);
     }
 
     public void publish(RouterSession session, Publish message) {
@@ -337,14 +353,13 @@ public final class Broker {
         publication.isRetained = options.retain();
         long time = options.retain() ? WallClock.nowMicros() : 0;
         if (options.retain()) {
-            retain(session.joinedRealm(), session.counters(), message, options, time, publication);
+            retain(session.counters(), message, options, time, publication);
         }
         CompletableFuture<Void> historyWrite =
                 history.isEmpty() ? History.COMPLETED : updateHistory(publication, message);
         subscriptions.forEachMatch(message.topic(), publication);
         if (options.retain()) {
-            publication.addRemoteRealms(
-                    session.joinedRealm().peerNodes().remoteRealms(session.joinedRealm()));
+            publication.addRemoteRealms(peers.remoteRealms());
         }
         if (publication.hasRemoteRealms()) {
             publication.forward(session, options.forwarded(message.options(), details, time));
@@ -445,7 +460,7 @@ public final class Broker {
 
     private static boolean mayDisclose(
             RouterSession session, Uri topic, RequestValidator validator) {
-        return session.joinedRealm().publisherDisclosure() == Disclosure.NEVER
+        return session.policy().publisherDisclosure() == Disclosure.NEVER
                 ? validator.reject(
                         WampError.DISCLOSE_ME_DISALLOWED,
                         "option 'disclose_me' is not allowed: publisher disclosure is"
@@ -461,7 +476,7 @@ public final class Broker {
     private static Dict details(RouterSession session, Uri topic, PublishOptions options) {
         boolean isDisclosed =
                 options.disclosesMe()
-                        || session.joinedRealm().publisherDisclosure() == Disclosure.ALWAYS;
+                        || session.policy().publisherDisclosure() == Disclosure.ALWAYS;
         int trust = session.trustLevel(topic, Feature.PUBLICATION_TRUSTLEVELS);
         if (!isDisclosed && trust < 0) {
             return options.custom();
@@ -483,13 +498,12 @@ public final class Broker {
      * the live or the retained event.
      */
     private void retain(
-            Realm realm,
             RouterCounters counters,
             Publish message,
             PublishOptions options,
             long publishedMicros,
             Publication publication) {
-        if (!realm.isEnabled(Feature.EVENT_RETENTION)) {
+        if (!policy.isEnabled(Feature.EVENT_RETENTION)) {
             retained.remove(message.topic()); // now stale
             return;
         }
@@ -497,7 +511,7 @@ public final class Broker {
         var event =
                 publication.toRetainedEvent(
                         publishedMicros, options.ttlNanos(), EventSizeEstimator.of(message));
-        if (!retained.retain(event, realm.retention())) {
+        if (!retained.retain(event, policy.retention())) {
             counters.retainedEventsRejected.increment();
         }
     }
@@ -506,15 +520,10 @@ public final class Broker {
      * Dispatches an event forwarded by another node. The request ID carries the publication ID.
      * Runs on the channel's event loop.
      *
-     * @param realm the realm of this broker
      * @param isQueued whether to queue the event behind earlier events of all publishers
      */
     public void receive(
-            Realm realm,
-            RouterCounters counters,
-            FlowControlled publisher,
-            Publish message,
-            boolean isQueued) {
+            RouterCounters counters, FlowControlled publisher, Publish message, boolean isQueued) {
         PublishOptions options = PublishOptions.of(message.options());
         var publication =
                 new Publication(
@@ -528,7 +537,7 @@ public final class Broker {
         publication.resourceKey = options.resourceKey();
         if (options.retain()) {
             long publishedMicros = message.options().integer(PublishOptions.PUBLISHED, 0);
-            retain(realm, counters, message, options, publishedMicros, publication);
+            retain(counters, message, options, publishedMicros, publication);
         }
         if (!message.options().bool(PublishOptions.RETAIN_ONLY, false)) {
             subscriptions.forEachMatch(message.topic(), publication);

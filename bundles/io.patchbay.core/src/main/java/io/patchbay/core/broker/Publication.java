@@ -1,7 +1,7 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.session.Identity;
-import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.RouterSession;

@@ -52,8 +52,7 @@ final class RetainedEventReplay {
     }
 
     private boolean isStillSubscribed() {
-        Subscription subscription = subscriber.subscription;
-        return session.subscriptions().get(subscription.id()) == subscriber;
+        return session.isOpen() && !subscriber.isRemoved;
     }
 
     private void deliverIfMatching(Uri topic) {

@@ -1,6 +1,6 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.remote.RemoteRealm;
 
 import org.jspecify.annotations.Nullable;
 

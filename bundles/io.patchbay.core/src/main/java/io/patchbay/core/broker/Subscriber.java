@@ -10,6 +10,7 @@ public final class Subscriber {
     final Subscription subscription;
     int index;
     boolean isReplaying;
+    boolean isRemoved;
 
     /** The {@code nkey} option, or {@code null} if the subscriber receives all events. */
     @Nullable String shardKey;

@@ -1,6 +1,6 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.wamp.MatchPolicy;

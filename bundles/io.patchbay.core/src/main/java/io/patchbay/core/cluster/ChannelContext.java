@@ -4,6 +4,7 @@ import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.transport.BurstBudget;
 import io.patchbay.core.runtime.Limits;
 import io.patchbay.core.runtime.RouterCounters;
+import io.patchbay.core.session.RouterHost;
 import io.patchbay.core.session.SessionContext;
 
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.List;
  * The context of proxy sessions for other nodes, which have a separate, typically larger outbound
  * limit than clients.
  */
-record ChannelContext(RoutingProtocol.Host host) implements SessionContext {
+record ChannelContext(RouterHost host) implements SessionContext {
     @Override
     public Limits limits() {
         return host.channelLimits();

@@ -1,5 +1,6 @@
 package io.patchbay.core.cluster;
 
+import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.meta.SurrogateSession;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.LongMap;
@@ -85,7 +86,7 @@ final class ChannelReader {
     private void handle(int frameType, Realm realm, byte[] data, int offset, int end) {
         switch (frameType) {
             case FrameType.ROUTE_UPDATE -> {
-                RemoteRealm remoteRealm = peerNode.remoteRealm(realm);
+                PeerRealm remoteRealm = peerNode.remoteRealm(realm);
                 RouteEntryCodec.read(
                         data, offset, end, route -> applyRouteUpdate(remoteRealm, realm, route));
             }
@@ -110,7 +111,7 @@ final class ChannelReader {
         }
     }
 
-    private void applyRouteUpdate(RemoteRealm remoteRealm, Realm realm, RouteEntry route) {
+    private void applyRouteUpdate(PeerRealm remoteRealm, Realm realm, RouteEntry route) {
         boolean isApplied =
                 route.isRegistration()
                         ? realm.dealer().applyRouteUpdate(remoteRealm, route)
@@ -193,7 +194,7 @@ final class ChannelReader {
                 SurrogateSession.open(
                         channel.context(),
                         channel.loopState(),
-                        realm,
+                        realm.policy(),
                         channel.info(),
                         session,
                         response ->
@@ -211,7 +212,6 @@ final class ChannelReader {
             case Message.Publish m ->
                     realm.broker()
                             .receive(
-                                    realm,
                                     channel.counters(),
                                     new RemoteFlowControl(channel, realm, session),
                                     m,
@@ -219,19 +219,19 @@ final class ChannelReader {
             case Message.Call m -> realm.dealer().receive(remoteCaller(session), m);
             case Message.Cancel m -> realm.dealer().receive(remoteCaller(session), m);
             case Message.Yield m -> {
-                RouterSession proxy = findAwaitingProxy(realm, m.request());
+                DealerSession proxy = findAwaitingProxy(realm, m.request());
                 if (proxy != null) {
                     realm.dealer().yield(proxy, m);
                 }
             }
             case Message.Error m -> {
-                RouterSession proxy = findAwaitingProxy(realm, m.request());
+                DealerSession proxy = findAwaitingProxy(realm, m.request());
                 if (proxy != null) {
                     realm.dealer().fail(proxy, m);
                 }
             }
             case Message.Invocation m -> {
-                RouterSession proxy = findAwaitingProxy(realm, m.request());
+                DealerSession proxy = findAwaitingProxy(realm, m.request());
                 if (proxy != null) {
                     realm.dealer().onCallReturned(proxy, m);
                 }
@@ -244,34 +244,34 @@ final class ChannelReader {
         }
     }
 
-    private RouterSession remoteCaller(long session) {
+    private DealerSession remoteCaller(long session) {
         RemoteCallerSession remoteCaller = remoteCallers.get(session);
         if (remoteCaller == null) {
             throw new ProtocolViolationException("unknown remote caller session " + session);
         }
-        return remoteCaller.session();
+        return remoteCaller.dealerSession();
     }
 
     /**
      * Returns the proxy session that forwarded the call, or {@code null} if no response is
      * expected.
      */
-    private @Nullable RouterSession findAwaitingProxy(Realm realm, long request) {
+    private @Nullable DealerSession findAwaitingProxy(Realm realm, long request) {
         PeerProxySession proxy = peerNode.remoteRealm(realm).proxyAt(channel.index());
-        return proxy == null || !proxy.session().invocations().expectsResponse(request)
+        return proxy == null || !proxy.dealerSession().invocations().expectsResponse(request)
                 ? null
-                : proxy.session();
+                : proxy.dealerSession();
     }
 
     private void removeRemoteCaller(long session) {
         RemoteCallerSession remoteCaller = remoteCallers.remove(session);
         if (remoteCaller != null) {
-            remoteCaller.session().release();
+            remoteCaller.close();
         }
     }
 
     /** Releases all remote caller sessions after the peer has disconnected. */
     void close() {
-        remoteCallers.drain(remoteCaller -> remoteCaller.session().release());
+        remoteCallers.drain(RemoteCallerSession::close);
     }
 }

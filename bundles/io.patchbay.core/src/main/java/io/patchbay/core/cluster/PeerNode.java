@@ -18,7 +18,7 @@ final class PeerNode {
     private final PeerNodes peerNodes;
     private final Node node;
     private final AtomicReferenceArray<PeerChannel> channels;
-    private final Map<Realm, RemoteRealm> remoteRealms = new ConcurrentHashMap<>();
+    private final Map<Realm, PeerRealm> remoteRealms = new ConcurrentHashMap<>();
     private int openChannels;
     private volatile boolean reachable;
     private volatile boolean closed;
@@ -78,17 +78,16 @@ final class PeerNode {
         return closed;
     }
 
-    RemoteRealm remoteRealm(Realm realm) {
-        RemoteRealm remoteRealm = remoteRealms.get(realm);
+    PeerRealm remoteRealm(Realm realm) {
+        PeerRealm remoteRealm = remoteRealms.get(realm);
         return remoteRealm == null
-                ? remoteRealms.computeIfAbsent(
-                        realm, localRealm -> new RemoteRealm(this, localRealm))
+                ? remoteRealms.computeIfAbsent(realm, localRealm -> new PeerRealm(this, localRealm))
                 : remoteRealm;
     }
 
     /** Discards the remote view of a realm that was removed locally. */
     void removeRealm(Realm realm) {
-        RemoteRealm remoteRealm = remoteRealms.remove(realm);
+        PeerRealm remoteRealm = remoteRealms.remove(realm);
         if (remoteRealm != null) {
             remoteRealm.close();
         }
@@ -127,7 +126,7 @@ final class PeerNode {
             reachable = false;
         }
         peerNodes.remove(this);
-        remoteRealms.values().forEach(RemoteRealm::close);
+        remoteRealms.values().forEach(PeerRealm::close);
         for (int i = 0; i < channels.length(); i++) {
             PeerChannel channel = channels.get(i);
             if (channel != null) {
@@ -148,7 +147,7 @@ final class PeerNode {
         }
     }
 
-    private static void purgeRoutes(PeerChannel channel, RemoteRealm remoteRealm) {
+    private static void purgeRoutes(PeerChannel channel, PeerRealm remoteRealm) {
         channel.loopState().incrementalTasks().add(new RoutePurgeTask(remoteRealm));
     }
 }

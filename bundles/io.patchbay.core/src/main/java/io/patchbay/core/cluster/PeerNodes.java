@@ -1,7 +1,10 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.api.cluster.Node;
+import io.patchbay.core.realm.Peers;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.Realms;
+import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.remote.RouteEntry;
 
@@ -9,24 +12,25 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The connected peer nodes. Fans out local route changes to all of them. Thread-safe. */
-public final class PeerNodes {
-    private final Collection<Realm> realms;
+public final class PeerNodes implements Peers {
+    private final Supplier<Realms> realms;
     private volatile RouteAdvertiser[] advertisers = {};
     private final List<PeerNode> peers = new ArrayList<>();
     private volatile String localNodeName = "";
 
     /**
-     * @param realms a live view of the local realms
+     * @param realms supplies the local realms, which are created after this object
      */
-    public PeerNodes(Collection<Realm> realms) {
+    public PeerNodes(Supplier<Realms> realms) {
         this.realms = realms;
     }
 
+    @Override
     public String localNodeName() {
         return localNodeName;
     }
@@ -40,7 +44,7 @@ public final class PeerNodes {
         peers.add(peer);
         advertisers = Arrays.copyOf(advertisers, peers.size());
         advertisers[peers.size() - 1] = advertiser;
-        realms.forEach(advertiser::scheduleSnapshot);
+        realms.get().all().forEach(advertiser::scheduleSnapshot);
         advertiser.start();
     }
 
@@ -52,15 +56,15 @@ public final class PeerNodes {
 
     /** Notifies the realms that the peer can now be queried. */
     void onPeerReachable(PeerNode peer) {
-        realms.forEach(realm -> realm.meta().testaments().onNodeReachable(peer.node()));
+        realms.get().all().forEach(realm -> realm.meta().onNodeReachable(peer.node()));
     }
 
     void remove(PeerNode peer) {
         drop(peer);
-        realms.forEach(realm -> realm.meta().testaments().onNodeLost(peer.node()));
+        realms.get().all().forEach(realm -> realm.meta().onNodeLost(peer.node()));
     }
 
-    /** Returns the connected node with the given name, or {@code null}. */
+    @Override
     public synchronized @Nullable Node node(String name) {
         return peers.stream()
                 .map(PeerNode::node)
@@ -79,11 +83,7 @@ public final class PeerNodes {
         }
     }
 
-    /**
-     * Updates the realm's digest and advertises a changed route. Requires the registry entry lock.
-     *
-     * @param delta the change in the route's local count
-     */
+    @Override
     public void onRouteChanged(Realm realm, RouteEntry.Source entry, int delta) {
         RouteDigest digest = realm.routeDigest();
         synchronized (digest) {
@@ -94,18 +94,19 @@ public final class PeerNodes {
         }
     }
 
-    /** Requests the routes of a newly opened realm from all peers. */
+    @Override
     public void onRealmOpened(Realm realm) {
         for (RouteAdvertiser advertiser : advertisers) {
             advertiser.requestSync(realm);
         }
     }
 
+    @Override
     public synchronized void onRealmClosed(Realm realm) {
         peers.forEach(peer -> peer.removeRealm(realm));
     }
 
-    /** Returns the views of the realm on all connected peers. */
+    @Override
     public synchronized RemoteRealm[] remoteRealms(Realm realm) {
         return peers.stream().map(peer -> peer.remoteRealm(realm)).toArray(RemoteRealm[]::new);
     }

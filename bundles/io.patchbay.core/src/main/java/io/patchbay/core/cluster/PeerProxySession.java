@@ -2,10 +2,11 @@ package io.patchbay.core.cluster;
 
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
+import io.patchbay.core.dealer.DealerSession;
+import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.ClientRole;
-import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.Features;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
@@ -21,7 +22,7 @@ import io.patchbay.wamp.Uri;
  * A proxy session that forwards a realm's calls and events to a peer node over one channel.
  * Confined to the channel's event loop unless noted otherwise.
  */
-public final class PeerProxySession implements SessionOutput {
+final class PeerProxySession implements SessionOutput, RemoteDealer.Proxy {
     private static final Identity IDENTITY =
             new Identity("node", Identity.TRUSTED, "cluster", "cluster", Dict.EMPTY);
 
@@ -39,6 +40,7 @@ public final class PeerProxySession implements SessionOutput {
     private final PeerChannel channel;
     private final Realm realm;
     private final RouterSession session;
+    private final DealerSession dealerSession;
 
     PeerProxySession(PeerChannel channel, Realm realm) {
         this.channel = channel;
@@ -46,7 +48,7 @@ public final class PeerProxySession implements SessionOutput {
         this.session =
                 new RouterSession(
                         Ids.random(),
-                        realm,
+                        realm.policy(),
                         IDENTITY,
                         channel.info(),
                         FEATURES,
@@ -54,26 +56,33 @@ public final class PeerProxySession implements SessionOutput {
                         channel.context(),
                         channel.loopState(),
                         this);
+        this.dealerSession = new DealerSession(session);
+    }
+
+    @Override
+    public DealerSession dealerSession() {
+        return dealerSession;
+    }
+
+    /** Ends the session and its pending calls. */
+    void close() {
+        session.close(() -> realm.dealer().leave(dealerSession));
     }
 
     /** Thread-safe. */
-    public RouterSession session() {
+    RouterSession session() {
         return session;
     }
 
-    /**
-     * Forwards a call, or a further chunk of a progressive call.
-     *
-     * @return {@code false} if the message exceeds the channel's size limit
-     */
-    public boolean send(RouterSession caller, Call call) {
+    @Override
+    public boolean forward(RouterSession caller, Call call) {
         channel.announceCaller(realm, caller);
         boolean sent = channel.writer().send(realm.uri(), caller.id(), call);
         session.queued(call.payload());
         return sent;
     }
 
-    /** Forwards the cancellation of a call. */
+    @Override
     public void cancel(RouterSession caller, long request, Dict options) {
         channel.writer().send(realm.uri(), caller.id(), new Cancel(request, options));
     }
@@ -98,11 +107,6 @@ public final class PeerProxySession implements SessionOutput {
     }
 
     @Override
-    public boolean send(EncodedEvent event) {
-        return true;
-    }
-
-    @Override
     public long pendingBytes() {
         return channel.flow().pendingBytes(session);
     }
@@ -123,9 +127,7 @@ public final class PeerProxySession implements SessionOutput {
         channel.flow().setReading(true);
     }
 
-    /**
-     * Returns the back-pressure handle for progressive results sent to a local caller. Thread-safe.
-     */
+    @Override
     public FlowControlled resultFlowControl(RouterSession caller) {
         return new RemoteFlowControl(channel, realm, caller.id());
     }

@@ -3,9 +3,9 @@ package io.patchbay.core.cluster;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientRole;
-import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.Features;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
@@ -38,6 +38,7 @@ final class RemoteCallerSession implements SessionOutput {
     private final Realm realm;
     private final long id;
     private final RouterSession session;
+    private final DealerSession dealerSession;
     private int pauseCount;
 
     /**
@@ -53,7 +54,7 @@ final class RemoteCallerSession implements SessionOutput {
         this.session =
                 new RouterSession(
                         id,
-                        realm,
+                        realm.policy(),
                         identity(details),
                         connection(details.dict("transport")),
                         features(details),
@@ -61,6 +62,16 @@ final class RemoteCallerSession implements SessionOutput {
                         channel.context(),
                         channel.loopState(),
                         this);
+        this.dealerSession = new DealerSession(session);
+    }
+
+    DealerSession dealerSession() {
+        return dealerSession;
+    }
+
+    /** Ends the session and its pending calls. */
+    void close() {
+        session.close(() -> realm.dealer().leave(dealerSession));
     }
 
     /** Returns the details that a peer needs to create a proxy session for the caller. */
@@ -86,10 +97,6 @@ final class RemoteCallerSession implements SessionOutput {
                 details.string("authmethod", ""),
                 details.string("authprovider", ""),
                 Dict.EMPTY);
-    }
-
-    RouterSession session() {
-        return session;
     }
 
     private static ConnectionInfo connection(Dict transport) {
@@ -141,11 +148,6 @@ final class RemoteCallerSession implements SessionOutput {
 
     private boolean respond(Message response) {
         return channel.writer().send(realm.uri(), id, response);
-    }
-
-    @Override
-    public boolean send(EncodedEvent event) {
-        return true;
     }
 
     /** Applies or releases back-pressure from the remote caller. Pauses are reference-counted. */

@@ -65,7 +65,7 @@ final class RouteAntiEntropy {
     }
 
     /** Compares the peer's digest with the local view and starts a repair if needed. */
-    void check(RemoteRealm remoteRealm, RouteDigest.Snapshot digest) {
+    void check(PeerRealm remoteRealm, RouteDigest.Snapshot digest) {
         if (remoteRealm.needsResync(digest)) {
             channel.counters().routeResyncs.increment();
             LOG.warn(
@@ -82,7 +82,7 @@ final class RouteAntiEntropy {
 
     /** Asks the peer to verify the routes recorded for it, which may be stale. */
     private void requestVerification(
-            RemoteRealm remoteRealm, Iterator<? extends RouteEntry.Source> entries) {
+            PeerRealm remoteRealm, Iterator<? extends RouteEntry.Source> entries) {
         channel.loopState()
                 .incrementalTasks()
                 .add(
@@ -102,7 +102,7 @@ final class RouteAntiEntropy {
     }
 
     private static List<RouteEntry> nextBatch(
-            RemoteRealm remoteRealm, Iterator<? extends RouteEntry.Source> entries) {
+            PeerRealm remoteRealm, Iterator<? extends RouteEntry.Source> entries) {
         var batch = new ArrayList<RouteEntry>();
         for (int i = 0; i < BATCH_SIZE && entries.hasNext(); i++) {
             RouteEntry.Source entry = entries.next();

@@ -11,12 +11,12 @@ import java.util.function.BooleanSupplier;
 final class RoutePurgeTask implements BooleanSupplier {
     private static final int BATCH_SIZE = 500;
 
-    private final RemoteRealm remoteRealm;
+    private final PeerRealm remoteRealm;
     private final Realm realm;
     private final Iterator<Registration> registrations;
     private final Iterator<Subscription> subscriptions;
 
-    RoutePurgeTask(RemoteRealm remoteRealm) {
+    RoutePurgeTask(PeerRealm remoteRealm) {
         this.remoteRealm = remoteRealm;
         this.realm = remoteRealm.realm();
         this.registrations = realm.dealer().registry().from(1);

@@ -7,15 +7,14 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.Realms;
-import io.patchbay.core.runtime.Limits;
 import io.patchbay.core.runtime.LoopState;
+import io.patchbay.core.session.RouterHost;
 import io.patchbay.core.session.SessionContext;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -31,34 +30,17 @@ public final class RoutingProtocol implements ClusterProtocol {
     /** One control channel, plus data channels for calls and events. */
     private static final int CHANNELS = 3;
 
-    private final Host host;
+    private final RouterHost host;
     private final SessionContext context;
     private final Realms realms;
+    private final PeerNodes peerNodes;
     private final Map<Node, PeerNode> peers = new HashMap<>();
 
-    /** The router services that the protocol depends on. Thread-safe. */
-    public interface Host extends SessionContext {
-        /** Returns the limits of proxy sessions for other nodes. */
-        Limits channelLimits();
-
-        Collection<? extends Format> serializers();
-
-        /** Returns the serializer with the given name, or {@code null}. */
-        @Nullable Format serializer(String name);
-
-        /** Acquires a reference to the event loop's shared state. */
-        LoopState acquireLoop(EventLoopExecutor loop);
-
-        /**
-         * Releases a reference to the event loop's shared state. Must be called on that event loop.
-         */
-        void releaseLoop(EventLoopExecutor loop);
-    }
-
-    public RoutingProtocol(Host host, Realms realms) {
+    public RoutingProtocol(RouterHost host, Realms realms, PeerNodes peerNodes) {
         this.host = host;
         this.context = new ChannelContext(host);
         this.realms = realms;
+        this.peerNodes = peerNodes;
     }
 
     @Override
@@ -93,7 +75,7 @@ public final class RoutingProtocol implements ClusterProtocol {
             }
             existing.close();
         }
-        var peer = new PeerNode(realms.peerNodes(), node, CHANNELS);
+        var peer = new PeerNode(peerNodes, node, CHANNELS);
         peers.put(node, peer);
         var channel = new PeerChannel(this, peer, index, connection, loopState);
         peer.add(channel);
@@ -107,7 +89,7 @@ public final class RoutingProtocol implements ClusterProtocol {
         host.releaseLoop(loop);
     }
 
-    Host host() {
+    RouterHost host() {
         return host;
     }
 

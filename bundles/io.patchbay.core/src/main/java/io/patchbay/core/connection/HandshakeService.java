@@ -105,7 +105,7 @@ public final class HandshakeService {
         var details = new LinkedHashMap<String, Object>();
         details.put("realm", session.realm().toString());
         details.put("agent", agent);
-        details.put("roles", session.joinedRealm().announcedRoles());
+        details.put("roles", session.policy().announcedRoles());
         details.put("authid", session.identity().authid());
         details.put("authrole", session.identity().authrole());
         details.put("authmethod", session.identity().authmethod());

@@ -8,6 +8,7 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.RealmSession;
 import io.patchbay.core.runtime.ErrorText;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
@@ -66,7 +67,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     private final ConnectionOutput output;
     private State state = State.CLOSED;
     private @Nullable Handshake handshake;
-    private @Nullable RouterSession session;
+    private @Nullable RealmSession member;
     private EventLoopExecutor.@Nullable Timer deadline;
 
     /**
@@ -131,7 +132,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     }
 
     private void handle(Message message) {
-        RouterSession established = session;
+        RealmSession established = member;
         if (established != null && state == State.ESTABLISHED) {
             handle(established, message);
         } else if (message instanceof Abort) {
@@ -146,13 +147,13 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         }
     }
 
-    private void handle(RouterSession established, Message message) {
+    private void handle(RealmSession established, Message message) {
         switch (message) {
             case Goodbye m -> established.whenHandled(this::onGoodbye);
             case Abort m -> finish(CloseReason.NORMAL);
             default -> {
                 established.handle(message);
-                established.pauseIfCongested();
+                established.session().pauseIfCongested();
             }
         }
     }
@@ -227,7 +228,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         var joined =
                 new RouterSession(
                         id,
-                        realm,
+                        realm.policy(),
                         identity,
                         connection.info(),
                         features,
@@ -235,13 +236,13 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
                         context,
                         loopState,
                         output);
-        session = joined;
-        joined.join();
+        member = new RealmSession(realm, joined);
+        member.join();
     }
 
     @Override
     public void welcome() {
-        RouterSession joined = Objects.requireNonNull(session);
+        RouterSession joined = Objects.requireNonNull(member).session();
         connection.markAuthenticated();
         if (output.send(new Welcome(joined.id(), handshakeService.welcomeDetails(joined)))) {
             cancelDeadline();
@@ -309,7 +310,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         context.counters().internalErrors.increment();
         LOG.error(
                 "Closing session {} from {} after an internal error",
-                session == null ? "(none)" : session.id(),
+                member == null ? "(none)" : member.session().id(),
                 connection.info().remote(),
                 cause);
         finish(CloseReason.INTERNAL_ERROR);
@@ -330,8 +331,8 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
 
     @Override
     public void drained() {
-        if (session != null) {
-            session.drained();
+        if (member != null) {
+            member.session().drained();
         }
     }
 
@@ -382,9 +383,9 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     }
 
     private void endSession() {
-        if (session != null) {
-            session.end();
-            session = null;
+        if (member != null) {
+            member.end();
+            member = null;
         }
     }
 

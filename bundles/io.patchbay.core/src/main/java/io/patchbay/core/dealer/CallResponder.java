@@ -28,7 +28,7 @@ final class CallResponder {
             PendingCall call, InvocationDispatcher.ResponseFactory response, Payload payload) {
         RouterSession caller = call.caller;
         if (caller.isUnderPressure()
-                && caller.calls().isOpen(call)
+                && call.callerState.calls().isOpen(call)
                 && !caller.admitResult(call.callee.resultFlowControl(caller), payload)) {
             fail(call, WampError.UNAVAILABLE, SLOW);
         } else {
@@ -39,7 +39,7 @@ final class CallResponder {
     /** Sends the final response unless the call is already closed. */
     static void complete(PendingCall call, ToClient response) {
         RouterSession caller = call.caller;
-        if (!caller.calls().close(call)) {
+        if (!call.callerState.calls().close(call)) {
             return;
         }
         cleanUp(call);
@@ -50,7 +50,7 @@ final class CallResponder {
 
     /** Releases the resources of a closed call. */
     static void cleanUp(PendingCall call) {
-        call.caller.calls().cleanUp(call);
+        call.callerState.calls().cleanUp(call);
         call.caller.counters().callsClosed.increment();
         if (call.timeout != null) {
             call.timeout.stop();
@@ -70,7 +70,7 @@ final class CallResponder {
 
     /** Returns an undeliverable call to the caller's node, which may retry it on another node. */
     static void returnToOrigin(PendingCall call, Payload payload, Uri error, String text) {
-        if (call.caller.calls().close(call)) {
+        if (call.callerState.calls().close(call)) {
             cleanUp(call);
             returnToOrigin(call.caller, call.request, payload, error, text);
         }
@@ -107,7 +107,7 @@ final class CallResponder {
     /** Sends a progressive result if the call is still open. */
     static void progress(PendingCall call, Result result) {
         RouterSession caller = call.caller;
-        if (!caller.calls().isOpen(call)) {
+        if (!call.callerState.calls().isOpen(call)) {
             return;
         }
         call.isPinned = true;

@@ -20,7 +20,7 @@ final class CallScheduler {
         if (!(call.callee instanceof LimitedCallee limited)) {
             call.callee.onCallStarted();
             InvocationDispatcher.deliver(call, payload);
-        } else if (!call.caller.calls().hasQueuedCalls() && limited.tryAcquire()) {
+        } else if (!call.callerState.calls().hasQueuedCalls() && limited.tryAcquire()) {
             InvocationDispatcher.deliver(call, payload);
         } else {
             enqueue(call, limited, payload);
@@ -41,7 +41,7 @@ final class CallScheduler {
                     WampError.UNAVAILABLE,
                     "the call queue of the registration is full");
         } else {
-            call.caller.calls().markQueued(call, busy.queue());
+            call.callerState.calls().markQueued(call, busy.queue());
             CallTimeout.start(call, call.timeoutMillis());
             Registration registration = busy.registration();
             registration.dispatchQueuedCalls(); // a permit may have been released concurrently
@@ -53,7 +53,7 @@ final class CallScheduler {
 
     /** Dispatches a queued call to the callee whose permit it was assigned. */
     static void resume(PendingCall call, LimitedCallee available, Payload payload) {
-        if (call.caller.calls().dequeue(call)) {
+        if (call.callerState.calls().dequeue(call)) {
             call.callee = available;
             InvocationDispatcher.deliver(call, payload);
         } else {
@@ -63,7 +63,7 @@ final class CallScheduler {
 
     /** Reroutes a queued call whose callee has left. */
     static void onCalleeLeft(PendingCall call, Callee removedCallee, Payload payload) {
-        if (call.caller.calls().dequeue(call)) {
+        if (call.callerState.calls().dequeue(call)) {
             reroute(call, removedCallee, payload, WampError.NO_SUCH_PROCEDURE, CALLEE_LEFT);
         }
     }
@@ -86,7 +86,7 @@ final class CallScheduler {
      */
     static void reroute(
             PendingCall call, Callee failedCallee, Payload payload, Uri error, String text) {
-        if (!call.caller.calls().isOpen(call)) {
+        if (!call.callerState.calls().isOpen(call)) {
             return;
         }
         if (error.equals(WampError.NO_AVAILABLE_CALLEE)) {

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** A session's membership in a registration. Thread-safe unless noted otherwise. */
 public class Callee implements CallTarget {
     private final Registration registration;
-    private final RouterSession session;
+    private final DealerSession state;
     private final boolean disclosesCaller;
     private final boolean disclosesSession;
     private final boolean forwardsTimeout;
@@ -31,17 +31,17 @@ public class Callee implements CallTarget {
      */
     Callee(
             Registration registration,
-            RouterSession session,
+            DealerSession state,
             RegisterOptions options,
             boolean trackLoad) {
         this.registration = registration;
-        this.session = session;
+        this.state = state;
         this.disclosesCaller = options.disclosesCaller();
         this.disclosesSession = options.disclosesSession();
         this.forwardsTimeout =
                 options.forwardsTimeout()
-                        && session.supports(ClientRole.CALLEE, Feature.CALL_TIMEOUT);
-        this.supportsReroute = session.supports(ClientRole.CALLEE, Feature.CALL_REROUTE);
+                        && state.session().supports(ClientRole.CALLEE, Feature.CALL_TIMEOUT);
+        this.supportsReroute = state.session().supports(ClientRole.CALLEE, Feature.CALL_REROUTE);
         this.load = trackLoad ? new AtomicInteger() : null;
     }
 
@@ -49,8 +49,12 @@ public class Callee implements CallTarget {
         return registration;
     }
 
+    DealerSession state() {
+        return state;
+    }
+
     public RouterSession session() {
-        return session;
+        return state.session();
     }
 
     /** Returns whether the callee requested caller disclosure. */
@@ -84,7 +88,7 @@ public class Callee implements CallTarget {
      * <p>Specification: Advanced Profile, "Call Re-Routing".
      */
     boolean supportsReroute() {
-        return supportsReroute && session.joinedRealm().isEnabled(Feature.CALL_REROUTE);
+        return supportsReroute && state.session().policy().isEnabled(Feature.CALL_REROUTE);
     }
 
     /** Returns whether the callee has reached its concurrency limit. */
@@ -94,7 +98,7 @@ public class Callee implements CallTarget {
 
     /** Returns whether the callee is likely to accept a call. */
     boolean acceptsCalls() {
-        return session.acceptsCalls();
+        return state.session().acceptsCalls();
     }
 
     @Override
@@ -104,7 +108,7 @@ public class Callee implements CallTarget {
 
     /** Returns the target of back-pressure when the caller reads results too slowly. */
     FlowControlled resultFlowControl(RouterSession caller) {
-        return session;
+        return state.session();
     }
 
     /** Records that a call could not be delivered. Runs on the callee's event loop. */
@@ -112,7 +116,7 @@ public class Callee implements CallTarget {
 
     /** Returns whether the session still has this registration. Runs on the callee's event loop. */
     boolean isRegistered() {
-        return session.registrations().get(registration.id()) == this;
+        return state.registrations().get(registration.id()) == this;
     }
 
     /**
@@ -131,12 +135,13 @@ public class Callee implements CallTarget {
      * @return {@code false} if the message exceeds the callee's size limit
      */
     boolean send(PendingCall call, long invocation, Dict details, Payload payload) {
-        return session.send(new Invocation(invocation, registration.id(), details, payload));
+        return state.session()
+                .send(new Invocation(invocation, registration.id(), details, payload));
     }
 
     /** Sends INTERRUPT. Runs on the callee's event loop. */
     void interrupt(PendingCall call, Dict options) {
-        session.send(new Interrupt(call.invocation, options));
+        state.session().send(new Interrupt(call.invocation, options));
     }
 
     @Override
@@ -163,7 +168,7 @@ public class Callee implements CallTarget {
     final boolean isFreedBy(CancelMode mode) {
         return !tracksLoad()
                 || (mode != CancelMode.SKIP
-                        && session.supports(ClientRole.CALLEE, Feature.CALL_CANCELING));
+                        && state.session().supports(ClientRole.CALLEE, Feature.CALL_CANCELING));
     }
 
     void onCallEnded() {

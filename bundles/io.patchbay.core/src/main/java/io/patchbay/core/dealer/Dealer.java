@@ -4,8 +4,8 @@ import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.realm.Feature;
-import io.patchbay.core.cluster.RemoteRealm;
 import io.patchbay.core.registry.Registry;
+import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
@@ -42,10 +42,16 @@ public final class Dealer {
 
     private final Registry<Registration> registry;
     private final Registrations registrations;
+    private final BuiltInProcedures builtIns;
 
-    public Dealer(Uri realm) {
+    public Dealer(
+            Uri realm,
+            RealmPeers peers,
+            RegistrationListener listener,
+            BuiltInProcedures builtIns) {
         this.registry = new Registry<>(realm);
-        this.registrations = new Registrations(registry);
+        this.registrations = new Registrations(registry, peers, listener);
+        this.builtIns = builtIns;
     }
 
     public Registry<Registration> registry() {
@@ -56,12 +62,12 @@ public final class Dealer {
         return registry.size();
     }
 
-    public void register(RouterSession session, Register message) {
-        registrations.register(session, message);
+    public void register(DealerSession state, Register message) {
+        registrations.register(state, message);
     }
 
-    public void unregister(RouterSession session, Unregister message) {
-        registrations.unregister(session, message);
+    public void unregister(DealerSession state, Unregister message) {
+        registrations.unregister(state, message);
     }
 
     /** Returns the best matching registration for a procedure, or {@code null}. Thread-safe. */
@@ -78,22 +84,23 @@ public final class Dealer {
      * @param reason the reason sent to the client, or {@code null}
      * @return whether the session had the registration
      */
-    public boolean revoke(RouterSession session, long registration, @Nullable String reason) {
-        return registrations.revoke(session, registration, reason);
+    public boolean revoke(DealerSession state, long registration, @Nullable String reason) {
+        return registrations.revoke(state, registration, reason);
     }
 
     /** Handles a CALL with a new request ID. */
-    public void call(RouterSession caller, Call message) {
+    public void call(DealerSession state, Call message) {
+        RouterSession caller = state.session();
         var validator = RequestValidator.of(caller, message);
         if (!validator.isValid(message.procedure())
                 || !validator.isAllowed(Action.CALL, message.procedure())
-                || !checkCapacity(caller, validator)) {
+                || !checkCapacity(state, validator)) {
             return;
         }
         CallOptions options = CallOptions.of(message.options());
         if (checkOptions(caller, message, options, validator)
-                && checkCapacity(caller, options, validator)
-                && !caller.joinedRealm().meta().tryHandle(caller, validator, message)) {
+                && checkCapacity(state, options, validator)
+                && !builtIns.tryHandle(caller, validator, message)) {
             Registration registration = registrations.find(message.procedure());
             Callee callee = registration == null ? null : registration.select(caller, options);
             if (callee == null) {
@@ -101,45 +108,48 @@ public final class Dealer {
                         WampError.NO_SUCH_PROCEDURE,
                         "no procedure '" + message.procedure() + "' is registered");
             } else {
-                route(caller, message, options, callee, validator);
+                route(state, message, options, callee, validator);
             }
         }
     }
 
     private static void route(
-            RouterSession caller,
+            DealerSession state,
             Call message,
             CallOptions options,
             Callee chosen,
             RequestValidator validator) {
+        RouterSession caller = state.session();
         Callee callee = chosen.registration().selectCapable(chosen, caller, options);
         if (callee == null) {
             validator.reject(
                     WampError.FEATURE_NOT_SUPPORTED,
                     "the callee does not support " + options.unsupportedFeature(chosen.session()));
         } else {
-            var call = new PendingCall(caller, message, options, callee);
-            caller.calls().open(call);
+            var call = new PendingCall(state, message, options, callee);
+            state.calls().open(call);
             caller.counters().callsOpened.increment();
             CallScheduler.schedule(call, message.payload());
         }
     }
 
-    private static boolean checkCapacity(RouterSession caller, RequestValidator validator) {
+    private static boolean checkCapacity(DealerSession state, RequestValidator validator) {
+        RouterSession caller = state.session();
         if (caller.isDraining()) {
             return validator.reject(WampError.UNAVAILABLE, SHUTTING_DOWN);
         }
-        return caller.calls().size() < caller.limits().maxPendingCalls()
+        return state.calls().size() < caller.limits().maxPendingCalls()
                 || validator.reject(
                         WampError.UNAVAILABLE,
                         "pending call limit reached: this session has "
-                                + caller.calls().size()
+                                + state.calls().size()
                                 + " pending calls");
     }
 
     private static boolean checkCapacity(
-            RouterSession caller, CallOptions options, RequestValidator validator) {
-        long pendingBytes = caller.calls().optionsBytes();
+            DealerSession state, CallOptions options, RequestValidator validator) {
+        RouterSession caller = state.session();
+        long pendingBytes = state.calls().optionsBytes();
         return options.customBytes() == 0
                 || pendingBytes <= caller.limits().outboundBytes()
                 || validator.reject(
@@ -163,7 +173,7 @@ public final class Dealer {
 
     private static boolean mayDisclose(
             RouterSession caller, Uri procedure, RequestValidator validator) {
-        return caller.joinedRealm().callerDisclosure() == Disclosure.NEVER
+        return caller.policy().callerDisclosure() == Disclosure.NEVER
                 ? validator.reject(
                         WampError.DISCLOSE_ME_DISALLOWED,
                         "option 'disclose_me' is not allowed: caller disclosure is"
@@ -179,11 +189,12 @@ public final class Dealer {
      * Handles a call, or a further chunk of one, that another node has authorized and forwarded.
      * Runs on the channel's event loop.
      */
-    public void receive(RouterSession remoteCaller, Call message) {
-        PendingCall pending = remoteCaller.calls().get(message.request());
+    public void receive(DealerSession state, Call message) {
+        RouterSession remoteCaller = state.session();
+        PendingCall pending = state.calls().get(message.request());
         if (pending != null) {
             continueCall(pending, message);
-        } else if (remoteCaller.calls().recordRequestId(message.request())) {
+        } else if (state.calls().recordRequestId(message.request())) {
             if (remoteCaller.isDraining()) {
                 CallResponder.returnToOrigin(
                         remoteCaller,
@@ -205,12 +216,7 @@ public final class Dealer {
                         WampError.NO_SUCH_PROCEDURE,
                         CallScheduler.CALLEE_LEFT);
             } else {
-                route(
-                        remoteCaller,
-                        message,
-                        options,
-                        callee,
-                        RequestValidator.of(remoteCaller, message));
+                route(state, message, options, callee, RequestValidator.of(remoteCaller, message));
             }
         }
     }
@@ -219,8 +225,9 @@ public final class Dealer {
      * Reroutes a call that another node returned as undeliverable. Runs on the channel's event
      * loop.
      */
-    public void onCallReturned(RouterSession proxy, Message.Invocation message) {
-        PendingCall call = proxy.invocations().complete(message.request());
+    public void onCallReturned(DealerSession state, Message.Invocation message) {
+        RouterSession proxy = state.session();
+        PendingCall call = state.invocations().complete(message.request());
         if (call != null) {
             boolean isSameLoop = call.caller.loopState() == proxy.loopState();
             Dict reason = message.details();
@@ -245,8 +252,8 @@ public final class Dealer {
     }
 
     /** Cancels a call forwarded by another node. */
-    public void receive(RouterSession remoteCaller, Cancel message) {
-        PendingCall call = remoteCaller.calls().get(message.request());
+    public void receive(DealerSession state, Cancel message) {
+        PendingCall call = state.calls().get(message.request());
         if (call != null) {
             String reason = message.options().string("reason", WampError.CANCELED.toString());
             cancel(call, CancelMode.of(message.options()), Uri.of(reason));
@@ -258,12 +265,12 @@ public final class Dealer {
      *
      * @return {@code false} if the route exceeds the registry's limits
      */
-    public boolean applyRouteUpdate(RemoteRealm remoteRealm, RouteEntry route) {
+    public boolean applyRouteUpdate(RemoteDealer remoteRealm, RouteEntry route) {
         return registrations.applyRouteUpdate(remoteRealm, route);
     }
 
     /** Removes a disconnected node from the registration. Thread-safe. */
-    public void removeRoute(RemoteRealm remoteRealm, Registration registration) {
+    public void removeRoute(RemoteDealer remoteRealm, Registration registration) {
         if (registration.hasRouteTo(remoteRealm)) {
             registrations.applyRouteUpdate(remoteRealm, registration.withdrawnRoute());
         }
@@ -290,17 +297,18 @@ public final class Dealer {
         return !options.isEmpty() && options.bool("progress", false);
     }
 
-    public void yield(RouterSession callee, Yield message) {
+    public void yield(DealerSession state, Yield message) {
+        RouterSession callee = state.session();
         Dict details = message.options().custom();
         if (Passthru.check(callee, ClientRole.CALLEE, details, message.payload())
-                && !checkCallerSupportsPassthru(callee, message)) {
+                && !checkCallerSupportsPassthru(state, message)) {
             return;
         }
         if (isProgress(message.options())) {
-            progress(callee, message, details);
+            progress(state, message, details);
             return;
         }
-        PendingCall call = callee.invocations().complete(message.request());
+        PendingCall call = state.invocations().complete(message.request());
         if (call != null) {
             call.callee.onCallEnded();
             InvocationDispatcher.respond(
@@ -315,8 +323,9 @@ public final class Dealer {
      * Fails the call and returns {@code false} if the caller does not support payload passthru
      * mode.
      */
-    private static boolean checkCallerSupportsPassthru(RouterSession callee, Yield message) {
-        PendingCall call = callee.invocations().findForProgress(message.request());
+    private static boolean checkCallerSupportsPassthru(DealerSession state, Yield message) {
+        RouterSession callee = state.session();
+        PendingCall call = state.invocations().findForProgress(message.request());
         if (call == null
                 || call.caller.supports(ClientRole.CALLER, Feature.PAYLOAD_PASSTHRU_MODE)) {
             return true;
@@ -328,8 +337,9 @@ public final class Dealer {
         return false;
     }
 
-    private static void progress(RouterSession callee, Yield message, Dict custom) {
-        PendingCall call = callee.invocations().findForProgress(message.request());
+    private static void progress(DealerSession state, Yield message, Dict custom) {
+        RouterSession callee = state.session();
+        PendingCall call = state.invocations().findForProgress(message.request());
         if (call == null) {
             return; // the call has already ended
         }
@@ -342,12 +352,13 @@ public final class Dealer {
     }
 
     /** Handles a callee's ERROR response to an invocation. */
-    public void fail(RouterSession callee, Message.Error message) {
+    public void fail(DealerSession state, Message.Error message) {
+        RouterSession callee = state.session();
         if (message.requestType() != Message.INVOCATION) {
             throw new ProtocolViolationException(
                     "received ERROR for request type " + message.requestType());
         }
-        PendingCall call = callee.invocations().complete(message.request());
+        PendingCall call = state.invocations().complete(message.request());
         if (call == null) {
             return;
         }
@@ -355,7 +366,7 @@ public final class Dealer {
         if (message.error().equals(WampError.UNAVAILABLE) && call.callee.supportsReroute()) {
             Callee decliner = call.callee;
             call.caller.loopState().run(callee, 0, () -> CallScheduler.decline(call, decliner));
-        } else if (message.error().isValid(callee.joinedRealm().uriRule())) {
+        } else if (message.error().isValid(callee.policy().uriRule())) {
             InvocationDispatcher.respond(
                     call,
                     callee,
@@ -376,9 +387,10 @@ public final class Dealer {
         }
     }
 
-    public void cancel(RouterSession caller, Cancel message) {
+    public void cancel(DealerSession state, Cancel message) {
+        RouterSession caller = state.session();
         CancelMode mode = CancelMode.of(message.options());
-        PendingCall call = caller.calls().get(message.request());
+        PendingCall call = state.calls().get(message.request());
         if (call == null) {
             return; // the call has already completed
         }
@@ -404,22 +416,19 @@ public final class Dealer {
     }
 
     /**
-     * Removes a callee from its registration. It must already have been removed from its session.
+     * Removes the registrations, fails the invocations and cancels the calls of a session that has
+     * ended.
      */
-    public void leave(Callee callee) {
-        registrations.leave(callee);
-    }
-
-    /** Fails the invocations and cancels the calls of a session that has ended. */
-    public void leave(RouterSession session) {
-        session.invocations()
+    public void leave(DealerSession state) {
+        state.session().releaseAll(state.registrations(), registrations::leave);
+        state.invocations()
                 .drain(
                         call -> {
                             call.callee.onCallEnded();
                             InvocationDispatcher.fail(
                                     call, call.callee, WampError.CANCELLED, "the callee has left");
                         });
-        session.calls()
+        state.calls()
                 .drain(
                         call -> {
                             CallResponder.cleanUp(call);

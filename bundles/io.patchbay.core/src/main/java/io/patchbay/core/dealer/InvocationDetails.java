@@ -28,7 +28,7 @@ final class InvocationDetails {
         boolean isDisclosed = isDisclosed(call);
         boolean includesSessionInfo =
                 callee.disclosesSession()
-                        && call.caller.joinedRealm().callerDisclosure() != Disclosure.NEVER;
+                        && call.caller.policy().callerDisclosure() != Disclosure.NEVER;
         boolean forwardsTimeout = timeout > 0 && callee.forwardsTimeout();
         if (options == CallOptions.NONE
                 && !isPattern
@@ -67,7 +67,7 @@ final class InvocationDetails {
      * realm forbids it.
      */
     private static boolean isDisclosed(PendingCall call) {
-        return switch (call.caller.joinedRealm().callerDisclosure()) {
+        return switch (call.caller.policy().callerDisclosure()) {
             case ALWAYS -> true;
             case NEVER -> call.callee.disclosesCaller() && call.callee.session().isTrusted();
             case ON_REQUEST -> call.options.disclosesMe() || call.callee.disclosesCaller();

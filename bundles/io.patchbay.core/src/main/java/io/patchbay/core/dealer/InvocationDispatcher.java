@@ -47,7 +47,7 @@ final class InvocationDispatcher {
         }
         Payload detached = payload.detach();
         if (isReroutable) {
-            caller.calls().savePayload(call, detached);
+            call.callerState.calls().savePayload(call, detached);
         }
         callee.session()
                 .loopState()
@@ -68,13 +68,18 @@ final class InvocationDispatcher {
         if (!callee.isRegistered()) {
             returnForRerouting(
                     call, callee, payload, WampError.NO_SUCH_PROCEDURE, CallScheduler.CALLEE_LEFT);
-        } else if (!session.acceptsInvocation(call.caller, payload)) {
+        } else if (!session.acceptsInvocation(
+                call.caller, payload, callee.state().invocations().size())) {
             session.counters().invocationsRejected.increment();
             returnForRerouting(call, callee, payload, WampError.UNAVAILABLE, OVERLOADED);
         } else if (send(
-                call, callee, session.invocations().nextId(), call.options.progress(), payload)) {
-            call.invocation = session.invocations().nextId();
-            session.invocations().add(call);
+                call,
+                callee,
+                callee.state().invocations().nextId(),
+                call.options.progress(),
+                payload)) {
+            call.invocation = callee.state().invocations().nextId();
+            callee.state().invocations().add(call);
         } else {
             callee.onCallEnded();
             fail(call, callee, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
@@ -103,7 +108,7 @@ final class InvocationDispatcher {
     /** Dispatches a further chunk of a progressive call. Runs on the caller's event loop. */
     static void continueCall(PendingCall call, boolean progress, Payload payload) {
         Callee callee = call.callee;
-        call.caller.calls().onContinuation(call);
+        call.callerState.calls().onContinuation(call);
         if (callee.session().loopState() == call.caller.loopState()) {
             sendContinuation(call, callee, progress, payload);
         } else {
@@ -132,7 +137,7 @@ final class InvocationDispatcher {
     }
 
     private static boolean isInvoked(PendingCall call, Callee callee) {
-        return callee.session().invocations().contains(call);
+        return callee.state().invocations().contains(call);
     }
 
     /** Interrupts the callee and fails the call. Runs on the callee's event loop. */
@@ -208,10 +213,10 @@ final class InvocationDispatcher {
         RouterSession session = callee.session();
         if (mode != CancelMode.KILL) {
             if (callee.isFreedBy(mode)) {
-                session.invocations().abandon(call);
+                callee.state().invocations().abandon(call);
                 callee.onCallEnded();
             } else {
-                session.invocations().abandon(call, callee::onCallEnded);
+                callee.state().invocations().abandon(call, callee::onCallEnded);
             }
         }
         if (mode != CancelMode.SKIP
@@ -219,7 +224,7 @@ final class InvocationDispatcher {
             Map<String, Object> options =
                     Map.of("mode", mode.wireName(), "reason", reason.toString());
             callee.interrupt(call, Dict.of(options));
-            session.invocations().onInterruptSent();
+            callee.state().invocations().onInterruptSent();
         }
     }
 }

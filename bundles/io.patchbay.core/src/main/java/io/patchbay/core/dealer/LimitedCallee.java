@@ -1,7 +1,5 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.core.session.RouterSession;
-
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A callee with a concurrency limit. Thread-safe. */
@@ -16,7 +14,7 @@ final class LimitedCallee extends Callee {
      */
     LimitedCallee(
             Registration registration,
-            RouterSession session,
+            DealerSession session,
             RegisterOptions options,
             CallQueue queue) {
         super(registration, session, options, false);

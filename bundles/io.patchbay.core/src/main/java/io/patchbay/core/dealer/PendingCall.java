@@ -14,11 +14,12 @@ import java.util.List;
 
 /**
  * The state of a call until its final response. Only the code that closes the call in {@link
- * RouterSession#calls} may send that response. Mutable state is confined to the caller's event
+ * DealerSession#calls} may send that response. Mutable state is confined to the caller's event
  * loop, except for {@link #invocation}, which is confined to the callee's.
  */
 public final class PendingCall {
     final RouterSession caller;
+    final DealerSession callerState;
     final Uri procedure;
     final long request;
     final CallOptions options;
@@ -63,8 +64,10 @@ public final class PendingCall {
     /** The callees that declined the call. */
     private List<Callee> decliners = List.of();
 
-    PendingCall(RouterSession caller, Message.Call message, CallOptions options, Callee callee) {
-        this.caller = caller;
+    PendingCall(
+            DealerSession callerState, Message.Call message, CallOptions options, Callee callee) {
+        this.caller = callerState.session();
+        this.callerState = callerState;
         this.procedure = message.procedure();
         this.request = message.request();
         this.options = options;
@@ -94,7 +97,7 @@ public final class PendingCall {
     boolean canRerouteTo(Callee candidate) {
         return isSupportedBy(candidate)
                 && (decliners.isEmpty()
-                        ? caller.calls().preservesOrder(candidate.session(), this)
+                        ? callerState.calls().preservesOrder(candidate.session(), this)
                         : !decliners.contains(candidate));
     }
 
@@ -103,7 +106,7 @@ public final class PendingCall {
      * declined, must be the caller's latest call.
      */
     boolean canBeQueued() {
-        return !options.progress() && (!decliners.isEmpty() || caller.calls().isLatest(this));
+        return !options.progress() && (!decliners.isEmpty() || callerState.calls().isLatest(this));
     }
 
     /**

@@ -25,7 +25,7 @@ public final class PendingInvocations {
     /** Whether responses to invocations that are no longer pending are tolerated. */
     private boolean allowLateResponses;
 
-    public PendingInvocations(RouterSession callee) {
+    PendingInvocations(RouterSession callee) {
         this.callee = callee;
     }
 

@@ -3,7 +3,7 @@ package io.patchbay.core.dealer;
 import io.patchbay.core.balance.Balancer;
 import io.patchbay.core.balance.BalancerState;
 import io.patchbay.core.balance.InvocationPolicy;
-import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.InvalidOptionException;
@@ -126,11 +126,11 @@ public final class Registration implements RouteEntry.Source {
         return targets.length > 1;
     }
 
-    Callee join(RouterSession session, RegisterOptions options) {
+    Callee join(DealerSession session, RegisterOptions options) {
         return join(newCallee(session, options));
     }
 
-    private Callee newCallee(RouterSession session, RegisterOptions options) {
+    private Callee newCallee(DealerSession session, RegisterOptions options) {
         if (options.concurrency() == 0) {
             return new Callee(this, session, options, tracksLoad());
         }
@@ -145,7 +145,7 @@ public final class Registration implements RouteEntry.Source {
      * Adds a callee that supersedes all others. Local callees must be removed separately. The new
      * callee is backdated so that other nodes revoke theirs when they receive the route update.
      */
-    Callee forceJoin(RouterSession session, RegisterOptions options) {
+    Callee forceJoin(DealerSession session, RegisterOptions options) {
         adoptPolicy(options.policy());
         Callee callee = newCallee(session, options);
         for (RemoteCalleeGroup group : remoteGroups) {
@@ -249,7 +249,7 @@ public final class Registration implements RouteEntry.Source {
      * @return whether the local callees must be revoked because a conflicting remote registration
      *     is older
      */
-    boolean applyRouteUpdate(RemoteRealm remoteRealm, RouteEntry route) {
+    boolean applyRouteUpdate(RemoteDealer remoteRealm, RouteEntry route) {
         var groups = new ArrayList<RemoteCalleeGroup>(remoteGroups.length + 1);
         int previousCount = 0;
         for (RemoteCalleeGroup group : remoteGroups) {

@@ -3,9 +3,8 @@ package io.patchbay.core.dealer;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.balance.InvocationPolicy;
-import io.patchbay.core.cluster.RemoteRealm;
-import io.patchbay.core.meta.MetaEvents;
 import io.patchbay.core.registry.Registry;
+import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RequestValidator;
@@ -35,23 +34,29 @@ final class Registrations {
     private static final String SUPERSEDED_REASON = WampError.PROCEDURE_ALREADY_EXISTS.toString();
 
     private final Registry<Registration> registry;
+    private final RealmPeers peers;
+    private final RegistrationListener listener;
 
-    Registrations(Registry<Registration> registry) {
+    Registrations(
+            Registry<Registration> registry, RealmPeers peers, RegistrationListener listener) {
         this.registry = registry;
+        this.peers = peers;
+        this.listener = listener;
     }
 
-    void register(RouterSession session, Register message) {
+    void register(DealerSession state, Register message) {
+        RouterSession session = state.session();
         var validator = RequestValidator.of(session, message);
         RegisterOptions options = RegisterOptions.of(message.options());
         if (!validator.isValid(message.procedure(), options.match())
                 || !validator.isUnreserved(message.procedure())
                 || !validator.isAllowed(Action.REGISTER, message.procedure(), options.match())
                 || !authorizeOptions(message.procedure(), options, validator)
-                || !checkSessionLimit(session, validator)
+                || !checkSessionLimit(state, validator)
                 || !checkPatternLimit(message.procedure(), options.match(), validator)) {
             return;
         }
-        var operation = new RegisterOperation(session, message.procedure(), options);
+        var operation = new RegisterOperation(state, message.procedure(), options);
         Registration entry =
                 Objects.requireNonNull(
                         registry.compute(options.match(), message.procedure(), operation::join));
@@ -59,7 +64,7 @@ final class Registrations {
         if (callee == null) {
             rejectConflict(validator, entry, options.policy());
         } else {
-            session.registrations().put(callee.registration().id(), callee);
+            state.registrations().put(callee.registration().id(), callee);
             session.send(new Registered(message.request(), callee.registration().id()));
             operation.superseded.forEach(this::revokeSuperseded);
         }
@@ -95,8 +100,9 @@ final class Registrations {
                         action, procedure, options.match(), WampError.OPTION_NOT_ALLOWED);
     }
 
-    private static boolean checkSessionLimit(RouterSession session, RequestValidator validator) {
-        int count = session.registrations().size();
+    private static boolean checkSessionLimit(DealerSession state, RequestValidator validator) {
+        RouterSession session = state.session();
+        int count = state.registrations().size();
         return count < session.limits().maxRegistrations()
                 || validator.reject(
                         WampError.UNAVAILABLE,
@@ -110,15 +116,15 @@ final class Registrations {
     }
 
     /** The atomic registry update for one REGISTER request. */
-    private static final class RegisterOperation {
-        final RouterSession session;
+    private final class RegisterOperation {
+        final DealerSession state;
         final Uri procedure;
         final RegisterOptions options;
         @Nullable Callee callee;
         List<Callee> superseded = List.of();
 
-        RegisterOperation(RouterSession session, Uri procedure, RegisterOptions options) {
-            this.session = session;
+        RegisterOperation(DealerSession state, Uri procedure, RegisterOptions options) {
+            this.state = state;
             this.procedure = procedure;
             this.options = options;
         }
@@ -142,7 +148,7 @@ final class Registrations {
         }
 
         private void join(Registration registration, boolean isNew) {
-            onJoined(registration.join(session, options), isNew);
+            onJoined(registration.join(state, options), isNew);
         }
 
         /**
@@ -150,23 +156,21 @@ final class Registrations {
          * itself.
          */
         private boolean canReplace(Registration entry) {
-            return session.registrations().get(entry.id()) == null
+            return state.registrations().get(entry.id()) == null
                     && entry.callees().stream().noneMatch(other -> other.session().isTrusted());
         }
 
         private void replaceCallees(Registration entry) {
             superseded = entry.callees();
-            onJoined(entry.forceJoin(session, options), false);
-            superseded.forEach(callee -> removeCallee(callee, session));
+            onJoined(entry.forceJoin(state, options), false);
+            superseded.forEach(callee -> removeCallee(callee, state.session()));
         }
 
         private void onJoined(Callee newCallee, boolean isNew) {
             callee = newCallee;
             Registration registration = newCallee.registration();
-            session.joinedRealm()
-                    .peerNodes()
-                    .onRouteChanged(session.joinedRealm(), registration, 1);
-            MetaEvents.registered(session, registration, isNew);
+            peers.onRouteChanged(registration, 1);
+            listener.registered(state.session(), registration, isNew);
         }
 
         private Registration registration(long id) {
@@ -177,7 +181,7 @@ final class Registrations {
         private boolean canShare(Registration entry) {
             return entry.policy() != InvocationPolicy.SINGLE
                     && entry.policy() == options.policy()
-                    && session.registrations().get(entry.id()) == null;
+                    && state.registrations().get(entry.id()) == null;
         }
     }
 
@@ -198,8 +202,9 @@ final class Registrations {
         }
     }
 
-    void unregister(RouterSession session, Unregister message) {
-        Callee callee = session.registrations().get(message.registration());
+    void unregister(DealerSession state, Unregister message) {
+        RouterSession session = state.session();
+        Callee callee = state.registrations().get(message.registration());
         var validator = RequestValidator.of(session, message);
         if (callee == null) {
             validator.reject(
@@ -209,14 +214,15 @@ final class Registrations {
                 Action.UNREGISTER,
                 callee.registration().procedure(),
                 callee.registration().match())) {
-            session.registrations().remove(message.registration());
+            state.registrations().remove(message.registration());
             leave(callee);
             session.send(new Unregistered(message.request(), Dict.EMPTY));
         }
     }
 
-    boolean revoke(RouterSession session, long registration, @Nullable String reason) {
-        Callee callee = session.registrations().remove(registration);
+    boolean revoke(DealerSession state, long registration, @Nullable String reason) {
+        RouterSession session = state.session();
+        Callee callee = state.registrations().remove(registration);
         if (callee == null) {
             return false;
         }
@@ -247,7 +253,7 @@ final class Registrations {
      * Applies a route advertised by another node. Returns {@code false} if it exceeds the
      * registry's limits.
      */
-    boolean applyRouteUpdate(RemoteRealm remoteRealm, RouteEntry route) {
+    boolean applyRouteUpdate(RemoteDealer remoteRealm, RouteEntry route) {
         if (!registry.accepts(route.match(), route.uri())) {
             return false;
         }
@@ -281,8 +287,8 @@ final class Registrations {
                 .loop()
                 .execute(
                         () -> {
-                            if (session.registrations().get(registration) == callee) {
-                                revoke(session, registration, SUPERSEDED_REASON);
+                            if (callee.isRegistered()) {
+                                revoke(callee.state(), registration, SUPERSEDED_REASON);
                             }
                         });
     }
@@ -313,14 +319,14 @@ final class Registrations {
      * @param initiator the session on whose event loop this runs
      * @return whether the callee was present
      */
-    private static boolean removeCallee(Callee callee, RouterSession initiator) {
+    private boolean removeCallee(Callee callee, RouterSession initiator) {
         Registration registration = callee.registration();
         RouterSession session = callee.session();
         if (!registration.leave(callee)) {
             return false;
         }
-        session.joinedRealm().peerNodes().onRouteChanged(session.joinedRealm(), registration, -1);
-        MetaEvents.unregistered(initiator, session, registration);
+        peers.onRouteChanged(registration, -1);
+        listener.unregistered(initiator, session, registration);
         return true;
     }
 }

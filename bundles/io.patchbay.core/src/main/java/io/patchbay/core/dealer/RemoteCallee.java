@@ -1,6 +1,5 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.core.cluster.PeerProxySession;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
@@ -20,12 +19,12 @@ final class RemoteCallee extends Callee {
     /** How long other targets are preferred after the peer could not deliver a call. */
     private static final long COOLDOWN_NANOS = Duration.ofMillis(100).toNanos();
 
-    private final PeerProxySession proxy;
+    private final RemoteDealer.Proxy proxy;
     private volatile boolean hasCooldown;
     private volatile long cooldownDeadline;
 
-    RemoteCallee(Registration registration, PeerProxySession proxy) {
-        super(registration, proxy.session(), OPTIONS, registration.tracksLoad());
+    RemoteCallee(Registration registration, RemoteDealer.Proxy proxy) {
+        super(registration, proxy.dealerSession(), OPTIONS, registration.tracksLoad());
         this.proxy = proxy;
     }
 
@@ -74,7 +73,7 @@ final class RemoteCallee extends Callee {
 
     @Override
     boolean send(PendingCall call, long invocation, Dict details, Payload payload) {
-        return proxy.send(call.caller, new Call(invocation, details, call.procedure, payload));
+        return proxy.forward(call.caller, new Call(invocation, details, call.procedure, payload));
     }
 
     @Override

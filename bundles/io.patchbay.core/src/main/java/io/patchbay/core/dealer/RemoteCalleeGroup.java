@@ -1,8 +1,6 @@
 package io.patchbay.core.dealer;
 
 import io.patchbay.core.balance.InvocationPolicy;
-import io.patchbay.core.cluster.PeerProxySession;
-import io.patchbay.core.cluster.RemoteRealm;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.session.RouterSession;
 
@@ -18,13 +16,13 @@ final class RemoteCalleeGroup implements CallTarget {
     private static final Callee[] NONE = new Callee[0];
 
     private final Registration registration;
-    private final RemoteRealm remoteRealm;
+    private final RemoteDealer remoteRealm;
     private final InvocationPolicy policy;
     private final int count;
     private final long registeredMicros;
     private volatile Callee[] callees = NONE;
 
-    RemoteCalleeGroup(Registration registration, RemoteRealm remoteRealm, RouteEntry route) {
+    RemoteCalleeGroup(Registration registration, RemoteDealer remoteRealm, RouteEntry route) {
         this.registration = registration;
         this.remoteRealm = remoteRealm;
         this.policy = route.policy();
@@ -32,7 +30,7 @@ final class RemoteCalleeGroup implements CallTarget {
         this.registeredMicros = route.registeredMicros();
     }
 
-    RemoteRealm remoteRealm() {
+    RemoteDealer remoteRealm() {
         return remoteRealm;
     }
 
@@ -74,21 +72,21 @@ final class RemoteCalleeGroup implements CallTarget {
 
     @Override
     public @Nullable Callee calleeFor(RouterSession caller) {
-        PeerProxySession proxy = remoteRealm.proxyFor(caller);
+        RemoteDealer.Proxy proxy = remoteRealm.proxyFor(caller);
         if (proxy == null) {
             return null;
         }
         for (Callee callee : callees) {
-            if (callee.session() == proxy.session()) {
+            if (callee.state() == proxy.dealerSession()) {
                 return callee;
             }
         }
         return getOrCreateCallee(proxy);
     }
 
-    private synchronized Callee getOrCreateCallee(PeerProxySession proxy) {
+    private synchronized Callee getOrCreateCallee(RemoteDealer.Proxy proxy) {
         for (Callee callee : callees) {
-            if (callee.session() == proxy.session()) {
+            if (callee.state() == proxy.dealerSession()) {
                 return callee;
             }
         }

@@ -6,11 +6,11 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.RealmSession;
 import io.patchbay.core.runtime.LoopState;
-import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.Features;
+import io.patchbay.core.session.RouterHost;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
@@ -46,8 +46,9 @@ final class LocalClient implements LocalSession, SessionOutput {
     private static final WampException SESSION_CLOSED =
             new WampException(WampError.CANCELED, Payload.of("the session has left its realm"));
 
-    private final RoutingProtocol.Host host;
+    private final RouterHost host;
     private final RouterSession session;
+    private final RealmSession member;
     private final LoopState loopState;
     private final Map<Long, CompletableFuture<Message>> requests = new HashMap<>();
     private final Map<Long, OngoingCall> calls = new HashMap<>();
@@ -58,46 +59,33 @@ final class LocalClient implements LocalSession, SessionOutput {
     private volatile boolean hasEnded;
 
     /** Creates a client. Its requests are queued on the event loop behind the join. Thread-safe. */
-    static LocalClient open(
-            RoutingProtocol.Host host,
+    LocalClient(
+            RouterHost host,
             EventLoopExecutor loop,
             Realm realm,
             long id,
             Identity identity,
             ConnectionInfo connection,
             Dict attributes) {
-        LoopState loopState = host.acquireLoop(loop);
-        return new LocalClient(
-                host,
-                loopState,
-                output ->
-                        new RouterSession(
-                                id,
-                                realm,
-                                identity,
-                                connection,
-                                Features.LOCAL,
-                                attributes,
-                                host,
-                                loopState,
-                                output));
-    }
-
-    /**
-     * @param session creates the router-side session for this client
-     */
-    private LocalClient(
-            RoutingProtocol.Host host,
-            LoopState loopState,
-            Function<SessionOutput, RouterSession> session) {
         this.host = host;
-        this.loopState = loopState;
-        this.session = session.apply(this);
+        this.loopState = host.acquireLoop(loop);
+        this.session =
+                new RouterSession(
+                        id,
+                        realm.policy(),
+                        identity,
+                        connection,
+                        Features.LOCAL,
+                        attributes,
+                        host,
+                        loopState,
+                        this);
+        this.member = new RealmSession(realm, session);
     }
 
     /** Joins the realm. Runs on the session's event loop. */
     void join() {
-        session.join();
+        member.join();
     }
 
     @Override
@@ -185,7 +173,7 @@ final class LocalClient implements LocalSession, SessionOutput {
 
         private void interrupt() {
             if (!response.isDone()) {
-                session.handle(new Message.Cancel(request, KILL_NO_WAIT));
+                member.handle(new Message.Cancel(request, KILL_NO_WAIT));
             }
         }
     }
@@ -302,7 +290,7 @@ final class LocalClient implements LocalSession, SessionOutput {
         long request = lastRequest;
         requests.put(request, response);
         try {
-            session.handle(message.apply(request));
+            member.handle(message.apply(request));
         } catch (RuntimeException e) {
             requests.remove(request);
             response.completeExceptionally(e);
@@ -406,7 +394,7 @@ final class LocalClient implements LocalSession, SessionOutput {
         if (!session.isOpen()) {
             return;
         }
-        session.handle(
+        member.handle(
                 result != null
                         ? new Message.Yield(invocation, Dict.EMPTY, result)
                         : error(invocation, failure));
@@ -428,12 +416,6 @@ final class LocalClient implements LocalSession, SessionOutput {
 
     private static Message.Error error(long invocation, Uri error, Payload payload) {
         return new Message.Error(Message.INVOCATION, invocation, Dict.EMPTY, error, payload);
-    }
-
-    @Override
-    public boolean send(EncodedEvent event) {
-        deliver(event.event());
-        return true;
     }
 
     @Override
@@ -485,7 +467,7 @@ final class LocalClient implements LocalSession, SessionOutput {
             return;
         }
         hasEnded = true;
-        session.end();
+        member.end();
         requests.values().forEach(future -> future.completeExceptionally(SESSION_CLOSED));
         requests.clear();
         subscriptions.clear();

@@ -5,12 +5,12 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.connection.Handshake;
 import io.patchbay.core.connection.HandshakeClient;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.Features;
+import io.patchbay.core.session.RouterHost;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionStage;
 final class LocalHandshakeClient implements HandshakeClient {
     private static final Logger LOG = LoggerFactory.getLogger(LocalHandshakeClient.class);
 
-    private final RoutingProtocol.Host host;
+    private final RouterHost host;
     private final EventLoopExecutor loop;
     private final ConnectionInfo connection;
     private final String signature;
@@ -45,10 +45,7 @@ final class LocalHandshakeClient implements HandshakeClient {
      * @param signature the response to a CHALLENGE
      */
     LocalHandshakeClient(
-            RoutingProtocol.Host host,
-            EventLoopExecutor loop,
-            ConnectionInfo connection,
-            String signature) {
+            RouterHost host, EventLoopExecutor loop, ConnectionInfo connection, String signature) {
         this.host = host;
         this.loop = loop;
         this.connection = connection;
@@ -122,7 +119,7 @@ final class LocalHandshakeClient implements HandshakeClient {
 
     @Override
     public void admit(Realm realm, long id, Identity identity, Features features, Dict attributes) {
-        client = LocalClient.open(host, loop, realm, id, identity, connection, attributes);
+        client = new LocalClient(host, loop, realm, id, identity, connection, attributes);
         client.join();
     }
 

@@ -6,10 +6,10 @@ import io.patchbay.api.session.RawSession;
 import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.session.EncodedEvent;
+import io.patchbay.core.realm.RealmSession;
 import io.patchbay.core.session.Features;
+import io.patchbay.core.session.RouterHost;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
@@ -25,14 +25,15 @@ import org.slf4j.LoggerFactory;
 final class LocalRawSession implements RawSession, SessionOutput {
     private static final Logger LOG = LoggerFactory.getLogger(LocalRawSession.class);
 
-    private final RoutingProtocol.Host host;
+    private final RouterHost host;
     private final RawSessionHandler client;
     private final RouterSession session;
+    private final RealmSession member;
     private int pauseCount;
     private boolean isClosed;
 
     private LocalRawSession(
-            RoutingProtocol.Host host,
+            RouterHost host,
             Realm realm,
             Identity identity,
             ConnectionInfo connection,
@@ -44,7 +45,7 @@ final class LocalRawSession implements RawSession, SessionOutput {
         this.session =
                 new RouterSession(
                         Ids.random(),
-                        realm,
+                        realm.policy(),
                         identity,
                         connection,
                         Features.of(roles),
@@ -52,10 +53,11 @@ final class LocalRawSession implements RawSession, SessionOutput {
                         host,
                         host.acquireLoop(loop),
                         this);
+        this.member = new RealmSession(realm, session);
     }
 
     static RawSession open(
-            RoutingProtocol.Host host,
+            RouterHost host,
             Realm realm,
             Identity identity,
             ConnectionInfo connection,
@@ -64,14 +66,14 @@ final class LocalRawSession implements RawSession, SessionOutput {
             RawSessionHandler client) {
         var rawSession =
                 new LocalRawSession(host, realm, identity, connection, roles, loop, client);
-        rawSession.session.join();
+        rawSession.member.join();
         return rawSession;
     }
 
     @Override
     public void send(Message.ToRouter message) {
         if (!isClosed) {
-            session.handle(message);
+            member.handle(message);
             session.pauseIfCongested();
         }
     }
@@ -88,11 +90,6 @@ final class LocalRawSession implements RawSession, SessionOutput {
             session.loopState().loop().execute(() -> failed(e));
         }
         return true;
-    }
-
-    @Override
-    public boolean send(EncodedEvent event) {
-        return send(event.event());
     }
 
     @Override
@@ -151,7 +148,7 @@ final class LocalRawSession implements RawSession, SessionOutput {
     public void close() {
         if (!isClosed) {
             isClosed = true;
-            session.end();
+            member.end();
             host.releaseLoop(session.loopState().loop());
         }
     }

@@ -8,10 +8,10 @@ import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.Realms;
+import io.patchbay.core.session.RouterHost;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
@@ -43,13 +43,13 @@ public final class LocalRealmSessions implements LocalSessions {
 
     private final Realms realms;
     private final HandshakeService handshakeService;
-    private final RoutingProtocol.Host host;
+    private final RouterHost host;
     private final EventLoopExecutor loop;
 
     public LocalRealmSessions(
             Realms realms,
             HandshakeService handshakeService,
-            RoutingProtocol.Host host,
+            RouterHost host,
             EventLoopExecutor loop) {
         this.realms = realms;
         this.handshakeService = handshakeService;
@@ -100,7 +100,7 @@ public final class LocalRealmSessions implements LocalSessions {
 
     private LocalSession open(Realm realm, Identity identity) {
         LocalClient client =
-                LocalClient.open(host, loop, realm, Ids.random(), identity, CONNECTION, Dict.EMPTY);
+                new LocalClient(host, loop, realm, Ids.random(), identity, CONNECTION, Dict.EMPTY);
         loop.execute(client::join);
         return client;
     }

@@ -1,8 +1,8 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.core.cluster.RemoteRealm;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -41,7 +41,7 @@ final class ClusterQuery {
     static CompletionStage<ClusterQuery> send(
             RouterSession caller, Realm realm, Uri procedure, Payload arguments) {
         var query = new ClusterQuery(caller);
-        RemoteRealm[] remoteRealms = realm.peerNodes().remoteRealms(realm);
+        RemoteRealm[] remoteRealms = realm.remoteRealms();
         if (remoteRealms.length == 0) {
             return CompletableFuture.completedStage(query);
         }

@@ -145,7 +145,7 @@ final class EventHistoryProcedures {
                 query,
                 filter.isReverse() ? MergeStrategy.LATEST : MergeStrategy.EARLIEST,
                 new Page(filter.limit(), 0),
-                realm.peerNodes().remoteRealms(realm),
+                realm.remoteRealms(),
                 callback -> {
                     RouterSession surrogate = SurrogateSession.open(caller, callback);
                     queryLocal(

@@ -22,7 +22,7 @@ record KillReason(Uri reason, Dict details) {
             return WampError.KILLED;
         }
         if (value instanceof String text
-                && Uri.of(text).isValid(call.caller().joinedRealm().uriRule())) {
+                && Uri.of(text).isValid(call.caller().policy().uriRule())) {
             return Uri.of(text);
         }
         throw new InvalidArgumentException(WampError.INVALID_URI, "reason", value, "a URI");

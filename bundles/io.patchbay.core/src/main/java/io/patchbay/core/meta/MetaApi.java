@@ -1,8 +1,10 @@
 package io.patchbay.core.meta;
 
+import io.patchbay.api.cluster.Node;
 import io.patchbay.api.realm.Feature;
-import io.patchbay.core.cluster.RemoteRealm;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.RealmMeta;
+import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
@@ -21,7 +23,7 @@ import java.util.Map;
  *
  * <p>Specification: Advanced Profile, "Meta API".
  */
-public final class MetaApi {
+public final class MetaApi implements RealmMeta {
     /** Limited because decoded arguments use many times their encoded size. */
     private static final int MAX_ARGUMENT_BYTES = 64 << 10;
 
@@ -56,8 +58,14 @@ public final class MetaApi {
         add(Feature.REFLECTION, "wamp.", reflection.byName());
     }
 
-    public Testaments testaments() {
-        return testaments;
+    @Override
+    public void onNodeReachable(Node node) {
+        testaments.onNodeReachable(node);
+    }
+
+    @Override
+    public void onNodeLost(Node node) {
+        testaments.onNodeLost(node);
     }
 
     private void add(Feature feature, String prefix, Map<String, MetaProcedure> byName) {
@@ -66,11 +74,7 @@ public final class MetaApi {
                         procedures.put(Uri.of(prefix + name), new Entry(feature, procedure)));
     }
 
-    /**
-     * Handles the call if it targets a meta procedure. Runs on the caller's event loop.
-     *
-     * @return whether the call was handled
-     */
+    @Override
     public boolean tryHandle(
             RouterSession caller, RequestValidator validator, Message.Call message) {
         MetaProcedure procedure = find(message.procedure());
@@ -98,7 +102,7 @@ public final class MetaApi {
         MergeStrategy mergeStrategy =
                 MergeStrategy.BY_PROCEDURE.get(message.procedure().toString());
         RemoteRealm[] remoteRealms =
-                mergeStrategy == null ? RemoteRealm.NONE : realm.peerNodes().remoteRealms(realm);
+                mergeStrategy == null ? RemoteRealm.NONE : realm.remoteRealms();
         if (mergeStrategy == null || remoteRealms.length == 0) {
             invoke(procedure, caller, validator, message);
         } else {
@@ -147,10 +151,7 @@ public final class MetaApi {
         }
     }
 
-    /**
-     * Handles another node's query using only local state. Runs on the surrogate session's event
-     * loop.
-     */
+    @Override
     public void handleNodeQuery(RouterSession surrogate, Message.Call message) {
         var validator = RequestValidator.of(surrogate, message);
         MetaProcedure nodeQuery = nodeQueries.get(message.procedure());
@@ -164,6 +165,6 @@ public final class MetaApi {
 
     private @Nullable MetaProcedure find(Uri uri) {
         Entry entry = uri.isReserved() ? procedures.get(uri) : null;
-        return entry != null && realm.isEnabled(entry.feature) ? entry.procedure : null;
+        return entry != null && realm.policy().isEnabled(entry.feature) ? entry.procedure : null;
     }
 }

@@ -3,6 +3,8 @@ package io.patchbay.core.meta;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.dealer.Registration;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.RealmEventListener;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
 import io.patchbay.wamp.Payload;
@@ -17,7 +19,7 @@ import java.util.function.Supplier;
  *
  * <p>Specification: Advanced Profile, "Meta API".
  */
-public final class MetaEvents {
+public final class MetaEvents implements RealmEventListener {
     private static final Uri ON_JOIN = Uri.of("wamp.session.on_join");
     private static final Uri ON_LEAVE = Uri.of("wamp.session.on_leave");
 
@@ -33,10 +35,15 @@ public final class MetaEvents {
     private static final Uri ON_DEFINE = Uri.of("wamp.reflect.on_define");
     private static final Uri ON_UNDEFINE = Uri.of("wamp.reflect.on_undefine");
 
-    private MetaEvents() {}
+    private final Realm realm;
+
+    public MetaEvents(Realm realm) {
+        this.realm = realm;
+    }
 
     /** Publishes {@code wamp.session.on_join}, except for trusted sessions. */
-    public static void joined(RouterSession session) {
+    @Override
+    public void joined(RouterSession session) {
         if (session.isTrusted()) {
             return;
         }
@@ -48,7 +55,8 @@ public final class MetaEvents {
     }
 
     /** Publishes {@code wamp.session.on_leave}, except for trusted sessions. */
-    public static void left(RouterSession session) {
+    @Override
+    public void left(RouterSession session) {
         if (session.isTrusted()) {
             return;
         }
@@ -63,10 +71,8 @@ public final class MetaEvents {
                                 session.identity().authrole()));
     }
 
-    /**
-     * @param isNew whether the registration was just created
-     */
-    public static void registered(RouterSession session, Registration registration, boolean isNew) {
+    @Override
+    public void registered(RouterSession session, Registration registration, boolean isNew) {
         if (isNew) {
             publish(
                     session,
@@ -81,13 +87,8 @@ public final class MetaEvents {
                 ids(session, registration.id()));
     }
 
-    /**
-     * Publishes {@code on_unregister}, followed by {@code on_delete} if no callee remains.
-     *
-     * @param initiator the session on whose event loop this runs: the callee or the session that
-     *     replaced it
-     */
-    public static void unregistered(
+    @Override
+    public void unregistered(
             RouterSession initiator, RouterSession session, Registration registration) {
         Supplier<Payload> ids = ids(session, registration.id());
         publish(initiator, Feature.REGISTRATION_META_API, ON_UNREGISTER, ids);
@@ -96,10 +97,8 @@ public final class MetaEvents {
         }
     }
 
-    /**
-     * @param isNew whether the subscription was just created
-     */
-    public static void subscribed(RouterSession session, Subscription subscription, boolean isNew) {
+    @Override
+    public void subscribed(RouterSession session, Subscription subscription, boolean isNew) {
         if (isNew) {
             publish(
                     session,
@@ -114,11 +113,8 @@ public final class MetaEvents {
                 ids(session, subscription.id()));
     }
 
-    /**
-     * @param isLast whether the last subscriber has left
-     */
-    public static void unsubscribed(
-            RouterSession session, Subscription subscription, boolean isLast) {
+    @Override
+    public void unsubscribed(RouterSession session, Subscription subscription, boolean isLast) {
         Supplier<Payload> ids = ids(session, subscription.id());
         publish(session, Feature.SUBSCRIPTION_META_API, ON_UNSUBSCRIBE, ids);
         if (isLast) {
@@ -129,7 +125,7 @@ public final class MetaEvents {
     /**
      * Publishes {@code on_define}, or {@code on_undefine} when a URI's last definition is removed.
      */
-    static void definitionChanged(RouterSession session, ReflectionEntry entry, boolean isDefined) {
+    void definitionChanged(RouterSession session, ReflectionEntry entry, boolean isDefined) {
         publish(
                 session,
                 Feature.REFLECTION,
@@ -141,10 +137,10 @@ public final class MetaEvents {
         return () -> Payload.of(session.id(), entry);
     }
 
-    private static void publish(
+    private void publish(
             RouterSession session, Feature feature, Uri topic, Supplier<Payload> payload) {
-        if (session.joinedRealm().isEnabled(feature)) {
-            session.joinedRealm().broker().publishMeta(session, topic, payload);
+        if (session.policy().isEnabled(feature)) {
+            realm.broker().publishMeta(session, topic, payload);
         }
     }
 }

@@ -30,10 +30,11 @@ final class ReflectionProcedures {
     private static final int MAX_DEFINITION_BYTES = 8 << 10;
 
     private final Realm realm;
-    private final ReflectionRegistry registry = new ReflectionRegistry();
+    private final ReflectionRegistry registry;
 
     ReflectionProcedures(Realm realm) {
         this.realm = realm;
+        this.registry = new ReflectionRegistry(new MetaEvents(realm));
     }
 
     Map<String, MetaProcedure> byName() {

@@ -21,7 +21,12 @@ final class ReflectionRegistry {
 
     private final Map<String, List<ReflectionEntry>> byUri = new HashMap<>();
     private final Map<RouterSession, Set<String>> byAuthor = new HashMap<>();
+    private final MetaEvents events;
     private int count;
+
+    ReflectionRegistry(MetaEvents events) {
+        this.events = events;
+    }
 
     /**
      * Adds or replaces a definition. Runs on the author's event loop.
@@ -44,7 +49,7 @@ final class ReflectionRegistry {
         byAuthor.computeIfAbsent(author, session -> new HashSet<>()).add(entry.uri());
         count++;
         if (previous == null || !previous.content().equals(entry.content())) {
-            MetaEvents.definitionChanged(author, entry, true);
+            events.definitionChanged(author, entry, true);
         }
         return true;
     }
@@ -67,7 +72,7 @@ final class ReflectionRegistry {
     synchronized void remove(RouterSession author, String uri) {
         ReflectionEntry last = get(uri);
         if (drop(author, uri) && last != null && get(uri) == null) {
-            MetaEvents.definitionChanged(author, last, false);
+            events.definitionChanged(author, last, false);
         }
     }
 

@@ -2,6 +2,7 @@ package io.patchbay.core.meta;
 
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.RealmSession;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
@@ -38,7 +39,8 @@ final class RegistrationProcedures {
                 "count_callees", this::countCallees,
                 "remove_callee",
                         new RevocationProcedure(
-                                        realm.dealer()::revoke,
+                                        realm,
+                                        RealmSession::revokeRegistration,
                                         "registration",
                                         WampError.NO_SUCH_REGISTRATION)
                                 ::handle);

@@ -1,6 +1,7 @@
 package io.patchbay.core.meta;
 
-import io.patchbay.core.session.RouterSession;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.RealmSession;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
@@ -11,19 +12,21 @@ final class RevocationProcedure {
     private static final int MAX_REASON_LENGTH = 1000;
 
     private final Revoker revoker;
+    private final Realm realm;
     private final String entryType;
     private final Uri noSuchEntry;
 
     /** Revokes an entry on the session's event loop and returns whether the session had it. */
     interface Revoker {
-        boolean revoke(RouterSession session, long entry, @Nullable String reason);
+        boolean revoke(RealmSession member, long entry, @Nullable String reason);
     }
 
     /**
      * @param entryType the entry type as named in error messages
      * @param noSuchEntry the error URI used if the session does not have the entry
      */
-    RevocationProcedure(Revoker revoker, String entryType, Uri noSuchEntry) {
+    RevocationProcedure(Realm realm, Revoker revoker, String entryType, Uri noSuchEntry) {
+        this.realm = realm;
         this.revoker = revoker;
         this.entryType = entryType;
         this.noSuchEntry = noSuchEntry;
@@ -33,23 +36,24 @@ final class RevocationProcedure {
         long entry = call.id(0, entryType);
         long id = call.id(1, "session");
         String reason = call.string("reason", MAX_REASON_LENGTH);
-        RouterSession session = call.caller().joinedRealm().session(id);
-        if (session == null) {
+        RealmSession member = realm.realmSession(id);
+        if (member == null) {
             call.reject(WampError.NO_SUCH_SESSION, "there is no session " + id);
-        } else if (session.isTrusted()) {
+        } else if (member.session().isTrusted()) {
             call.reject(WampError.NOT_AUTHORIZED, "internal router sessions cannot be modified");
         } else {
-            revoke(call, session, entry, reason);
+            revoke(call, member, entry, reason);
         }
     }
 
-    private void revoke(MetaCall call, RouterSession session, long entry, @Nullable String reason) {
+    private void revoke(MetaCall call, RealmSession member, long entry, @Nullable String reason) {
         Runnable resume = call.caller().suspend();
-        session.loopState()
+        member.session()
+                .loopState()
                 .loop()
                 .execute(
                         () -> {
-                            boolean isRevoked = revoker.revoke(session, entry, reason);
+                            boolean isRevoked = revoker.revoke(member, entry, reason);
                             call.caller()
                                     .loopState()
                                     .loop()

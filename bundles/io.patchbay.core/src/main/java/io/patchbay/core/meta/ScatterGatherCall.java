@@ -1,7 +1,7 @@
 package io.patchbay.core.meta;
 
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;

@@ -2,7 +2,8 @@ package io.patchbay.core.meta;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Feature;
-import io.patchbay.core.cluster.RemoteRealm;
+import io.patchbay.core.broker.Broker;
+import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
@@ -49,12 +50,14 @@ final class SessionTestaments {
     private record Testament(Publish message, long bytes) {}
 
     private final RouterSession session;
+    private final Broker broker;
     private final Map<Scope, List<Testament>> testaments = new EnumMap<>(Scope.class);
 
     /** The peer that publishes the testaments if this node fails, or {@code null}. */
     @Nullable RemoteRealm backup;
 
-    SessionTestaments(RouterSession session) {
+    SessionTestaments(Broker broker, RouterSession session) {
+        this.broker = broker;
         this.session = session;
     }
 
@@ -92,7 +95,7 @@ final class SessionTestaments {
 
     /** Publishes the testaments in order, subject to current permissions and realm features. */
     void publishAll() {
-        if (session.joinedRealm().isEnabled(Feature.TESTAMENT_META_API)) {
+        if (session.policy().isEnabled(Feature.TESTAMENT_META_API)) {
             publish(all().map(Testament::message).filter(this::isSupported).toList().iterator());
         }
     }
@@ -114,7 +117,7 @@ final class SessionTestaments {
                     message.topic(),
                     MatchPolicy.EXACT,
                     () -> {
-                        session.joinedRealm().broker().publish(session, message);
+                        broker.publish(session, message);
                         publish(messages);
                     });
         }

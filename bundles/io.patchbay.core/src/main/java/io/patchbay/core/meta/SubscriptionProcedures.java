@@ -2,6 +2,7 @@ package io.patchbay.core.meta;
 
 import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.realm.RealmSession;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
@@ -45,7 +46,8 @@ final class SubscriptionProcedures {
                 "count_subscribers", this::countSubscribers,
                 "remove_subscriber",
                         new RevocationProcedure(
-                                        realm.broker()::revoke,
+                                        realm,
+                                        RealmSession::revokeSubscription,
                                         "subscription",
                                         WampError.NO_SUCH_SUBSCRIPTION)
                                 ::handle);

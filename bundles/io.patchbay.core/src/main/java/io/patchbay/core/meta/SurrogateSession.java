@@ -2,10 +2,9 @@ package io.patchbay.core.meta;
 
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.LoopState;
-import io.patchbay.core.session.EncodedEvent;
 import io.patchbay.core.session.Features;
+import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionContext;
 import io.patchbay.core.session.SessionOutput;
@@ -34,7 +33,7 @@ public final class SurrogateSession implements SessionOutput {
         return open(
                 session.context(),
                 session.loopState(),
-                session.joinedRealm(),
+                session.policy(),
                 session.connection(),
                 session.id(),
                 responseHandler);
@@ -47,11 +46,11 @@ public final class SurrogateSession implements SessionOutput {
     public static RouterSession open(
             SessionContext context,
             LoopState loopState,
-            Realm realm,
+            RealmPolicy policy,
             ConnectionInfo connection,
             long session,
             Consumer<ToClient> responseHandler) {
-        return open(context, loopState, realm, connection, session, IDENTITY, responseHandler);
+        return open(context, loopState, policy, connection, session, IDENTITY, responseHandler);
     }
 
     /**
@@ -62,7 +61,7 @@ public final class SurrogateSession implements SessionOutput {
         return open(
                 session.context(),
                 session.loopState(),
-                session.joinedRealm(),
+                session.policy(),
                 session.connection(),
                 session.id(),
                 identity,
@@ -72,14 +71,14 @@ public final class SurrogateSession implements SessionOutput {
     private static RouterSession open(
             SessionContext context,
             LoopState loopState,
-            Realm realm,
+            RealmPolicy policy,
             ConnectionInfo connection,
             long session,
             Identity identity,
             Consumer<ToClient> responseHandler) {
         return new RouterSession(
                 session,
-                realm,
+                policy,
                 identity,
                 connection,
                 Features.LOCAL,
@@ -92,11 +91,6 @@ public final class SurrogateSession implements SessionOutput {
     @Override
     public boolean send(ToClient message) {
         responseHandler.accept(message);
-        return true;
-    }
-
-    @Override
-    public boolean send(EncodedEvent event) {
         return true;
     }
 

@@ -4,8 +4,8 @@ import io.patchbay.api.cluster.Node;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.core.cluster.RemoteRealm;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.IdentityCodec;
 import io.patchbay.core.session.Passthru;
@@ -29,7 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>Specification: Advanced Profile, "Session Testament".
  */
-public final class Testaments {
+final class Testaments {
     /** The inter-node procedure that replicates a session's identity and all its testaments. */
     static final Uri REPLICATE = Uri.of("wamp.session.testaments");
 
@@ -67,7 +67,7 @@ public final class Testaments {
                         options,
                         call.list(1, "args"),
                         MetaCall.dict("kwargs", call.get(2)));
-        Feature missing = realm.findDisabledFeature(Message.PUBLISH, options);
+        Feature missing = realm.policy().findDisabledFeature(Message.PUBLISH, options);
         if (missing != null) {
             call.reject(
                     WampError.OPTION_NOT_ALLOWED,
@@ -90,7 +90,7 @@ public final class Testaments {
     }
 
     private SessionTestaments open(RouterSession session) {
-        var sessionTestaments = new SessionTestaments(session);
+        var sessionTestaments = new SessionTestaments(realm.broker(), session);
         session.addCloseListener(() -> onSessionClosed(sessionTestaments));
         return sessionTestaments;
     }
@@ -127,7 +127,7 @@ public final class Testaments {
         RemoteRealm backup = sessionTestaments.backup;
         if (backup == null || !backup.isReachable()) {
             RemoteRealm[] reachable =
-                    Arrays.stream(realm.peerNodes().remoteRealms(realm))
+                    Arrays.stream(realm.remoteRealms())
                             .filter(RemoteRealm::isReachable)
                             .toArray(RemoteRealm[]::new);
             backup =
@@ -161,7 +161,7 @@ public final class Testaments {
                         Dict.EMPTY,
                         REPLICATE,
                         Payload.of(
-                                realm.peerNodes().localNodeName(),
+                                realm.peers().localNodeName(),
                                 testaments,
                                 IdentityCodec.encode(identity)));
         backup.query(session, request, response -> session.loopState().loop().execute(onComplete));
@@ -171,13 +171,14 @@ public final class Testaments {
     void storeReplica(MetaCall call) {
         RouterSession caller = call.caller();
         orphaned.remove(caller.id());
-        Node node = realm.peerNodes().node(call.string(0, "node"));
+        Node node = realm.peers().node(call.string(0, "node"));
         List<Object> testaments = call.list(1, "testaments");
         if (node == null || testaments.isEmpty()) {
             replicas.remove(caller.id());
         } else {
             Identity identity = IdentityCodec.decode(MetaCall.dict("identity", call.get(2)));
-            var sessionTestaments = new SessionTestaments(SurrogateSession.open(caller, identity));
+            var sessionTestaments =
+                    new SessionTestaments(realm.broker(), SurrogateSession.open(caller, identity));
             sessionTestaments.decode(testaments);
             replicas.put(caller.id(), new Replica(node, sessionTestaments));
         }
@@ -189,7 +190,7 @@ public final class Testaments {
      * because it replicates them again. After a restart they are published, because its sessions
      * have ended.
      */
-    public void onNodeReachable(Node node) {
+    void onNodeReachable(Node node) {
         orphaned.forEach(
                 (id, entry) -> {
                     if (entry.node.equals(node)) {
@@ -202,7 +203,7 @@ public final class Testaments {
     }
 
     /** Marks an unreachable node's replicas as orphaned and starts the grace period. */
-    public void onNodeLost(Node node) {
+    void onNodeLost(Node node) {
         replicas.forEach(
                 (id, entry) -> {
                     if (entry.node.equals(node) && replicas.remove(id, entry)) {

@@ -1,28 +1,24 @@
 package io.patchbay.core.realm;
 
-import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.realm.Feature;
-import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.realm.RealmSecurity;
-import io.patchbay.api.realm.Retention;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.Broker;
 import io.patchbay.core.broker.EventHistoryStore;
-import io.patchbay.core.cluster.PeerNodes;
 import io.patchbay.core.dealer.Dealer;
-import io.patchbay.core.meta.MetaApi;
+import io.patchbay.core.remote.RealmPeers;
+import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteDigest;
-import io.patchbay.core.session.FeatureUse;
+import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.UriRule;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -30,45 +26,60 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** A WAMP realm with its rules, broker, dealer and local sessions. Thread-safe. */
-public final class Realm {
+public final class Realm implements RealmPeers {
     private final Broker broker;
     private final Dealer dealer;
-    private final MetaApi meta;
-    private final PeerNodes peerNodes;
+    private final RealmMeta meta;
+    private final Peers peers;
+    private final RealmPolicy policy;
+    private final RealmEventListener listener;
     private final RouteDigest routeDigest = new RouteDigest();
-    private final NavigableMap<Long, RouterSession> sessions = new ConcurrentSkipListMap<>();
+    private final NavigableMap<Long, RealmSession> sessions = new ConcurrentSkipListMap<>();
     private final AtomicInteger trustedSessionCount = new AtomicInteger();
     private final Set<String> changedUsers = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean reauthorizationScheduled = new AtomicBoolean();
-    private volatile RealmSecurity security;
-    private volatile RealmRules rules;
-    private volatile Set<Feature> disabledFeatures;
-    private volatile Map<String, Object> announcedRoles;
     private volatile boolean closed;
 
-    Realm(RealmSecurity security, PeerNodes peerNodes, EventHistoryStore historyStore) {
-        this.peerNodes = peerNodes;
-        this.security = security;
-        this.rules = security.rules();
-        this.disabledFeatures = FeatureUse.withDependents(rules.disabledFeatures());
-        this.announcedRoles = FeatureUse.announcedRoles(disabledFeatures);
-        this.broker = new Broker(security.uri(), historyStore);
-        this.dealer = new Dealer(security.uri());
-        this.meta = new MetaApi(this);
-        applyHistoryRules();
+    Realm(
+            RealmSecurity security,
+            Peers peers,
+            EventHistoryStore historyStore,
+            Function<Realm, RealmEventListener> listenerFactory,
+            Function<Realm, RealmMeta> metaFactory) {
+        this.peers = peers;
+        this.policy = new RealmPolicy(security);
+        this.listener = listenerFactory.apply(this);
+        this.broker = new Broker(policy, historyStore, this, listener);
+        this.dealer =
+                new Dealer(
+                        security.uri(),
+                        this,
+                        listener,
+                        (caller, validator, call) -> meta().tryHandle(caller, validator, call));
+        this.meta = metaFactory.apply(this);
+        broker.setHistoryRules(policy.historyRules());
         broker.history().restore();
     }
 
+    public RealmPolicy policy() {
+        return policy;
+    }
+
+    RealmEventListener listener() {
+        return listener;
+    }
+
     public Uri uri() {
-        return security.uri();
+        return policy.uri();
     }
 
     /** Returns the authentication and authorization policy. */
     public RealmSecurity security() {
-        return security;
+        return policy.security();
     }
 
     public Broker broker() {
@@ -79,8 +90,18 @@ public final class Realm {
         return dealer;
     }
 
-    public PeerNodes peerNodes() {
-        return peerNodes;
+    public Peers peers() {
+        return peers;
+    }
+
+    @Override
+    public RemoteRealm[] remoteRealms() {
+        return peers.remoteRealms(this);
+    }
+
+    @Override
+    public void onRouteChanged(RouteEntry.Source entry, int delta) {
+        peers.onRouteChanged(this, entry, delta);
     }
 
     /** Returns the digest of the local routes. */
@@ -88,66 +109,20 @@ public final class Realm {
         return routeDigest;
     }
 
-    public MetaApi meta() {
+    public RealmMeta meta() {
         return meta;
-    }
-
-    public UriRule uriRule() {
-        return rules.uriRule();
-    }
-
-    /** Returns the value of {@code WELCOME.Details.roles}. */
-    public Map<String, Object> announcedRoles() {
-        return announcedRoles;
-    }
-
-    public boolean isEnabled(Feature feature) {
-        return !disabledFeatures.contains(feature);
-    }
-
-    /** Returns a disabled feature that the message requires, or {@code null}. */
-    public @Nullable Feature findDisabledFeature(int messageType, Dict options) {
-        Set<Feature> disabled = disabledFeatures;
-        return disabled.isEmpty() ? null : FeatureUse.findRequested(disabled, messageType, options);
-    }
-
-    public Disclosure callerDisclosure() {
-        return effectiveDisclosure(rules.callerDisclosure(), Feature.CALLER_IDENTIFICATION);
-    }
-
-    public Disclosure publisherDisclosure() {
-        return effectiveDisclosure(rules.publisherDisclosure(), Feature.PUBLISHER_IDENTIFICATION);
-    }
-
-    /**
-     * Downgrades {@code ALWAYS} if the feature is disabled. Requests for disclosure are then
-     * rejected too, so no client is disclosed.
-     */
-    private Disclosure effectiveDisclosure(Disclosure rule, Feature feature) {
-        return rule == Disclosure.ALWAYS && !isEnabled(feature) ? Disclosure.ON_REQUEST : rule;
-    }
-
-    public Retention retention() {
-        return rules.retention();
-    }
-
-    private void applyHistoryRules() {
-        broker.setHistoryRules(isEnabled(Feature.EVENT_HISTORY) ? rules.history() : List.of());
     }
 
     /** Applies a new security policy and its rules, including to existing sessions. */
     void update(RealmSecurity newSecurity) {
-        boolean securityReplaced = security != newSecurity;
-        security = newSecurity;
-        rules = newSecurity.rules();
-        disabledFeatures = FeatureUse.withDependents(rules.disabledFeatures());
-        announcedRoles = FeatureUse.announcedRoles(disabledFeatures);
-        applyHistoryRules();
-        if (!isEnabled(Feature.EVENT_RETENTION)) {
+        boolean securityReplaced = security() != newSecurity;
+        policy.update(newSecurity);
+        broker.setHistoryRules(policy.historyRules());
+        if (!policy.isEnabled(Feature.EVENT_RETENTION)) {
             broker.clearRetained();
         }
         if (securityReplaced) {
-            sessions.values().forEach(RouterSession::refreshPermissions);
+            sessions.values().forEach(member -> member.session().refreshPermissions());
         }
         sessions.values().forEach(ReauthorizationTask::start);
     }
@@ -157,11 +132,16 @@ public final class Realm {
      * many users.
      */
     void userChanged(String username) {
-        Map.Entry<Long, RouterSession> anySession = sessions.firstEntry();
+        Map.Entry<Long, RealmSession> anySession = sessions.firstEntry();
         if (anySession != null) {
             changedUsers.add(username);
             if (reauthorizationScheduled.compareAndSet(false, true)) {
-                anySession.getValue().loopState().loop().execute(this::reauthorizeChangedUsers);
+                anySession
+                        .getValue()
+                        .session()
+                        .loopState()
+                        .loop()
+                        .execute(this::reauthorizeChangedUsers);
             }
         }
     }
@@ -170,7 +150,8 @@ public final class Realm {
         reauthorizationScheduled.set(false);
         Set<String> changed = Set.copyOf(changedUsers);
         changedUsers.removeAll(changed);
-        for (RouterSession session : sessions.values()) {
+        for (RealmSession member : sessions.values()) {
+            RouterSession session = member.session();
             Identity identity = session.identity();
             if (identity.authprovider().equals(Identity.REALM_USER)
                     && changed.contains(identity.authid())) {
@@ -178,7 +159,7 @@ public final class Realm {
                     session.shutDown(
                             WampError.KILLED, Dict.of("message", "the user account was replaced"));
                 } else {
-                    ReauthorizationTask.start(session);
+                    ReauthorizationTask.start(member);
                 }
             }
         }
@@ -187,7 +168,7 @@ public final class Realm {
     /** Closes all sessions, including those that are joining concurrently. */
     void close() {
         closed = true;
-        sessions.values().forEach(session -> session.shutDown(WampError.CLOSE_REALM));
+        sessions.values().forEach(member -> member.session().shutDown(WampError.CLOSE_REALM));
     }
 
     /**
@@ -198,7 +179,8 @@ public final class Realm {
      */
     public int killSessions(Predicate<? super RouterSession> filter, Uri reason, Dict details) {
         int killed = 0;
-        for (RouterSession session : sessions.values()) {
+        for (RealmSession member : sessions.values()) {
+            RouterSession session = member.session();
             if (!session.isTrusted() && filter.test(session)) {
                 session.shutDown(reason, details);
                 killed++;
@@ -208,8 +190,9 @@ public final class Realm {
     }
 
     /** Adds a session and applies any realm change that happened since it was created. */
-    public void add(RouterSession session) {
-        sessions.put(session.id(), session);
+    void add(RealmSession member) {
+        RouterSession session = member.session();
+        sessions.put(session.id(), member);
         if (session.isTrusted()) {
             trustedSessionCount.incrementAndGet();
         }
@@ -219,14 +202,21 @@ public final class Realm {
         }
     }
 
-    public void remove(RouterSession session) {
-        if (sessions.remove(session.id(), session) && session.isTrusted()) {
+    void remove(RealmSession member) {
+        RouterSession session = member.session();
+        if (sessions.remove(session.id(), member) && session.isTrusted()) {
             trustedSessionCount.decrementAndGet();
         }
     }
 
     /** Returns the local session with the given ID, or {@code null}. */
     public @Nullable RouterSession session(long id) {
+        RealmSession member = sessions.get(id);
+        return member == null ? null : member.session();
+    }
+
+    /** Returns the local session with its broker and dealer state, or {@code null}. */
+    public @Nullable RealmSession realmSession(long id) {
         return sessions.get(id);
     }
 
@@ -235,7 +225,18 @@ public final class Realm {
      * given ID.
      */
     public Iterator<RouterSession> sessionsFrom(long id) {
-        return sessions.tailMap(id, true).values().iterator();
+        Iterator<RealmSession> members = sessions.tailMap(id, true).values().iterator();
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return members.hasNext();
+            }
+
+            @Override
+            public RouterSession next() {
+                return members.next().session();
+            }
+        };
     }
 
     /** Returns the number of local sessions, excluding trusted ones. */

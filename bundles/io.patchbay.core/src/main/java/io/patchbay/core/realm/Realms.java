@@ -5,7 +5,6 @@ import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.LocalSessions.ListenerRegistration;
 import io.patchbay.api.session.LocalSessions.RealmListener;
 import io.patchbay.core.broker.EventHistoryStore;
-import io.patchbay.core.cluster.PeerNodes;
 import io.patchbay.wamp.Uri;
 
 import java.util.Collection;
@@ -16,23 +15,32 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The realms of this router. Thread-safe. */
 public final class Realms {
     private final Map<Uri, Realm> realms = new ConcurrentHashMap<>();
-    private final PeerNodes peerNodes = new PeerNodes(realms.values());
+    private final Peers peers;
     private final Set<Runnable> loadCallbacks = ConcurrentHashMap.newKeySet();
     private final List<RealmListener> listeners = new CopyOnWriteArrayList<>();
     private final TapRegistry taps = new TapRegistry();
-    private final EventHistoryStore historyStore;
+    private final Function<RealmSecurity, Realm> realmFactory;
     private volatile boolean loaded;
 
     /**
      * @param historyStore the store for durable event history
+     * @param listenerFactory creates a realm's listener, before its broker and dealer exist
+     * @param metaFactory creates a realm's meta API, after its broker and dealer exist
      */
-    public Realms(EventHistoryStore historyStore) {
-        this.historyStore = historyStore;
+    public Realms(
+            EventHistoryStore historyStore,
+            Peers peers,
+            Function<Realm, RealmEventListener> listenerFactory,
+            Function<Realm, RealmMeta> metaFactory) {
+        this.peers = peers;
+        this.realmFactory =
+                security -> new Realm(security, peers, historyStore, listenerFactory, metaFactory);
     }
 
     /** Loads durable event history after a store or serializer has become available. */
@@ -48,10 +56,6 @@ public final class Realms {
 
     private static Uri lowerCase(Uri uri) {
         return Uri.of(uri.toString().toLowerCase(Locale.ROOT));
-    }
-
-    public PeerNodes peerNodes() {
-        return peerNodes;
     }
 
     public TapRegistry taps() {
@@ -80,10 +84,10 @@ public final class Realms {
     private synchronized void createOrUpdate(RealmSecurity security) {
         Realm existing = realms.get(security.uri());
         if (existing == null) {
-            var realm = new Realm(security, peerNodes, historyStore);
+            Realm realm = realmFactory.apply(security);
             taps.addRealm(realm);
             realms.put(security.uri(), realm);
-            peerNodes.onRealmOpened(realm);
+            peers.onRealmOpened(realm);
             listeners.forEach(listener -> listener.opened(security.uri()));
         } else {
             existing.update(security);
@@ -95,7 +99,7 @@ public final class Realms {
         if (removed != null) {
             removed.close();
             taps.removeRealm(removed);
-            peerNodes.onRealmClosed(removed);
+            peers.onRealmClosed(removed);
             removed.broker().setHistoryRules(List.of());
             listeners.forEach(listener -> listener.closed(security.uri()));
         }

@@ -22,23 +22,26 @@ final class ReauthorizationTask {
     private static final String REASON = WampError.NOT_AUTHORIZED.toString();
 
     private final RouterSession session;
+    private final RealmSession member;
     private final Iterator<Subscriber> subscriptions;
     private final Iterator<Callee> registrations;
 
-    private ReauthorizationTask(RouterSession session) {
-        this.session = session;
-        this.subscriptions = session.subscriptions().values().iterator();
-        this.registrations = session.registrations().values().iterator();
+    private ReauthorizationTask(RealmSession member) {
+        this.member = member;
+        this.session = member.session();
+        this.subscriptions = member.brokerSession().subscriptions().values().iterator();
+        this.registrations = member.dealerSession().registrations().values().iterator();
     }
 
     /** Schedules reauthorization of the session. Thread-safe. */
-    static void start(RouterSession session) {
+    static void start(RealmSession member) {
+        RouterSession session = member.session();
         if (!session.isTrusted() && !session.permissions().requiresAsyncCheck()) {
             session.loopState()
                     .loop()
                     .execute(
                             () -> {
-                                var task = new ReauthorizationTask(session);
+                                var task = new ReauthorizationTask(member);
                                 if (task.hasMore()) {
                                     session.loopState().incrementalTasks().add(task::step);
                                 }
@@ -65,7 +68,7 @@ final class ReauthorizationTask {
         if (!isMatchPolicyEnabled(entry.match(), Feature.PATTERN_BASED_SUBSCRIPTION)
                 || !session.permissions()
                         .isAllowed(Action.SUBSCRIBE, entry.topic(), entry.match())) {
-            session.joinedRealm().broker().revoke(session, entry.id(), REASON);
+            member.revokeSubscription(entry.id(), REASON);
         }
     }
 
@@ -73,11 +76,11 @@ final class ReauthorizationTask {
         if (!isMatchPolicyEnabled(entry.match(), Feature.PATTERN_BASED_REGISTRATION)
                 || !session.permissions()
                         .isAllowed(Action.REGISTER, entry.procedure(), entry.match())) {
-            session.joinedRealm().dealer().revoke(session, entry.id(), REASON);
+            member.revokeRegistration(entry.id(), REASON);
         }
     }
 
     private boolean isMatchPolicyEnabled(MatchPolicy match, Feature patternFeature) {
-        return match == MatchPolicy.EXACT || session.joinedRealm().isEnabled(patternFeature);
+        return match == MatchPolicy.EXACT || session.policy().isEnabled(patternFeature);
     }
 }

@@ -108,8 +108,8 @@ public final class TapRegistry implements EventTaps {
 
         private boolean isValidIn(Realm realm) {
             return match == MatchPolicy.EXACT
-                    ? topic.isValid(realm.uriRule())
-                    : topic.isValidPattern(realm.uriRule());
+                    ? topic.isValid(realm.policy().uriRule())
+                    : topic.isValidPattern(realm.policy().uriRule());
         }
 
         void remove() {

@@ -1,7 +1,6 @@
 package io.patchbay.core.remote;
 
 import io.patchbay.core.balance.InvocationPolicy;
-import io.patchbay.core.cluster.RemoteRealm;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 

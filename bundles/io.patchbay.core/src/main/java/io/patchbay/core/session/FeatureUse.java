@@ -34,7 +34,7 @@ import java.util.Set;
  * @param option the option that requires the feature, or {@code null} if the message itself does
  * @param defaultValue the option value that does not require the feature
  */
-public record FeatureUse(Feature feature, int type, @Nullable String option, Object defaultValue) {
+record FeatureUse(Feature feature, int type, @Nullable String option, Object defaultValue) {
     private static final List<FeatureUse> ALL =
             List.of(
                     option(PATTERN_BASED_SUBSCRIPTION, Message.SUBSCRIBE, "match", "exact"),
@@ -77,7 +77,7 @@ public record FeatureUse(Feature feature, int type, @Nullable String option, Obj
      * <p>Specification: Advanced Profile, "Progressive Call Results" and "Progressive Call
      * Invocations".
      */
-    public static Set<Feature> withDependents(Set<Feature> disabled) {
+    static Set<Feature> withDependents(Set<Feature> disabled) {
         if (!disabled.contains(CALL_CANCELING)) {
             return disabled;
         }
@@ -88,8 +88,7 @@ public record FeatureUse(Feature feature, int type, @Nullable String option, Obj
     }
 
     /** Returns the first of the given features that the message requires, or {@code null}. */
-    public static @Nullable Feature findRequested(
-            Set<Feature> features, int messageType, Dict options) {
+    static @Nullable Feature findRequested(Set<Feature> features, int messageType, Dict options) {
         for (FeatureUse use : ALL) {
             if (use.type == messageType
                     && features.contains(use.feature)
@@ -106,7 +105,7 @@ public record FeatureUse(Feature feature, int type, @Nullable String option, Obj
     }
 
     /** Builds {@code WELCOME.Details.roles}, omitting the disabled features. */
-    public static Map<String, Object> announcedRoles(Set<Feature> disabled) {
+    static Map<String, Object> announcedRoles(Set<Feature> disabled) {
         var announced = new HashMap<String, Object>();
         for (String role : ROLES) {
             var features = new HashMap<String, Object>();

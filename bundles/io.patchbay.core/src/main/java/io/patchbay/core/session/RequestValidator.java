@@ -61,7 +61,7 @@ public final class RequestValidator {
 
     public boolean isValid(Uri uri) {
         return checkLength(uri)
-                && (uri.isValid(session.joinedRealm().uriRule())
+                && (uri.isValid(session.policy().uriRule())
                         || reject(WampError.INVALID_URI, "'" + uri + "' is not a valid URI"));
     }
 
@@ -71,7 +71,7 @@ public final class RequestValidator {
             return isValid(uri);
         }
         return checkLength(uri)
-                && (uri.isValidPattern(session.joinedRealm().uriRule())
+                && (uri.isValidPattern(session.policy().uriRule())
                         || reject(
                                 WampError.INVALID_URI,
                                 "'" + uri + "' is not a valid " + match.wireName() + " pattern"));

@@ -8,13 +8,6 @@ import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.core.broker.Subscriber;
-import io.patchbay.core.dealer.Callee;
-import io.patchbay.core.dealer.PendingCalls;
-import io.patchbay.core.dealer.PendingInvocations;
-import io.patchbay.core.meta.MetaEvents;
-import io.patchbay.core.realm.MessageDispatcher;
-import io.patchbay.core.realm.Realm;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.runtime.Limits;
@@ -22,11 +15,9 @@ import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
-import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.ProtocolViolationException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,14 +27,13 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * The router side of an established session. Methods not declared in {@link Session} must be called
- * on the session's event loop unless noted otherwise.
+ * The identity, permissions, output and flow control of an established session. Methods not
+ * declared in {@link Session} must be called on the session's event loop unless noted otherwise.
  */
 public final class RouterSession implements Session, FlowControlled {
     private static final Logger LOG = LoggerFactory.getLogger(RouterSession.class);
@@ -52,18 +42,13 @@ public final class RouterSession implements Session, FlowControlled {
     private static final int CLEANUP_BATCH_SIZE = 1000;
 
     private final long id;
-    private final Realm realm;
+    private final RealmPolicy policy;
     private final Identity identity;
     private final ConnectionInfo connection;
     private final Features features;
     private final SessionContext context;
     private final LoopState loopState;
     private final SessionOutput output;
-    private final LongMap<Subscriber> subscriptions = new LongMap<>();
-    private final LongMap<Callee> registrations = new LongMap<>();
-    private final PendingCalls calls = new PendingCalls();
-    private final MessageDispatcher dispatcher;
-    private final PendingInvocations invocations = new PendingInvocations(this);
 
     private volatile SessionPermissions permissions;
     private volatile Dict attributes;
@@ -79,7 +64,7 @@ public final class RouterSession implements Session, FlowControlled {
      */
     public RouterSession(
             long id,
-            Realm realm,
+            RealmPolicy policy,
             Identity identity,
             ConnectionInfo connection,
             Features features,
@@ -88,7 +73,7 @@ public final class RouterSession implements Session, FlowControlled {
             LoopState loopState,
             SessionOutput output) {
         this.id = id;
-        this.realm = realm;
+        this.policy = policy;
         this.identity = identity;
         this.connection = connection;
         this.features = features;
@@ -96,8 +81,7 @@ public final class RouterSession implements Session, FlowControlled {
         this.context = context;
         this.loopState = loopState;
         this.output = output;
-        this.permissions = realm.security().permissions(identity);
-        this.dispatcher = new MessageDispatcher(this, output);
+        this.permissions = policy.security().permissions(identity);
     }
 
     @Override
@@ -107,7 +91,7 @@ public final class RouterSession implements Session, FlowControlled {
 
     @Override
     public Uri realm() {
-        return realm.uri();
+        return policy.uri();
     }
 
     @Override
@@ -125,8 +109,13 @@ public final class RouterSession implements Session, FlowControlled {
         return loopState;
     }
 
-    public Realm joinedRealm() {
-        return realm;
+    /** Returns the policy of the session's realm. Thread-safe. */
+    public RealmPolicy policy() {
+        return policy;
+    }
+
+    public SessionOutput output() {
+        return output;
     }
 
     /**
@@ -134,7 +123,7 @@ public final class RouterSession implements Session, FlowControlled {
      * Thread-safe.
      */
     public boolean supports(ClientRole role, Feature feature) {
-        return features.has(role, feature) && realm.isEnabled(feature);
+        return features.has(role, feature) && policy.isEnabled(feature);
     }
 
     /** Returns the additional session details. Thread-safe. */
@@ -187,46 +176,6 @@ public final class RouterSession implements Session, FlowControlled {
         return context.prefersLocalCallees();
     }
 
-    public LongMap<Subscriber> subscriptions() {
-        return subscriptions;
-    }
-
-    /** Returns the session's registrations by ID. */
-    public LongMap<Callee> registrations() {
-        return registrations;
-    }
-
-    /** Returns the pending calls of this session as a caller. */
-    public PendingCalls calls() {
-        return calls;
-    }
-
-    /** Returns the pending invocations of this session as a callee. */
-    public PendingInvocations invocations() {
-        return invocations;
-    }
-
-    /** Joins the realm. Must be called before any message is handled. */
-    public void join() {
-        realm.add(this);
-        count(counters().sessionsOpened);
-        MetaEvents.joined(this);
-    }
-
-    /**
-     * Handles a client message.
-     *
-     * @throws ProtocolViolationException if the message is not allowed in an established session
-     */
-    public void handle(Message message) {
-        dispatcher.handle(message);
-    }
-
-    /** Runs a task after all messages passed to {@link #handle} have been handled. */
-    public void whenHandled(Runnable task) {
-        dispatcher.whenHandled(task);
-    }
-
     /**
      * Runs a task once the authorization decision for the action is available, which may be
      * immediately.
@@ -264,7 +213,7 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Reloads the permissions from the realm's security policy. Thread-safe. */
     public synchronized SessionPermissions refreshPermissions() {
-        permissions = realm.security().permissions(identity);
+        permissions = policy.security().permissions(identity);
         return permissions;
     }
 
@@ -275,7 +224,7 @@ public final class RouterSession implements Session, FlowControlled {
      */
     public int trustLevel(Uri uri, Feature feature) {
         int level = permissions().trustLevel(uri);
-        return level < 0 || realm.isEnabled(feature) ? level : SessionPermissions.NO_TRUST_LEVEL;
+        return level < 0 || policy.isEnabled(feature) ? level : SessionPermissions.NO_TRUST_LEVEL;
     }
 
     /** Clears the overload flag unless the outbound limit is still exceeded. */
@@ -318,7 +267,7 @@ public final class RouterSession implements Session, FlowControlled {
         }
     }
 
-    /** Accounts for a message that was written directly to this session's outlet. */
+    /** Accounts for a message that was written directly to this session's output. */
     public void queued(Payload payload) {
         if (open && isCongested()) {
             slowConsumerHandler().queued(payload.length(), false);
@@ -364,11 +313,12 @@ public final class RouterSession implements Session, FlowControlled {
      * Returns whether the session has capacity for another invocation. May apply back-pressure to
      * the caller.
      */
-    public boolean acceptsInvocation(FlowControlled caller, Payload payload) {
+    public boolean acceptsInvocation(
+            FlowControlled caller, Payload payload, int pendingInvocations) {
         if (isOverloaded(caller, payload)) {
             return false;
         }
-        if (invocations.size() >= context.limits().maxPendingCalls()) {
+        if (pendingInvocations >= context.limits().maxPendingCalls()) {
             overloaded = true;
             return false;
         }
@@ -503,35 +453,14 @@ public final class RouterSession implements Session, FlowControlled {
         return leaveEventsSuppressed;
     }
 
-    /** Increments the counter unless this is a trusted session. */
-    private void count(LongAdder counter) {
-        if (!isTrusted()) {
-            counter.increment();
-        }
-    }
-
-    /** Leaves the realm and releases all resources. Idempotent. */
-    public void end() {
-        if (!open) {
-            return;
-        }
-        realm.remove(this);
-        release();
-        count(counters().sessionsClosed);
-        if (!leaveEventsSuppressed) {
-            MetaEvents.left(this);
-        }
-    }
-
     /**
-     * Releases all subscriptions, registrations and calls. Sufficient on its own for a session that
-     * never joined the realm.
+     * Marks the session as closed and runs its close listeners.
+     *
+     * @param cleanup runs before the listeners, when messages to the session are already discarded
      */
-    public void release() {
+    public void close(Runnable cleanup) {
         open = false;
-        releaseAll(subscriptions, realm.broker()::leave);
-        releaseAll(registrations, realm.dealer()::leave);
-        realm.dealer().leave(this);
+        cleanup.run();
         if (slowConsumerHandler != null) {
             slowConsumerHandler.reset();
         }
@@ -540,7 +469,7 @@ public final class RouterSession implements Session, FlowControlled {
     }
 
     /** Releases the entries, in batches if there are enough to block the event loop. */
-    private <T> void releaseAll(LongMap<T> entries, Consumer<T> cleanup) {
+    public <T> void releaseAll(LongMap<T> entries, Consumer<T> cleanup) {
         if (entries.size() <= CLEANUP_BATCH_SIZE) {
             entries.drain(cleanup);
             return;

@@ -19,8 +19,12 @@ public interface SessionOutput {
      */
     boolean send(ToClient message);
 
-    /** Sends an event using the encoding shared by all its subscribers. */
-    boolean send(EncodedEvent event);
+    /**
+     * Sends an event. Connections override this to use the encoding shared by all its subscribers.
+     */
+    default boolean send(EncodedEvent event) {
+        return send(event.event());
+    }
 
     /** Returns the number of bytes queued for the peer. */
     long pendingBytes();

@@ -96,7 +96,7 @@ class ClusterTest {
         for (int i = 0; i < 1200; i++) {
             callee.register(PROCEDURE + i);
         }
-        PeerNodes peerNodes = nodes.get(1).realm().peerNodes();
+        PeerNodes peerNodes = nodes.get(1).peerNodes();
         var first = new Node("n1", 1);
         assertThat(peerNodes.isSynced(first)).isFalse();
 
@@ -111,7 +111,7 @@ class ClusterTest {
 
     @Test
     void reportsPeerUnsyncedWhileNewRealmIsRequested() {
-        PeerNodes peerNodes = nodes.get(1).realm().peerNodes();
+        PeerNodes peerNodes = nodes.get(1).peerNodes();
         var first = new Node("n1", 1);
         assertThat(peerNodes.isSynced(first)).isTrue();
 
@@ -528,7 +528,7 @@ class ClusterTest {
 
     private WeakReference<Realm> realmWithPeerViews(Uri name) {
         Realm realm = nodes.get(0).realms().find(name).orElseThrow();
-        assertThat(realm.peerNodes().remoteRealms(realm)).hasSize(2);
+        assertThat(realm.remoteRealms()).hasSize(2);
         return new WeakReference<>(realm);
     }
 

@@ -27,7 +27,7 @@ class RouteAntiEntropyTest {
     private final Realm realm = nodes.get(1).realm();
 
     /** The second node's view of the first. */
-    private final RemoteRealm remoteRealm = realm.peerNodes().remoteRealms(realm)[0];
+    private final PeerRealm remoteRealm = (PeerRealm) realm.remoteRealms()[0];
 
     @AfterEach
     void closeAndCheckForLeaks() {

@@ -3,7 +3,6 @@ package io.patchbay.core.dealer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
-import io.patchbay.core.session.RouterSession;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -27,7 +26,9 @@ class CallQueueTest {
             kit.join().call(PROCEDURE.toString());
             kit.settle();
             TestClient client = kit.join();
-            RouterSession caller = Objects.requireNonNull(kit.realm().session(client.session()));
+            DealerSession caller =
+                    Objects.requireNonNull(kit.realm().realmSession(client.session()))
+                            .dealerSession();
             Callee chosen = kit.realm().dealer().registry().get(registration).callees().get(0);
             callee.send(new Message.Unregister(callee.nextRequest(), registration));
             kit.settle();
@@ -39,11 +40,11 @@ class CallQueueTest {
         }
     }
 
-    private static void call(RouterSession caller, Callee chosen) {
+    private static void call(DealerSession caller, Callee chosen) {
         var message = new Message.Call(1, Dict.EMPTY, PROCEDURE, Payload.EMPTY);
         var call = new PendingCall(caller, message, CallOptions.NONE, chosen);
         caller.calls().open(call);
-        caller.counters().callsOpened.increment();
+        caller.session().counters().callsOpened.increment();
         CallScheduler.schedule(call, message.payload());
     }
 }

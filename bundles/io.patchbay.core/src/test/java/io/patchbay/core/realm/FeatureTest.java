@@ -130,8 +130,8 @@ class FeatureTest {
     void keepsRealmUnchangedOnUnknownFeature() {
         disable("time_travel");
 
-        assertThat(kit.realm().isEnabled(Feature.CALL_CANCELING)).isTrue();
-        assertThat(kit.realm().isEnabled(Feature.PUBLISHER_EXCLUSION)).isTrue();
+        assertThat(kit.realm().policy().isEnabled(Feature.CALL_CANCELING)).isTrue();
+        assertThat(kit.realm().policy().isEnabled(Feature.PUBLISHER_EXCLUSION)).isTrue();
     }
 
     @Test

@@ -4,12 +4,13 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.broker.Broker;
+import io.patchbay.core.broker.BrokerSession;
 import io.patchbay.core.dealer.Dealer;
+import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.dealer.PendingCall;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.InvalidOptionException;
@@ -25,25 +26,80 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Checks a session's messages for request ID order and disabled features, then dispatches them to
- * the broker or dealer. Confined to the session's event loop.
+ * A session's membership in a realm. Checks the client's messages for request ID order and disabled
+ * features, then dispatches them to the broker or dealer. Confined to the session's event loop.
  */
-public final class MessageDispatcher {
+public final class RealmSession {
     /** Number of ended progressive calls whose late parts are recognized. */
     private static final int MAX_ENDED_PROGRESSIVE_CALLS = 10_000;
 
     private final RouterSession session;
-    private final SessionOutput output;
+    private final Realm realm;
+    private final BrokerSession brokerSession;
+    private final DealerSession dealerSession;
     private final AuthorizationQueue authorizationQueue;
     private long lastRequest;
 
     /** Created by the first progressive call. */
     private @Nullable ProgressiveCallTracker progressiveCalls;
 
-    public MessageDispatcher(RouterSession session, SessionOutput output) {
+    public RealmSession(Realm realm, RouterSession session) {
+        this.realm = realm;
         this.session = session;
-        this.output = output;
-        this.authorizationQueue = new AuthorizationQueue(session, output);
+        this.brokerSession = new BrokerSession(session);
+        this.dealerSession = new DealerSession(session);
+        this.authorizationQueue = new AuthorizationQueue(session, session.output());
+    }
+
+    /** Thread-safe. */
+    public RouterSession session() {
+        return session;
+    }
+
+    BrokerSession brokerSession() {
+        return brokerSession;
+    }
+
+    public DealerSession dealerSession() {
+        return dealerSession;
+    }
+
+    /** Joins the realm. Must be called before any message is handled. */
+    public void join() {
+        realm.add(this);
+        if (!session.isTrusted()) {
+            session.counters().sessionsOpened.increment();
+        }
+        realm.listener().joined(session);
+    }
+
+    /** Leaves the realm and releases all subscriptions, registrations and calls. Idempotent. */
+    public void end() {
+        if (!session.isOpen()) {
+            return;
+        }
+        realm.remove(this);
+        session.close(
+                () -> {
+                    realm.broker().leave(brokerSession);
+                    realm.dealer().leave(dealerSession);
+                });
+        if (!session.isTrusted()) {
+            session.counters().sessionsClosed.increment();
+        }
+        if (!session.areLeaveEventsSuppressed()) {
+            realm.listener().left(session);
+        }
+    }
+
+    /** Revokes a subscription and returns whether the session had it. */
+    public boolean revokeSubscription(long id, @Nullable String reason) {
+        return realm.broker().revoke(brokerSession, id, reason);
+    }
+
+    /** Revokes a registration and returns whether the session had it. */
+    public boolean revokeRegistration(long id, @Nullable String reason) {
+        return realm.dealer().revoke(dealerSession, id, reason);
     }
 
     /**
@@ -119,18 +175,19 @@ public final class MessageDispatcher {
     }
 
     private void dispatch(Message message) {
-        Broker broker = session.joinedRealm().broker();
-        Dealer dealer = session.joinedRealm().dealer();
+        Broker broker = realm.broker();
+        Dealer dealer = realm.dealer();
         switch (message) {
             case Message.Call m -> call(m);
-            case Message.Yield m -> dealer.yield(session, m);
+            case Message.Yield m -> dealer.yield(dealerSession, m);
             case Message.Publish m -> broker.publish(session, checkRequest(m, m.options()));
-            case Message.Error m -> dealer.fail(session, m);
-            case Message.Subscribe m -> broker.subscribe(session, checkRequest(m, m.options()));
-            case Message.Unsubscribe m -> broker.unsubscribe(session, checkRequestId(m));
-            case Message.Register m -> dealer.register(session, checkRequest(m, m.options()));
-            case Message.Unregister m -> dealer.unregister(session, checkRequestId(m));
-            case Message.Cancel m -> dealer.cancel(session, checkFeatures(m, m.options()));
+            case Message.Error m -> dealer.fail(dealerSession, m);
+            case Message.Subscribe m ->
+                    broker.subscribe(brokerSession, checkRequest(m, m.options()));
+            case Message.Unsubscribe m -> broker.unsubscribe(brokerSession, checkRequestId(m));
+            case Message.Register m -> dealer.register(dealerSession, checkRequest(m, m.options()));
+            case Message.Unregister m -> dealer.unregister(dealerSession, checkRequestId(m));
+            case Message.Cancel m -> dealer.cancel(dealerSession, checkFeatures(m, m.options()));
             case Message.EventReceived m -> {} // the router never requests acknowledgements
             default -> throw unexpected(message);
         }
@@ -138,15 +195,15 @@ public final class MessageDispatcher {
 
     /** Dispatches a CALL, the only request that may reuse an ID, to continue a progressive call. */
     private void call(Message.Call message) {
-        Dealer dealer = session.joinedRealm().dealer();
-        PendingCall pending = session.calls().get(message.request());
+        Dealer dealer = realm.dealer();
+        PendingCall pending = dealerSession.calls().get(message.request());
         boolean isContinuation = trackProgressiveCall(message);
         if (pending != null) {
             dealer.continueCall(pending, message);
         } else if (isContinuation || isLateContinuation(message)) {
             session.counters().lateCallPartsDropped.increment();
         } else {
-            dealer.call(session, checkRequest(message, message.options()));
+            dealer.call(dealerSession, checkRequest(message, message.options()));
         }
     }
 
@@ -159,7 +216,7 @@ public final class MessageDispatcher {
             progressiveCalls = new ProgressiveCallTracker();
         }
         return progressiveCalls.record(
-                message, (long) session.calls().size() + MAX_ENDED_PROGRESSIVE_CALLS);
+                message, (long) dealerSession.calls().size() + MAX_ENDED_PROGRESSIVE_CALLS);
     }
 
     /**
@@ -173,7 +230,7 @@ public final class MessageDispatcher {
     }
 
     private boolean areIdsSequential() {
-        return session.limits().sequentialIds() && output.isOrdered();
+        return session.limits().sequentialIds() && session.output().isOrdered();
     }
 
     static ProtocolViolationException unexpected(Message message) {
@@ -236,7 +293,7 @@ public final class MessageDispatcher {
         Feature disabled =
                 session.isInProcess()
                         ? null
-                        : session.joinedRealm().findDisabledFeature(message.type(), options);
+                        : session.policy().findDisabledFeature(message.type(), options);
         if (disabled != null) {
             throw new FeatureDisabledException(disabled);
         }

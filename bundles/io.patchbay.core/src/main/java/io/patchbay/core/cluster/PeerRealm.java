@@ -1,6 +1,8 @@
 package io.patchbay.core.cluster;
 
+import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Message;
@@ -9,12 +11,10 @@ import io.patchbay.wamp.Message.Publish;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Arrays;
 import java.util.function.Consumer;
 
-/** The local view of one realm on one peer node. Thread-safe. */
-public final class RemoteRealm {
-    public static final RemoteRealm[] NONE = new RemoteRealm[0];
+/** A realm on a peer node, reached through one proxy session per channel. Thread-safe. */
+final class PeerRealm implements RemoteDealer {
 
     private final PeerNode peerNode;
     private final Realm realm;
@@ -29,7 +29,7 @@ public final class RemoteRealm {
     /** The number of consecutive comparisons with the same difference. */
     private int repeatCount;
 
-    RemoteRealm(PeerNode peerNode, Realm realm) {
+    PeerRealm(PeerNode peerNode, Realm realm) {
         this.peerNode = peerNode;
         this.realm = realm;
         this.proxies = new PeerProxySession[peerNode.channelCount()];
@@ -39,7 +39,7 @@ public final class RemoteRealm {
         return realm;
     }
 
-    /** Returns the digest of the routes received from the peer. */
+    @Override
     public RouteDigest digest() {
         return digest;
     }
@@ -57,31 +57,27 @@ public final class RemoteRealm {
         return !currentDifference.isZero() && repeatCount == 2;
     }
 
-    /** Returns the name of the peer node. */
+    @Override
     public String node() {
         return peerNode.node().name();
     }
 
+    @Override
     public String localNodeName() {
         return peerNode.localNodeName();
     }
 
+    @Override
     public boolean isReachable() {
         return peerNode.isReachable();
     }
 
-    /**
-     * Returns whether the peer was lost. A peer that is still connecting is also unreachable, but
-     * may already have sent valid routes.
-     */
+    @Override
     public boolean isDisconnected() {
         return peerNode.isClosed();
     }
 
-    /**
-     * Returns the proxy that forwards the session's messages to the peer, or {@code null} if the
-     * peer is unreachable.
-     */
+    @Override
     public @Nullable PeerProxySession proxyFor(RouterSession session) {
         return isReachable() ? proxyAt(peerNode.channelOf(session)) : null;
     }
@@ -109,17 +105,12 @@ public final class RemoteRealm {
         closed = true;
         for (PeerProxySession proxy : proxies) {
             if (proxy != null) {
-                proxy.session().loopState().loop().execute(proxy.session()::end);
+                proxy.session().loopState().loop().execute(proxy::close);
             }
         }
     }
 
-    /**
-     * Forwards an event to the peer. Runs on the publisher's event loop.
-     *
-     * @param message the event, with a detached payload
-     * @param ordered whether to use the control channel to preserve order across publishers
-     */
+    @Override
     public void publish(RouterSession publisher, Publish message, boolean ordered) {
         PeerProxySession proxy =
                 isReachable() ? proxyAt(ordered ? 0 : peerNode.channelOf(publisher)) : null;
@@ -135,13 +126,7 @@ public final class RemoteRealm {
         }
     }
 
-    /**
-     * Sends a query that the peer router handles itself.
-     *
-     * @param request the query, with a detached payload
-     * @param callback receives the response, or {@code null} if the peer is unreachable; may run on
-     *     any thread
-     */
+    @Override
     public void query(RouterSession caller, Call request, Consumer<@Nullable Message> callback) {
         PeerChannel channel = peerNode.channel(0);
         if (channel == null || !isReachable()) {
@@ -153,36 +138,8 @@ public final class RemoteRealm {
         }
     }
 
-    /** Returns the union of both arrays. */
-    public static RemoteRealm[] union(RemoteRealm[] realms, RemoteRealm[] others) {
-        RemoteRealm[] all = realms.length == 0 ? others : realms;
-        for (RemoteRealm other : others) {
-            all = with(all, other);
-        }
-        return all;
-    }
-
-    /** Returns the array with the element added if absent, without modifying the argument. */
-    public static RemoteRealm[] with(RemoteRealm[] realms, RemoteRealm remoteRealm) {
-        if (realms.length == 0) {
-            return remoteRealm.singletonArray;
-        }
-        if (Arrays.asList(realms).contains(remoteRealm)) {
-            return realms;
-        }
-        RemoteRealm[] grown = Arrays.copyOf(realms, realms.length + 1);
-        grown[realms.length] = remoteRealm;
-        return grown;
-    }
-
-    /** Returns the array with the element removed, without modifying the argument. */
-    public static RemoteRealm[] without(RemoteRealm[] realms, RemoteRealm remoteRealm) {
-        RemoteRealm[] remaining =
-                Arrays.stream(realms)
-                        .filter(other -> other != remoteRealm)
-                        .toArray(RemoteRealm[]::new);
-        return remaining.length == 0
-                ? NONE
-                : remaining.length == 1 ? remaining[0].singletonArray : remaining;
+    @Override
+    public RemoteRealm[] asArray() {
+        return singletonArray;
     }
 }

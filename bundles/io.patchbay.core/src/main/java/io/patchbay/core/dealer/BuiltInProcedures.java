@@ -1,0 +1,16 @@
+package io.patchbay.core.dealer;
+
+import io.patchbay.core.session.RequestValidator;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.wamp.Message;
+
+/** Procedures that the router implements itself. They take precedence over registrations. */
+public interface BuiltInProcedures {
+    /**
+     * Handles an authorized call if it targets a built-in procedure. Runs on the caller's event
+     * loop.
+     *
+     * @return whether the call was handled
+     */
+    boolean tryHandle(RouterSession caller, RequestValidator validator, Message.Call message);
+}

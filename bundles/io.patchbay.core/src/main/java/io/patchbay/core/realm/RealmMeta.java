@@ -1,0 +1,21 @@
+package io.patchbay.core.realm;
+
+import io.patchbay.api.cluster.Node;
+import io.patchbay.core.dealer.BuiltInProcedures;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.wamp.Message;
+
+/** The meta API of a realm, as seen by the dealer and by other nodes. Thread-safe. */
+public interface RealmMeta extends BuiltInProcedures {
+    /**
+     * Handles another node's query using only local state. Runs on the surrogate session's event
+     * loop.
+     */
+    void handleNodeQuery(RouterSession surrogate, Message.Call message);
+
+    /** Called when all channels to a node are ready. */
+    void onNodeReachable(Node node);
+
+    /** Called when the channels to a node are lost. */
+    void onNodeLost(Node node);
+}

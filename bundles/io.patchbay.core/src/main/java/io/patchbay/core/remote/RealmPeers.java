@@ -1,0 +1,14 @@
+package io.patchbay.core.remote;
+
+/** The other nodes, as seen by the broker and dealer of one realm. Thread-safe. */
+public interface RealmPeers {
+    /** Returns the views of the realm on all connected peers. */
+    RemoteRealm[] remoteRealms();
+
+    /**
+     * Advertises a changed local route. Requires the registry entry lock.
+     *
+     * @param delta the change in the route's local count
+     */
+    void onRouteChanged(RouteEntry.Source entry, int delta);
+}

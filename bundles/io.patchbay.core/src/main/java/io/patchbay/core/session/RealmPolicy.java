@@ -1,0 +1,90 @@
+package io.patchbay.core.session;
+
+import io.patchbay.api.realm.Disclosure;
+import io.patchbay.api.realm.Feature;
+import io.patchbay.api.realm.HistoryRule;
+import io.patchbay.api.realm.RealmRules;
+import io.patchbay.api.realm.RealmSecurity;
+import io.patchbay.api.realm.Retention;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.UriRule;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The current security policy, rules and features of a realm. Thread-safe. */
+public final class RealmPolicy {
+    private volatile RealmSecurity security;
+    private volatile RealmRules rules;
+    private volatile Set<Feature> disabledFeatures;
+    private volatile Map<String, Object> announcedRoles;
+
+    public RealmPolicy(RealmSecurity security) {
+        update(security);
+    }
+
+    /** Applies a security policy and its current rules. Must not be called concurrently. */
+    public void update(RealmSecurity newSecurity) {
+        security = newSecurity;
+        rules = newSecurity.rules();
+        disabledFeatures = FeatureUse.withDependents(rules.disabledFeatures());
+        announcedRoles = FeatureUse.announcedRoles(disabledFeatures);
+    }
+
+    public Uri uri() {
+        return security.uri();
+    }
+
+    /** Returns the authentication and authorization policy. */
+    public RealmSecurity security() {
+        return security;
+    }
+
+    /** Returns the event history rules, or none if the feature is disabled. */
+    public List<HistoryRule> historyRules() {
+        return isEnabled(Feature.EVENT_HISTORY) ? rules.history() : List.of();
+    }
+
+    public UriRule uriRule() {
+        return rules.uriRule();
+    }
+
+    /** Returns the value of {@code WELCOME.Details.roles}. */
+    public Map<String, Object> announcedRoles() {
+        return announcedRoles;
+    }
+
+    public boolean isEnabled(Feature feature) {
+        return !disabledFeatures.contains(feature);
+    }
+
+    /** Returns a disabled feature that the message requires, or {@code null}. */
+    public @Nullable Feature findDisabledFeature(int messageType, Dict options) {
+        Set<Feature> disabled = disabledFeatures;
+        return disabled.isEmpty() ? null : FeatureUse.findRequested(disabled, messageType, options);
+    }
+
+    public Disclosure callerDisclosure() {
+        return effectiveDisclosure(rules.callerDisclosure(), Feature.CALLER_IDENTIFICATION);
+    }
+
+    public Disclosure publisherDisclosure() {
+        return effectiveDisclosure(rules.publisherDisclosure(), Feature.PUBLISHER_IDENTIFICATION);
+    }
+
+    /**
+     * Downgrades {@code ALWAYS} if the feature is disabled. Requests for disclosure are then
+     * rejected too, so no client is disclosed.
+     */
+    private Disclosure effectiveDisclosure(Disclosure rule, Feature feature) {
+        return rule == Disclosure.ALWAYS && !isEnabled(feature) ? Disclosure.ON_REQUEST : rule;
+    }
+
+    public Retention retention() {
+        return rules.retention();
+    }
+}
