@@ -8,6 +8,7 @@ import io.patchbay.api.cluster.NodeRemovalListener;
 import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.SecretProvider;
 import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.management.ManagementProcedure;
@@ -114,7 +115,7 @@ public final class BridgeComponent
     private BridgeFileWatcher file;
     private volatile boolean isRoutingReady;
     private volatile @Nullable Store store;
-    private Store.@Nullable ListenerRegistration storeRegistration;
+    private @Nullable ListenerRegistration storeRegistration;
 
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
@@ -367,7 +368,7 @@ public final class BridgeComponent
     }
 
     void removeStore(Store removed) {
-        Store.ListenerRegistration registration = storeRegistration;
+        ListenerRegistration registration = storeRegistration;
         if (store == removed && registration != null) {
             registration.close();
             store = null;

@@ -1,5 +1,6 @@
 package io.patchbay.bridge;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.EventTaps;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;

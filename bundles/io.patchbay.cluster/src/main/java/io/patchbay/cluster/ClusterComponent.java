@@ -8,6 +8,7 @@ import io.patchbay.api.cluster.NodeRemovalListener;
 import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.config.Settings;
 import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.cluster.config.HostName;
 import io.patchbay.cluster.link.KnownNodes;

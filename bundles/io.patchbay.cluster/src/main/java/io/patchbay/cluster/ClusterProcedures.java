@@ -3,6 +3,7 @@ package io.patchbay.cluster;
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
 
 import io.patchbay.api.cluster.Node;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementEvents;
@@ -45,7 +46,7 @@ public final class ClusterProcedures implements ManagementProcedures {
     private static final String NAME = "name";
 
     private final ClusterComponent cluster;
-    private final ClusterComponent.ListenerRegistration registration;
+    private final ListenerRegistration registration;
     private Set<Node> lastReachable = Set.of();
 
     @Reference(

@@ -7,6 +7,7 @@ import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
@@ -203,9 +204,9 @@ public final class Router
     private final SerialLoop localLoop = new SerialLoop("patchbay-local");
     private final LocalSessions localSessions;
     private volatile CoreSettings settings = CoreSettings.DEFAULT;
-    private final Map<RealmDirectory, RealmDirectory.ListenerRegistration> directoryListeners =
+    private final Map<RealmDirectory, ListenerRegistration> directoryListeners =
             new ConcurrentHashMap<>();
-    private final Map<Cluster, Cluster.ListenerRegistration> clusters = new ConcurrentHashMap<>();
+    private final Map<Cluster, ListenerRegistration> clusters = new ConcurrentHashMap<>();
     private volatile boolean draining;
 
     /**
@@ -290,7 +291,7 @@ public final class Router
     }
 
     void removeDirectory(RealmDirectory directory) {
-        RealmDirectory.ListenerRegistration registration = directoryListeners.remove(directory);
+        ListenerRegistration registration = directoryListeners.remove(directory);
         if (registration != null) {
             registration.close();
         }
@@ -425,7 +426,7 @@ public final class Router
 
     /** Unbinds the cluster service. The local node name is unchanged until another one is bound. */
     void removeCluster(Cluster cluster) {
-        Cluster.ListenerRegistration registration = clusters.remove(cluster);
+        ListenerRegistration registration = clusters.remove(cluster);
         if (registration != null) {
             registration.close();
         }
@@ -465,7 +466,7 @@ public final class Router
     }
 
     @Override
-    public LocalSessions.ListenerRegistration watch(RealmListener listener) {
+    public ListenerRegistration watch(RealmListener listener) {
         return localSessions.watch(listener);
     }
 

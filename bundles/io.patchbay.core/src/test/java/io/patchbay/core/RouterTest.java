@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.Node;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;

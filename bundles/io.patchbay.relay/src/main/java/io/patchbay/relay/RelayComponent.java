@@ -1,6 +1,7 @@
 package io.patchbay.relay;
 
 import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
@@ -59,8 +60,8 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
     private final RelaySpecRepository specs;
     private final RelayRegistry relays;
     private final RelayProcedures procedures;
-    private final Store.ListenerRegistration storeRegistration;
-    private Cluster.@Nullable ListenerRegistration clusterRegistration;
+    private final ListenerRegistration storeRegistration;
+    private @Nullable ListenerRegistration clusterRegistration;
 
     @Activate
     public RelayComponent(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.Node;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.ClientTransport;
 import io.patchbay.api.transport.ConnectOptions;

@@ -1,5 +1,6 @@
 package io.patchbay.security;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.LocalSessions;
@@ -24,7 +25,7 @@ import java.util.Collection;
 public final class RouterBinding implements RealmDirectory.Listener {
     private final AuthProcedureClient procedureClient;
     private final SessionCloser closer;
-    private final RealmDirectory.ListenerRegistration registration;
+    private final ListenerRegistration registration;
 
     @Activate
     public RouterBinding(

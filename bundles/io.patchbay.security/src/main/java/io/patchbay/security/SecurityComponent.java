@@ -3,6 +3,7 @@ package io.patchbay.security;
 import io.patchbay.api.auth.TokenKind;
 import io.patchbay.api.config.InvalidSettingException;
 import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
@@ -212,7 +213,7 @@ public final class SecurityComponent
     private final RealmAutoCreateLimiter autoCreateLimiter;
     private final List<ManagementProcedure> procedures;
     private final SessionCloser sessionCloser;
-    private final Store.ListenerRegistration storeRegistration;
+    private final ListenerRegistration storeRegistration;
     private final AdminBootstrap adminBootstrap;
     private final TicketIssuer tickets;
     private final OAuthTokenIssuer tokens;

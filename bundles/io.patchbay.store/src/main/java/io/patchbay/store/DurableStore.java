@@ -1,5 +1,6 @@
 package io.patchbay.store;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.store.BackupSummary;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.LocalStore;

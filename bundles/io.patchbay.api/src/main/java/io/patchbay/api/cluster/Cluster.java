@@ -1,5 +1,7 @@
 package io.patchbay.api.cluster;
 
+import io.patchbay.api.listener.ListenerRegistration;
+
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -86,12 +88,5 @@ public interface Cluster {
          * @param reachableNodes the reachable nodes, including the local node; must not be modified
          */
         void changed(Set<Node> reachableNodes);
-    }
-
-    /** A handle that removes the listener when closed. */
-    @ProviderType
-    interface ListenerRegistration extends AutoCloseable {
-        @Override
-        void close();
     }
 }

@@ -1,5 +1,6 @@
 package io.patchbay.api.realm;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Uri;
 
@@ -51,12 +52,5 @@ public interface RealmDirectory {
 
         /** Called when a user of the realm changes, for example in group membership. */
         default void userChanged(RealmSecurity realm, String username) {}
-    }
-
-    /** A handle that removes the listener when closed. */
-    @ProviderType
-    interface ListenerRegistration extends AutoCloseable {
-        @Override
-        void close();
     }
 }

@@ -1,5 +1,6 @@
 package io.patchbay.api.session;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.wamp.Dict;
@@ -66,12 +67,5 @@ public interface LocalSessions {
 
         /** Called when a realm is removed, which closes its sessions. */
         void closed(Uri realm);
-    }
-
-    /** A handle that removes the listener when closed. */
-    @ProviderType
-    interface ListenerRegistration extends AutoCloseable {
-        @Override
-        void close();
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.api.store;
 
+import io.patchbay.api.listener.ListenerRegistration;
+
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -92,12 +94,5 @@ public interface Store {
     interface ChangeListener {
         /** Called with all changes of a commit once they are durable and visible to readers. */
         void committed(List<Change> changes);
-    }
-
-    /** A handle that removes the listener when closed. */
-    @ProviderType
-    interface ListenerRegistration extends AutoCloseable {
-        @Override
-        void close();
     }
 }

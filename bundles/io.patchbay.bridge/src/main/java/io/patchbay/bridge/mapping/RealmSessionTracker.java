@@ -1,5 +1,6 @@
 package io.patchbay.bridge.mapping;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
@@ -22,7 +23,7 @@ public final class RealmSessionTracker implements LocalSessions.RealmListener, A
 
     private final LocalSessions sessions;
     private final Uri realm;
-    private final LocalSessions.ListenerRegistration registration;
+    private final ListenerRegistration registration;
     private @Nullable LocalSession session;
     private boolean isClosed;
 

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.mapping;
 
 import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.listener.ListenerRegistration;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class ShardAssignment {
     private final Collection<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Cluster cluster;
-    private Cluster.@Nullable ListenerRegistration registration;
+    private @Nullable ListenerRegistration registration;
 
     /** Whether this node left a cluster with other members, which now own its shards. */
     private volatile boolean hasLeftCluster;

@@ -2,6 +2,7 @@ package io.patchbay.bridge.failover;
 
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.Node;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.Outbox;

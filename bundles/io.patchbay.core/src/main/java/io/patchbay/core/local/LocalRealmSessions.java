@@ -1,5 +1,6 @@
 package io.patchbay.core.local;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;

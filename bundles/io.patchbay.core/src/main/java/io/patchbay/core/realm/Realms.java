@@ -1,8 +1,8 @@
 package io.patchbay.core.realm;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.realm.RealmSecurity;
-import io.patchbay.api.session.LocalSessions.ListenerRegistration;
 import io.patchbay.api.session.LocalSessions.RealmListener;
 import io.patchbay.core.broker.EventHistoryStore;
 import io.patchbay.wamp.Uri;

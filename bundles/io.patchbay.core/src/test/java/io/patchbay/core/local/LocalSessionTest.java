@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
@@ -66,8 +67,7 @@ class LocalSessionTest {
     @Test
     void notifiesListenerOfOpenedAndClosedRealms() {
         var received = new ArrayList<String>();
-        try (LocalSessions.ListenerRegistration watch =
-                kit.localSessions().watch(recordingListener(received))) {
+        try (ListenerRegistration watch = kit.localSessions().watch(recordingListener(received))) {
             kit.realms("[{\"uri\": \"realm1\"}, {\"uri\": \"com.second\"}]");
             kit.realms("[{\"uri\": \"realm1\", \"description\": \"other\"}]");
         }

@@ -1,6 +1,7 @@
 package io.patchbay.gateway.outbound;
 
 import io.patchbay.api.config.SecretProvider;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
@@ -67,7 +68,7 @@ public final class RpcGateway implements ManagementProcedures {
     private final Secrets secrets = new Secrets();
     private final Map<String, RunningService> running = new HashMap<>();
     private final Map<String, String> errors = new HashMap<>();
-    private final Store.ListenerRegistration storeRegistration;
+    private final ListenerRegistration storeRegistration;
     private Map<String, Map<String, Object>> configured;
     private boolean isRetryScheduled;
     private boolean isClosed;

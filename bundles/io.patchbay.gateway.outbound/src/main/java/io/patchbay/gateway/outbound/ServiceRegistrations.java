@@ -1,5 +1,6 @@
 package io.patchbay.gateway.outbound;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
@@ -25,7 +26,7 @@ final class ServiceRegistrations implements LocalSessions.RealmListener, AutoClo
     private final ServiceSpec service;
     private final HttpServiceInvoker invoker;
     private final Map<Uri, LocalSession> sessionsByRealm = new HashMap<>();
-    private final LocalSessions.ListenerRegistration realmRegistration;
+    private final ListenerRegistration realmRegistration;
     private boolean isClosed;
 
     @SuppressWarnings("this-escape") // the listener is called immediately for existing realms

@@ -6,6 +6,7 @@ import io.patchbay.api.config.Settings;
 import io.patchbay.api.gateway.ActionType;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.LoginEndpoints;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
@@ -97,7 +98,7 @@ public final class Gateway implements ManagementProcedures, MetricSource {
     private final RealmTracker realmTracker;
     private final ApiRegistry registry;
     private final ApiProcedures procedures;
-    private final Store.ListenerRegistration storeListener;
+    private final ListenerRegistration storeListener;
     private volatile @Nullable Cluster cluster;
     private @Nullable ServiceRegistration<HttpRoute> registration;
     private boolean deactivated;

@@ -1,5 +1,6 @@
 package io.patchbay.gateway.rest;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.LocalSessions.RealmListener;
 import io.patchbay.gateway.rest.spec.Api;
@@ -12,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Tracks which realms exist. Thread-safe. */
 final class RealmTracker implements AutoCloseable {
     private final Collection<Uri> openRealms = ConcurrentHashMap.newKeySet();
-    private final LocalSessions.ListenerRegistration registration;
+    private final ListenerRegistration registration;
 
     RealmTracker(LocalSessions sessions) {
         registration =

@@ -2,6 +2,7 @@ package io.patchbay.gateway.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;

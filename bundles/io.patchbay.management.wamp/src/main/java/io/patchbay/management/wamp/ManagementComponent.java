@@ -1,5 +1,6 @@
 package io.patchbay.management.wamp;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.Identity;
@@ -41,7 +42,7 @@ public final class ManagementComponent implements ManagementEvents {
     private final ManagementExecutor worker = new ManagementExecutor();
     private final ManagementDispatcher dispatcher;
     private final Map<Uri, LocalSession> realmSessions = new ConcurrentHashMap<>();
-    private final LocalSessions.ListenerRegistration registration;
+    private final ListenerRegistration registration;
 
     @Activate
     public ManagementComponent(@Reference LocalSessions sessions) {

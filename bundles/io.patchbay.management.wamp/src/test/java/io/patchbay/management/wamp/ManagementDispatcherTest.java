@@ -2,6 +2,7 @@ package io.patchbay.management.wamp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.realm.RealmDirectory;

@@ -1,9 +1,9 @@
 package io.patchbay.security.realm;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.SecurityRepository;
@@ -36,7 +36,7 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
     private final SecurityRepository repository;
     private final LoginAttemptFactory loginFactory;
     private final DynamicAuthorizer authorizer;
-    private final Store.ListenerRegistration storeRegistration;
+    private final ListenerRegistration storeRegistration;
     private final Map<Uri, RealmContents> contents = new HashMap<>();
     private final Map<Uri, RealmState> states = new HashMap<>();
     private final Map<Uri, StoredRealmSecurity> realms = new ConcurrentHashMap<>();

@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.CorruptRecordException;
 import io.patchbay.api.store.Store;
@@ -28,7 +29,7 @@ public final class SecurityRepository implements RecordView {
         this.store = store;
     }
 
-    public Store.ListenerRegistration listen(Store.ChangeListener listener) {
+    public ListenerRegistration listen(Store.ChangeListener listener) {
         return store.listen(listener);
     }
 

@@ -1,10 +1,10 @@
 package io.patchbay.security.ticket;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.store.Change;
-import io.patchbay.api.store.Store;
 import io.patchbay.security.authentication.TokenSubject;
 import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.operation.OperationExecutor;
@@ -50,7 +50,7 @@ public final class TicketIssuer implements AutoCloseable {
     private final SecurityRepository repository;
     private final SigningKeys keys;
     private final InstantSource clock;
-    private final Store.ListenerRegistration storeRegistration;
+    private final ListenerRegistration storeRegistration;
     private volatile TicketSettings settings;
 
     public TicketIssuer(

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.security.dynamic.AuthProcedureClient;
@@ -247,8 +248,7 @@ class RealmFileTest {
         Files.writeString(file, "[{\"uri\": \"a\"}, {\"uri\": \"b\"}]");
         watcher.reloadIfChanged();
         List<String> events = new ArrayList<>();
-        try (RealmDirectory.ListenerRegistration registration =
-                directory.watch(recordingListener(events))) {
+        try (ListenerRegistration registration = directory.watch(recordingListener(events))) {
             assertThat(events).containsExactlyInAnyOrder("initial a", "initial b");
             events.clear();
 

@@ -1,6 +1,7 @@
 package io.patchbay.store.replication;
 
 import io.patchbay.api.cluster.ClusterIdentity.State;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.store.BackupSummary;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.LocalStore;

@@ -6,6 +6,7 @@ import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.cluster.NodeRemovalListener;
 import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.store.LocalStore;
 import io.patchbay.api.store.MergeRule;
@@ -53,7 +54,7 @@ public final class ReplicationComponent
     private final BundleContext bundle;
     private final LocalStore local;
     private final MergeRules rules = new MergeRules();
-    private final Map<Cluster, Cluster.ListenerRegistration> clusterRegistrations =
+    private final Map<Cluster, ListenerRegistration> clusterRegistrations =
             new ConcurrentHashMap<>();
     private volatile @Nullable Replication replication;
     private final AtomicReference<@Nullable ServiceRegistration<Store>> registration =
@@ -148,7 +149,7 @@ public final class ReplicationComponent
         currentCluster.set(cluster);
         String self = cluster.self().name();
         Replication started = ensureStarted(self);
-        Cluster.ListenerRegistration clusterRegistration =
+        ListenerRegistration clusterRegistration =
                 cluster.watch(
                         reachable ->
                                 started.updateMembership(
@@ -162,7 +163,7 @@ public final class ReplicationComponent
 
     void removeCluster(Cluster cluster) {
         currentCluster.compareAndSet(cluster, null);
-        Cluster.ListenerRegistration clusterRegistration = clusterRegistrations.remove(cluster);
+        ListenerRegistration clusterRegistration = clusterRegistrations.remove(cluster);
         if (clusterRegistration != null) {
             clusterRegistration.close();
         }

@@ -1,9 +1,9 @@
 package io.patchbay.store.replication;
 
+import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.store.BackupSummary;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.LocalStore;
-import io.patchbay.api.store.Store;
 import io.patchbay.api.store.StoreException;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.store.replication.replica.Replica;
@@ -173,7 +173,7 @@ final class Replicator implements AutoCloseable {
             throws InterruptedException {
         Replica.Snapshot snapshot = before.snapshot();
         var changes = new ConcurrentLinkedQueue<Change>();
-        Store.ListenerRegistration registration = store.listen(changes::addAll);
+        ListenerRegistration registration = store.listen(changes::addAll);
         BackupSummary summary;
         try {
             summary = store.restore(request.file()).toCompletableFuture().join();
