@@ -34,7 +34,7 @@ import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.spec.SpecNames;
-import io.patchbay.bridge.support.BlockingIoLoop;
+import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.secret.Secrets;
 
 import org.jspecify.annotations.Nullable;
@@ -98,7 +98,7 @@ public final class BridgeComponent
                     task -> Thread.ofPlatform().name("patchbay-bridge").daemon().unstarted(task));
     private final Map<String, Serializer> serializers = new ConcurrentHashMap<>();
     private final Secrets secrets = new Secrets();
-    private final BlockingIoLoop diskLoop = new BlockingIoLoop("patchbay-bridge-replicas");
+    private final DedicatedEventLoop diskLoop = new DedicatedEventLoop("patchbay-bridge-replicas");
     private final ShardAssignment shardAssignment = new ShardAssignment();
     private final MappingStatePublisher stateEvents = new MappingStatePublisher();
     private final MappingErrorLogger errorLogger =
@@ -280,7 +280,7 @@ public final class BridgeComponent
         worker.shutdown();
         bridges.close();
         replicator.close();
-        diskLoop.close();
+        diskLoop.stopAndAwait();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -17,7 +17,7 @@ import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
-import io.patchbay.bridge.support.BlockingIoLoop;
+import io.patchbay.support.concurrent.DedicatedEventLoop;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +51,7 @@ class BridgeRegistryTest {
     @TempDir Path directory;
 
     private final FakeRealm realm = new FakeRealm();
-    private final BlockingIoLoop diskLoop = new BlockingIoLoop("replicas");
+    private final DedicatedEventLoop diskLoop = new DedicatedEventLoop("replicas");
     private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
     private final List<String> paths = new CopyOnWriteArrayList<>();
     private volatile String origin = "own";
@@ -84,7 +84,7 @@ class BridgeRegistryTest {
     @AfterEach
     void close() {
         bridges.close();
-        diskLoop.close();
+        diskLoop.stopAndAwait();
     }
 
     private final class ListConnector implements BridgeConnector {

@@ -37,7 +37,6 @@ import io.patchbay.core.connection.Handshake;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.connection.WampConnectionHandler;
 import io.patchbay.core.local.LocalRealmSessions;
-import io.patchbay.core.local.SerialLoop;
 import io.patchbay.core.meta.MetaApi;
 import io.patchbay.core.meta.MetaEvents;
 import io.patchbay.core.meta.RoutingProcedures;
@@ -48,6 +47,7 @@ import io.patchbay.core.runtime.LoopRegistry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.RouterHost;
+import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -201,7 +201,7 @@ public final class Router
     private final RoutingProtocol routingProtocol = new RoutingProtocol(this, realms, peerNodes);
     private final InitialSyncCheck initialSyncCheck = new InitialSyncCheck(peerNodes);
     private final HandshakeService handshakeService;
-    private final SerialLoop localLoop = new SerialLoop("patchbay-local");
+    private final DedicatedEventLoop localLoop = new DedicatedEventLoop("patchbay-local");
     private final LocalSessions localSessions;
     private volatile CoreSettings settings = CoreSettings.DEFAULT;
     private final Map<RealmDirectory, ListenerRegistration> directoryListeners =

@@ -10,7 +10,7 @@ import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.RouterKit;
-import io.patchbay.core.local.SerialLoop;
+import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -72,8 +72,8 @@ class CallSoakTest {
     private static final String[] MODES = {"skip", "kill", "killnowait"};
 
     private final RouterKit kit = new RouterKit(1);
-    private final List<SerialLoop> loops =
-            IntStream.range(0, LOOPS).mapToObj(i -> new SerialLoop("soak-" + i)).toList();
+    private final List<DedicatedEventLoop> loops =
+            IntStream.range(0, LOOPS).mapToObj(i -> new DedicatedEventLoop("soak-" + i)).toList();
     private final Queue<Throwable> errors = new ConcurrentLinkedQueue<>();
     private final Set<Client> clients = ConcurrentHashMap.newKeySet();
     private final AtomicInteger started = new AtomicInteger();
@@ -84,12 +84,12 @@ class CallSoakTest {
 
     @AfterEach
     void stop() {
-        loops.forEach(SerialLoop::stop);
+        loops.forEach(DedicatedEventLoop::stop);
     }
 
     /** A client that performs random actions. Confined to its event loop. */
     private final class Client implements Connection {
-        private final SerialLoop loop;
+        private final DedicatedEventLoop loop;
         private final Random random;
         private final MessageCodec codec = new Codecs().of(RouterKit.MSGPACK);
         private final ConnectionHandler handler;
@@ -107,7 +107,7 @@ class CallSoakTest {
         private long lastInvocation;
         private boolean isClosed;
 
-        Client(SerialLoop loop, long seed) {
+        Client(DedicatedEventLoop loop, long seed) {
             this.loop = loop;
             this.random = new Random(seed);
             this.handler = kit.open(this, RouterKit.MSGPACK).orElseThrow();
@@ -352,7 +352,7 @@ class CallSoakTest {
     void completesAllCallsWithoutLeaks() {
         loops.forEach(kit::add);
         for (int i = 0; i < CLIENTS; i++) {
-            SerialLoop loop = loops.get(i % LOOPS);
+            DedicatedEventLoop loop = loops.get(i % LOOPS);
             long seed = i;
             loop.execute(() -> new Client(loop, seed));
         }

@@ -1,4 +1,4 @@
-package io.patchbay.core.local;
+package io.patchbay.support.concurrent;
 
 import io.patchbay.api.transport.EventLoopExecutor;
 
@@ -10,14 +10,17 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The single-threaded event loop for in-process sessions. Thread-safe. */
-public final class SerialLoop implements EventLoopExecutor {
-    private static final Logger LOG = LoggerFactory.getLogger(SerialLoop.class);
+/**
+ * An event loop with its own daemon thread, which starts with the first task. It serves no sockets,
+ * so its owner decides whether tasks may block. Thread-safe.
+ */
+public final class DedicatedEventLoop implements EventLoopExecutor {
+    private static final Logger LOG = LoggerFactory.getLogger(DedicatedEventLoop.class);
 
     private final ScheduledThreadPoolExecutor executor;
     private volatile @Nullable Thread thread;
 
-    public SerialLoop(String name) {
+    public DedicatedEventLoop(String name) {
         executor = new ScheduledThreadPoolExecutor(1, task -> newThread(name, task));
         executor.setRejectedExecutionHandler((task, pool) -> {});
         executor.setRemoveOnCancelPolicy(true);
@@ -58,7 +61,10 @@ public final class SerialLoop implements EventLoopExecutor {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("Uncaught exception in a task on the in-process event loop", e);
+                LOG.error(
+                        "Uncaught exception in a task on event loop {}",
+                        Thread.currentThread().getName(),
+                        e);
             }
         };
     }
@@ -66,5 +72,15 @@ public final class SerialLoop implements EventLoopExecutor {
     /** Runs the queued tasks, discards delayed ones and stops the thread. */
     public void stop() {
         executor.shutdown();
+    }
+
+    /** Calls {@link #stop} and blocks for up to five seconds until the queued tasks have run. */
+    public void stopAndAwait() {
+        stop();
+        try {
+            executor.awaitTermination(5, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -1,7 +1,6 @@
-package io.patchbay.core.local;
+package io.patchbay.support.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -10,8 +9,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-class SerialLoopTest {
-    private final SerialLoop loop = new SerialLoop("patchbay-test");
+class DedicatedEventLoopTest {
+    private final DedicatedEventLoop loop = new DedicatedEventLoop("patchbay-test");
 
     @AfterEach
     void stop() {
@@ -45,7 +44,7 @@ class SerialLoopTest {
     }
 
     @Test
-    void dropsTasksAndEndsThreadAfterStop() {
+    void dropsTasksAndEndsThreadAfterStop() throws InterruptedException {
         var thread = new CompletableFuture<Thread>();
         loop.execute(() -> thread.complete(Thread.currentThread()));
         Thread loopThread = thread.join();
@@ -54,6 +53,6 @@ class SerialLoopTest {
         loop.execute(() -> {});
         loop.schedule(() -> {}, Duration.ofMillis(1)).cancel();
 
-        await().until(() -> !loopThread.isAlive());
+        loopThread.join();
     }
 }

@@ -1,0 +1,9 @@
+/** An event loop for bundles that need a thread of their own. */
+@NullMarked
+@Export
+@Version("1.0.0")
+package io.patchbay.support.concurrent;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
