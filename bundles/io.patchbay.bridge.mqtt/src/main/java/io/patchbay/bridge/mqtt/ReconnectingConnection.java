@@ -1,15 +1,16 @@
 package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.support.retry.Backoff;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,8 +21,8 @@ import java.util.function.Function;
  * attempt uses a new underlying connection and resubscribes if the broker has lost the session.
  */
 final class ReconnectingConnection implements MqttConnection {
-    private static final int INITIAL_BACKOFF_MS = 250;
-    private static final int MAX_BACKOFF_EXPONENT = 5;
+    private static final Backoff BACKOFF =
+            new Backoff(Duration.ofMillis(250), Duration.ofSeconds(8));
 
     private final Function<Listener, MqttConnection> connectionFactory;
     private final Listener listener;
@@ -95,19 +96,12 @@ final class ReconnectingConnection implements MqttConnection {
                     isLost.compareAndSet(false, true) && listener.onConnectionLost(cause);
             if (shouldReconnect) {
                 CompletableFuture.delayedExecutor(
-                                backoffMs(failureCount.getAndIncrement()), TimeUnit.MILLISECONDS)
+                                BACKOFF.jitteredDelayNanos(failureCount.incrementAndGet()),
+                                TimeUnit.NANOSECONDS)
                         .execute(() -> connect(session));
             }
             return shouldReconnect;
         }
-    }
-
-    /**
-     * Returns an exponential delay with jitter, so that clients do not reconnect simultaneously.
-     */
-    private static long backoffMs(int failureCount) {
-        long maxDelayMs = (long) INITIAL_BACKOFF_MS << Math.min(failureCount, MAX_BACKOFF_EXPONENT);
-        return maxDelayMs / 2 + ThreadLocalRandom.current().nextLong(maxDelayMs / 2);
     }
 
     @Override

@@ -311,7 +311,7 @@ final class InboundPublisher implements RecordHandler, AutoCloseable {
      * then.
      */
     private void scheduleRetry(int attempt, CompletableFuture<Void> done, Runnable task) {
-        schedule(policy.backoff().delayNanos(attempt), done, task);
+        schedule(policy.backoff().jitteredDelayNanos(attempt), done, task);
     }
 
     private void schedule(long delayNanos, CompletableFuture<Void> done, Runnable task) {

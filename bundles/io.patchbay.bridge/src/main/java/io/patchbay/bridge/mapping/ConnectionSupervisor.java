@@ -5,8 +5,8 @@ import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.spec.LinkSpec;
-import io.patchbay.bridge.support.Backoff;
 import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.support.retry.Backoff;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,7 +91,7 @@ public final class ConnectionSupervisor implements AutoCloseable {
             try {
                 attempts = runConnection() ? 0 : attempts + 1;
                 if (attempts > 0) {
-                    awaitSignal(Backoff.RECONNECT.delayNanos(attempts));
+                    awaitSignal(Backoff.RECONNECT.jitteredDelayNanos(attempts));
                 }
             } catch (InterruptedException e) {
                 LOG.debug("Link {}: supervisor interrupted", name, e);

@@ -7,10 +7,10 @@ import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
-import io.patchbay.bridge.support.Backoff;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.retry.Backoff;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,7 +96,7 @@ public abstract class Mapping implements AutoCloseable {
             } catch (IOException | RuntimeException | LinkageError e) {
                 recordFailure(ErrorMessages.describe(e), e);
                 attempts++;
-                backOff(Backoff.RECONNECT.delayNanos(attempts));
+                backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
             }
         }
     }
@@ -134,7 +134,7 @@ public abstract class Mapping implements AutoCloseable {
             } catch (Exception | LinkageError e) {
                 recordFailure(ErrorMessages.describe(e), e);
                 attempts++;
-                backOff(Backoff.RECONNECT.delayNanos(attempts));
+                backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
             } finally {
                 link.release();
             }

@@ -261,7 +261,8 @@ final class OutboxDispatcher {
             queue.attempts = 0;
         } else {
             queue.isBackingOff = true;
-            queue.retryAtNanos = System.nanoTime() + policy.backoff().delayNanos(queue.attempts);
+            queue.retryAtNanos =
+                    System.nanoTime() + policy.backoff().jitteredDelayNanos(queue.attempts);
             retrySchedule.add(queue);
         }
     }

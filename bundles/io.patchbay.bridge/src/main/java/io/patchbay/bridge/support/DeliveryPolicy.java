@@ -1,5 +1,7 @@
 package io.patchbay.bridge.support;
 
+import io.patchbay.support.retry.Backoff;
+
 import java.time.Duration;
 
 /**

@@ -13,10 +13,10 @@ import io.patchbay.bridge.mapping.RealmSessionTracker;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.MappingSpec;
-import io.patchbay.bridge.support.Backoff;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
 import io.patchbay.serializer.json.JsonSerializer;
+import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
 
 import org.junit.jupiter.api.AfterEach;

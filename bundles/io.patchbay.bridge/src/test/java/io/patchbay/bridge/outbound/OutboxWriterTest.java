@@ -8,9 +8,9 @@ import io.patchbay.bridge.queue.MemoryOutbox;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
 import io.patchbay.bridge.spec.MappingSpec.OverflowPolicy;
-import io.patchbay.bridge.support.Backoff;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 

@@ -18,6 +18,7 @@ import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
+import io.patchbay.support.retry.Backoff;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,8 +50,8 @@ public final class Links implements InboundHandshake.Acceptor {
 
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
     private static final ChannelKey CONTROL = new ChannelKey(HandshakeRequest.CONTROL, 0);
-    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
-    private static final int RETRY_FACTOR_MAX = 50;
+    private static final Backoff BACKOFF =
+            new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
     private static final int CONNECT_TIMEOUT_S = 3;
 
     private final EventLoops loops;
@@ -506,8 +507,7 @@ public final class Links implements InboundHandshake.Acceptor {
                 "Cluster: failed to connect to node {}: {}; will retry",
                 link.name(),
                 rejection.getMessage());
-        int factor = 1 << Math.min(link.incrementFailures(), 10);
-        scheduleRetry(() -> dial(link), Math.min(RETRY_FACTOR_MAX, factor));
+        scheduleRetry(() -> dial(link), link.incrementFailures() + 1);
     }
 
     /** Runs a task on the timer loop, preserving the submission order of each thread. */
@@ -515,10 +515,8 @@ public final class Links implements InboundHandshake.Acceptor {
         timerLoop.execute(task);
     }
 
-    /**
-     * Runs a task under the lock after {@code factor} times {@link #RETRY_DELAY}, unless closed.
-     */
-    void scheduleRetry(Runnable task, int factor) {
+    /** Runs a task under the lock after the backoff delay of the given attempt, unless closed. */
+    void scheduleRetry(Runnable task, int attempt) {
         timerLoop.schedule(
                 () -> {
                     synchronized (this) {
@@ -527,7 +525,7 @@ public final class Links implements InboundHandshake.Acceptor {
                         }
                     }
                 },
-                RETRY_DELAY.multipliedBy(factor));
+                Duration.ofNanos(BACKOFF.delayNanos(attempt)));
     }
 
     private Link getOrCreateLink(String name, String address) {

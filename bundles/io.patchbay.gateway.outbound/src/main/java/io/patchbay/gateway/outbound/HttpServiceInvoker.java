@@ -10,6 +10,7 @@ import io.patchbay.json.Json;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.http.ResponseTooLargeException;
+import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -22,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,8 +57,9 @@ final class HttpServiceInvoker {
                             + "|trailer|transfer-encoding|upgrade",
                     Pattern.CASE_INSENSITIVE);
 
-    private static final int INITIAL_BACKOFF_MS = 100;
     private static final int MAX_RESPONSE_BYTES = 25_000_000;
+    private static final Backoff BACKOFF =
+            new Backoff(Duration.ofMillis(100), Duration.ofMinutes(1));
 
     private final BoundedHttpClient client;
     private final ServiceSpec service;
@@ -226,7 +229,8 @@ final class HttpServiceInvoker {
             return CompletableFuture.supplyAsync(
                             () -> send(pending, retryCount + 1, mayRefreshToken),
                             CompletableFuture.delayedExecutor(
-                                    (long) INITIAL_BACKOFF_MS << retryCount, TimeUnit.MILLISECONDS))
+                                    BACKOFF.jitteredDelayNanos(retryCount + 1),
+                                    TimeUnit.NANOSECONDS))
                     .thenCompose(sent -> sent);
         }
         return response == null

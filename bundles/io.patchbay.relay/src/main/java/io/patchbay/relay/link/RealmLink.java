@@ -13,6 +13,7 @@ import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.relay.spec.KeySpec;
 import io.patchbay.relay.spec.RealmSpec;
 import io.patchbay.relay.spec.RelaySpec;
+import io.patchbay.support.retry.Backoff;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.Message;
@@ -28,7 +29,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Links a local realm to the realm of the same name on a remote router. Maintains a session in each
@@ -411,14 +411,11 @@ public final class RealmLink {
 
     /** Returns the exponential backoff delay, with jitter if configured. */
     private Duration reconnectDelay() {
-        long maxNanos = relay.backoffMax().toNanos();
-        long exponentialNanos =
-                relay.backoffMin().toNanos() << Math.min(Math.max(attempts - 1, 0), 20);
-        long nanos = exponentialNanos <= 0 ? maxNanos : Math.min(exponentialNanos, maxNanos);
+        var backoff = new Backoff(relay.backoffMin(), relay.backoffMax());
         return Duration.ofNanos(
                 relay.isJittered()
-                        ? nanos / 2 + ThreadLocalRandom.current().nextLong(nanos / 2 + 1)
-                        : nanos);
+                        ? backoff.jitteredDelayNanos(attempts)
+                        : backoff.delayNanos(attempts));
     }
 
     /** Closes both sessions and schedules a reconnect if enabled. */
