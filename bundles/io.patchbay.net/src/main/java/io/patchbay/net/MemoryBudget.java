@@ -1,12 +1,13 @@
 package io.patchbay.net;
 
+import io.patchbay.support.log.LogThrottle;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A memory limit shared by many accounts and enforced by shedding some of them. Thread-safe.
@@ -23,15 +24,14 @@ import java.util.concurrent.TimeUnit;
 public final class MemoryBudget {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryBudget.class);
     private static final long SMALL_ACCOUNT_BYTES = 64 * 1024;
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String name;
     private final long limit;
     private final SizeClass[] classes = new SizeClass[Long.SIZE];
+    private final LogThrottle logThrottle = new LogThrottle(1, 1);
     private long activeBytes;
     private long totalBytes;
     private long shedCount;
-    private long nextLogNanos = System.nanoTime();
 
     private static final class SizeClass {
         final Set<Account> accounts = new LinkedHashSet<>();
@@ -91,9 +91,7 @@ public final class MemoryBudget {
 
     private void countShed() {
         shedCount++;
-        long now = System.nanoTime();
-        if (now - nextLogNanos >= 0) {
-            nextLogNanos = now + LOG_INTERVAL_NANOS;
+        if (logThrottle.tryAcquire(name, System.nanoTime())) {
             LOG.warn(
                     "Memory budget {} ({} bytes) is exhausted; shedding load ({} shed since startup)",
                     name,

@@ -2,6 +2,7 @@ package io.patchbay.cluster.handshake;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.support.log.LogThrottle;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -9,19 +10,16 @@ import org.slf4j.LoggerFactory;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts rejected connections and logs them at most once a minute per address. Thread-safe. */
 public final class RejectionReporter {
     private static final Logger LOG = LoggerFactory.getLogger(RejectionReporter.class);
-    private static final long LOG_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int ADDRESSES_MAX = 1_000;
 
     private final Map<Reason, LongAdder> counts = new EnumMap<>(Reason.class);
-    private final Map<String, Long> lastLoggedNanos = new HashMap<>();
+    private final LogThrottle logThrottle = new LogThrottle(1, ADDRESSES_MAX);
 
     public RejectionReporter() {
         for (Reason reason : Reason.values()) {
@@ -40,22 +38,9 @@ public final class RejectionReporter {
                 remote instanceof InetSocketAddress inet && inet.getAddress() != null
                         ? inet.getAddress().getHostAddress()
                         : String.valueOf(remote);
-        if (shouldLog(address, System.nanoTime())) {
+        if (logThrottle.tryAcquire(address, System.nanoTime())) {
             LOG.warn("Cluster: rejected connection from {}: {}", address, rejection.getMessage());
         }
-    }
-
-    private synchronized boolean shouldLog(String address, long now) {
-        if (lastLoggedNanos.size() >= ADDRESSES_MAX) {
-            lastLoggedNanos.values().removeIf(loggedAt -> now - loggedAt > LOG_INTERVAL_NS);
-        }
-        Long loggedAt = lastLoggedNanos.get(address);
-        if ((loggedAt != null && now - loggedAt <= LOG_INTERVAL_NS)
-                || lastLoggedNanos.size() >= ADDRESSES_MAX) {
-            return false;
-        }
-        lastLoggedNanos.put(address, now);
-        return true;
     }
 
     public void collect(Sink sink) {
