@@ -1,11 +1,11 @@
 package io.patchbay.security.operation;
 
-import io.patchbay.security.record.Cidr;
 import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
+import io.patchbay.support.net.Cidr;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;

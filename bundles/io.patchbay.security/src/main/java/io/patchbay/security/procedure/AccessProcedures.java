@@ -10,7 +10,7 @@ import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.SourceOperations;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
-import io.patchbay.security.record.Cidr;
+import io.patchbay.support.net.Cidr;
 import io.patchbay.wamp.Payload;
 
 import org.jspecify.annotations.Nullable;

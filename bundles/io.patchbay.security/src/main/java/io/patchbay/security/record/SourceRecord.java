@@ -1,5 +1,7 @@
 package io.patchbay.security.record;
 
+import io.patchbay.support.net.Cidr;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.patchbay.security.record;
+package io.patchbay.support.net;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,4 +1,4 @@
-package io.patchbay.security.record;
+package io.patchbay.support.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
