@@ -1,6 +1,9 @@
 package io.patchbay.bridge.failover;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.patchbay.support.binary.LengthPrefixed.readBytes;
+import static io.patchbay.support.binary.LengthPrefixed.readString;
+import static io.patchbay.support.binary.LengthPrefixed.writeBytes;
+import static io.patchbay.support.binary.LengthPrefixed.writeString;
 
 import io.patchbay.bridge.queue.JournalRecord;
 import io.patchbay.wamp.format.ByteSink;
@@ -136,33 +139,5 @@ sealed interface QueueMessage {
 
     private static QueueId readQueueId(ByteBuffer buffer) {
         return new QueueId(readString(buffer), readString(buffer), buffer.getLong());
-    }
-
-    private static void writeString(ByteSink sink, String text) {
-        writeBytes(sink, text.getBytes(UTF_8));
-    }
-
-    private static String readString(ByteBuffer buffer) {
-        return new String(readBytes(buffer), UTF_8);
-    }
-
-    private static void writeBytes(ByteSink sink, byte[] bytes) {
-        sink.putInt(bytes.length);
-        sink.put(bytes, 0, bytes.length);
-    }
-
-    private static byte[] readBytes(ByteBuffer buffer) {
-        int length = buffer.getInt();
-        if (length < 0 || length > buffer.remaining()) {
-            throw new IllegalArgumentException(
-                    "invalid field length "
-                            + length
-                            + " with "
-                            + buffer.remaining()
-                            + " bytes remaining");
-        }
-        byte[] bytes = new byte[length];
-        buffer.get(bytes);
-        return bytes;
     }
 }

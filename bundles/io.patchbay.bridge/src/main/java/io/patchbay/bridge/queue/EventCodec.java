@@ -1,6 +1,9 @@
 package io.patchbay.bridge.queue;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.patchbay.support.binary.LengthPrefixed.readBytes;
+import static io.patchbay.support.binary.LengthPrefixed.readString;
+import static io.patchbay.support.binary.LengthPrefixed.writeBytes;
+import static io.patchbay.support.binary.LengthPrefixed.writeString;
 
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
@@ -48,31 +51,22 @@ public final class EventCodec {
         sink.reset();
         sink.putLong(event.timestamp());
         sink.putLong(event.publication());
-        text(event.topic());
+        writeString(sink, event.topic());
         String id = event.id();
         Dict details = id == null ? event.details() : event.details().with(ID_DETAIL, id);
-        bytes(details.isEmpty() ? new byte[0] : Json.write(details.asMap()));
+        writeBytes(sink, details.isEmpty() ? new byte[0] : Json.write(details.asMap()));
         Payload payload = event.payload();
         sink.put(payload.count());
         Format format = payload.format();
         if (format != null) {
-            text(format.name());
+            writeString(sink, format.name());
             sink.put(payload.bytes(), payload.offset(), payload.length());
         } else if (payload.count() > 0) {
-            text(NO_FORMAT);
+            writeString(sink, NO_FORMAT);
             byte[] values = Json.write(List.of(payload.args(), payload.kwargs()));
             sink.put(values, 0, values.length);
         }
         return sink;
-    }
-
-    private void text(String text) {
-        bytes(text.getBytes(UTF_8));
-    }
-
-    private void bytes(byte[] bytes) {
-        sink.putInt(bytes.length);
-        sink.put(bytes, 0, bytes.length);
     }
 
     /**
@@ -85,8 +79,8 @@ public final class EventCodec {
         try {
             long timestamp = buffer.getLong();
             long publication = buffer.getLong();
-            String topic = text(buffer);
-            Dict details = readDetails(bytes(buffer));
+            String topic = readString(buffer);
+            Dict details = readDetails(readBytes(buffer));
             String id = details.isEmpty() ? null : details.string(ID_DETAIL);
             Dict otherDetails = id == null ? details : details.without(ID_DETAIL);
             return Optional.of(
@@ -106,7 +100,7 @@ public final class EventCodec {
         if (count == 0) {
             return Payload.EMPTY;
         }
-        String name = text(buffer);
+        String name = readString(buffer);
         if (name.equals(NO_FORMAT)) {
             byte[] values = new byte[buffer.remaining()];
             buffer.get(values);
@@ -150,15 +144,5 @@ public final class EventCodec {
                     Base64.getDecoder().decode(text.substring(1));
             case null, default -> value;
         };
-    }
-
-    private static String text(ByteBuffer buffer) {
-        return new String(bytes(buffer), UTF_8);
-    }
-
-    private static byte[] bytes(ByteBuffer buffer) {
-        byte[] bytes = new byte[buffer.getInt()];
-        buffer.get(bytes);
-        return bytes;
     }
 }

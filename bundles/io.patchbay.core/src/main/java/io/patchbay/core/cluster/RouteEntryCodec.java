@@ -1,13 +1,15 @@
 package io.patchbay.core.cluster;
 
+import static io.patchbay.support.binary.LengthPrefixed.readString;
+import static io.patchbay.support.binary.LengthPrefixed.writeString;
+
 import io.patchbay.core.balance.InvocationPolicy;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.format.ByteSink;
-import io.patchbay.wamp.format.Bytes;
 
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,7 +24,6 @@ final class RouteEntryCodec {
     private static final InvocationPolicy[] POLICIES = InvocationPolicy.values();
     private static final int REGISTRATION_FLAG = 0x10;
     private static final int SHARD_KEYS_FLAG = 0x20;
-    private static final int HEADER_BYTES = 18;
 
     private RouteEntryCodec() {}
 
@@ -35,47 +36,37 @@ final class RouteEntryCodec {
         sink.put(route.policy().ordinal());
         sink.putInt(route.count());
         sink.putLong(route.registeredMicros());
-        write(route.uri().toString(), sink);
+        writeString(sink, route.uri().toString());
         if (!keys.isEmpty()) {
             sink.putInt(keys.size());
-            keys.forEach(key -> write(key, sink));
+            keys.forEach(key -> writeString(sink, key));
         }
     }
 
-    private static void write(String text, ByteSink sink) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        sink.putInt(bytes.length);
-        sink.put(bytes, 0, bytes.length);
-    }
-
     static void read(byte[] data, int offset, int end, Consumer<RouteEntry> consumer) {
-        int position = offset;
-        while (position < end) {
-            int length = Bytes.getInt(data, position + HEADER_BYTES - Integer.BYTES);
-            String uri = new String(data, position + HEADER_BYTES, length, StandardCharsets.UTF_8);
-            int next = position + HEADER_BYTES + length;
+        var buffer = ByteBuffer.wrap(data, offset, end - offset);
+        while (buffer.hasRemaining()) {
+            int flags = buffer.get();
+            InvocationPolicy policy = POLICIES[buffer.get()];
+            int count = buffer.getInt();
+            long registeredMicros = buffer.getLong();
+            Uri uri = Uri.of(readString(buffer));
             List<String> keys = List.of();
-            if ((data[position] & SHARD_KEYS_FLAG) != 0) {
+            if ((flags & SHARD_KEYS_FLAG) != 0) {
                 keys = new ArrayList<>();
-                int count = Bytes.getInt(data, next);
-                next += Integer.BYTES;
-                for (int i = 0; i < count; i++) {
-                    int size = Bytes.getInt(data, next);
-                    next += Integer.BYTES;
-                    keys.add(new String(data, next, size, StandardCharsets.UTF_8));
-                    next += size;
+                for (int remaining = buffer.getInt(); remaining > 0; remaining--) {
+                    keys.add(readString(buffer));
                 }
             }
             consumer.accept(
                     new RouteEntry(
-                            (data[position] & REGISTRATION_FLAG) != 0,
-                            MATCHES[data[position] & 0xf],
-                            Uri.of(uri),
-                            POLICIES[data[position + 1]],
-                            Bytes.getInt(data, position + 2),
-                            Bytes.getLong(data, position + 6),
+                            (flags & REGISTRATION_FLAG) != 0,
+                            MATCHES[flags & 0xf],
+                            uri,
+                            policy,
+                            count,
+                            registeredMicros,
                             keys));
-            position = next;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.patchbay.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.patchbay.core.balance.InvocationPolicy;
 import io.patchbay.core.remote.RouteEntry;
@@ -10,6 +11,7 @@ import io.patchbay.wamp.format.ByteSink;
 
 import org.junit.jupiter.api.Test;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -51,5 +53,13 @@ class RouteEntryCodecTest {
         assertThat(sink.array()).startsWith(BYTES);
         assertThat(sink.length()).isEqualTo(BYTES.length);
         assertThat(decoded).isEqualTo(ROUTES);
+    }
+
+    @Test
+    void rejectsUriThatExtendsBeyondMessage() {
+        byte[] data = ByteBuffer.allocate(19).putInt(14, 1).put(18, (byte) 'a').array();
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> RouteEntryCodec.read(data, 0, 18, route -> {}));
     }
 }
