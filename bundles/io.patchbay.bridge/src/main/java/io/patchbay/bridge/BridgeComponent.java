@@ -5,7 +5,7 @@ import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.cluster.NodeRemovalListener;
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.SecretProvider;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
@@ -218,7 +218,7 @@ public final class BridgeComponent
     private static BridgeSettings readSettings(Map<String, Object> properties, Path base) {
         try {
             return BridgeSettings.of(properties, base);
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             LOG.error("{}; using the default configuration", e.getMessage());
             return BridgeSettings.of(Map.of(), base);
         }
@@ -233,7 +233,7 @@ public final class BridgeComponent
         try {
             BridgeSettings changed = BridgeSettings.of(properties, base);
             worker.execute(() -> applySettings(changed));
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             LOG.error("{}; keeping the previous configuration", e.getMessage());
         }
     }

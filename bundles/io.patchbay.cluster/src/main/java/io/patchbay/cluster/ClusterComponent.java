@@ -5,8 +5,8 @@ import io.patchbay.api.cluster.ClusterIdentity;
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.cluster.NodeRemovalListener;
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
@@ -170,7 +170,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         this.loops = loops;
         this.timerLoop = loops.next();
         this.base = base;
-        String name = Settings.of(PID, Config.class, properties).getString("node.name");
+        String name = ComponentConfig.read(PID, Config.class, properties).getString("node.name");
         this.self =
                 new Node(
                         name.isEmpty() ? HostName.get() : name,
@@ -186,7 +186,8 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     synchronized void modified(Map<String, Object> changed) {
         properties = changed;
         try {
-            var next = ClusterSettings.of(Settings.of(PID, Config.class, properties), base);
+            var next =
+                    ClusterSettings.of(ComponentConfig.read(PID, Config.class, properties), base);
             ClusterSettings previous = settings;
             settings = next;
             if (membership != null && previous != null && next.differsInSeedsOnly(previous)) {
@@ -203,7 +204,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                     .ifPresentOrElse(
                             listener -> open(next.withSeeds(joinedSeeds), listener),
                             this::runStandalone);
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             LOG.error("{}", e.getMessage());
             currentError = e.getMessage();
         }
@@ -224,7 +225,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                             this::identity,
                             this::onNameConflict,
                             this::evict);
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             boolean expectsPeers =
                     !settings.seeds().entries().isEmpty()
                             || settings.quorum().nodes() > 1

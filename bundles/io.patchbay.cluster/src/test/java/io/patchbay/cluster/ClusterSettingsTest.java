@@ -3,8 +3,9 @@ package io.patchbay.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.cluster.membership.ClusterSettings;
 
 import org.junit.jupiter.api.Test;
@@ -14,8 +15,9 @@ import java.util.Map;
 
 class ClusterSettingsTest {
     private static String address(Map<String, Object> properties, String... localAddresses) {
-        Settings settings =
-                Settings.of(ClusterComponent.PID, ClusterComponent.Config.class, properties);
+        ConfigReader settings =
+                ComponentConfig.read(
+                        ClusterComponent.PID, ClusterComponent.Config.class, properties);
         return ClusterSettings.advertisedAddress(settings, List.of(localAddresses));
     }
 
@@ -32,7 +34,7 @@ class ClusterSettingsTest {
                                 "10.0.0.2"))
                 .isEqualTo("n1");
         assertThatThrownBy(() -> address(wildcardHost, "10.0.0.1", "10.0.0.2"))
-                .isInstanceOf(InvalidSettingException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("advertised.address", "10.0.0.1", "10.0.0.2");
     }
 }

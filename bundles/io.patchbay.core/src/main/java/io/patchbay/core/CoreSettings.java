@@ -1,6 +1,7 @@
 package io.patchbay.core;
 
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.core.runtime.Limits;
 
 import java.time.Duration;
@@ -20,11 +21,11 @@ record CoreSettings(
     /**
      * Parses and validates component properties.
      *
-     * @throws io.patchbay.api.config.InvalidSettingException if a value is invalid; the message
-     *     names the file, key, value and constraint
+     * @throws io.patchbay.api.config.ConfigException if a value is invalid; the message names the
+     *     file, key, value and constraint
      */
     static CoreSettings of(Map<String, ?> properties) {
-        Settings settings = Settings.of(Router.PID, Router.Config.class, properties);
+        ConfigReader settings = ComponentConfig.read(Router.PID, Router.Config.class, properties);
         Limits limits = limits(settings);
         return new CoreSettings(
                 limits,
@@ -33,7 +34,7 @@ record CoreSettings(
                 settings.getChoice("calls.balancing.scope", "cluster", "node").equals("node"));
     }
 
-    private static Limits limits(Settings settings) {
+    private static Limits limits(ConfigReader settings) {
         return new Limits(
                 millis(settings, "hello.timeout.ms", 1),
                 millis(settings, "goodbye.timeout.ms", 1),
@@ -48,11 +49,11 @@ record CoreSettings(
                 settings.getChoice("request.ids", "strict", "loose").equals("strict"));
     }
 
-    private static Duration millis(Settings settings, String key, int min) {
+    private static Duration millis(ConfigReader settings, String key, int min) {
         return Duration.ofMillis(number(settings, key, min));
     }
 
-    private static int number(Settings settings, String key, int min) {
+    private static int number(ConfigReader settings, String key, int min) {
         return settings.getInt(key, min, Integer.MAX_VALUE);
     }
 }

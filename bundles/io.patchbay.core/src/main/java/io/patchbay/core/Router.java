@@ -5,7 +5,7 @@ import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedure;
@@ -236,7 +236,7 @@ public final class Router
         try {
             settings = CoreSettings.of(properties);
             return true;
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             LOG.error("{}; {}", e.getMessage(), fallback);
             return false;
         }

@@ -3,7 +3,7 @@ package io.patchbay.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,7 +50,7 @@ class CoreSettingsTest {
     void reportsFileKeyValueAndConstraintForInvalidValue(
             String key, String value, String expected) {
         assertThatThrownBy(() -> CoreSettings.of(Map.of(key, value)))
-                .isInstanceOf(InvalidSettingException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith("io.patchbay.core: " + key + " = " + value + ": ")
                 .hasMessageContaining("expected " + expected);
     }

@@ -10,8 +10,9 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import io.netty.util.internal.PlatformDependent;
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.metrics.MetricSource;
 
 import org.osgi.service.component.annotations.Activate;
@@ -82,7 +83,7 @@ public final class EventLoops implements MetricSource {
 
     @Activate
     public EventLoops(Map<String, Object> properties) {
-        Settings config = settingsOrDefaults(properties);
+        ConfigReader config = settingsOrDefaults(properties);
         int count = config.getInt(LOOPS, 0, LOOPS_MAX);
         transport = transport(config);
         group = group(count == 0 ? Runtime.getRuntime().availableProcessors() : count, transport);
@@ -96,12 +97,12 @@ public final class EventLoops implements MetricSource {
 
     @Modified
     void modified(Map<String, Object> properties) {
-        Settings config = Settings.of(PID, Config.class, properties);
+        ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
         try {
             if (!settings.equals(values(config))) {
                 LOG.warn("{}: event loop changes take effect after a restart", config.source());
             }
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             LOG.error("{}; keeping the previous configuration", e.getMessage());
         }
     }
@@ -199,19 +200,19 @@ public final class EventLoops implements MetricSource {
      * Falls back to the defaults if the settings are invalid, because the router cannot run without
      * event loops.
      */
-    private static Settings settingsOrDefaults(Map<String, Object> properties) {
-        Settings config = Settings.of(PID, Config.class, properties);
+    private static ConfigReader settingsOrDefaults(Map<String, Object> properties) {
+        ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
         try {
             values(config);
             transport(config);
             return config;
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             LOG.error("{}; using the default event loop configuration", e.getMessage());
-            return Settings.of(PID, Config.class, Map.of());
+            return ComponentConfig.read(PID, Config.class, Map.of());
         }
     }
 
-    private static Map<String, Object> values(Settings config) {
+    private static Map<String, Object> values(ConfigReader config) {
         return Map.of(
                 LOOPS,
                 config.getInt(LOOPS, 0, LOOPS_MAX),
@@ -221,7 +222,7 @@ public final class EventLoops implements MetricSource {
                 unauthenticatedLimit(config));
     }
 
-    private static long unauthenticatedLimit(Settings config) {
+    private static long unauthenticatedLimit(ConfigReader config) {
         if (config.getLong(UNAUTHENTICATED_LIMIT, 0, Long.MAX_VALUE) != 0) {
             return config.getLong(UNAUTHENTICATED_LIMIT, UNAUTHENTICATED_LIMIT_MIN, Long.MAX_VALUE);
         }
@@ -235,7 +236,7 @@ public final class EventLoops implements MetricSource {
         return new MultiThreadIoEventLoopGroup(count, threads, transport.ioHandlers());
     }
 
-    private static NativeTransport transport(Settings settings) {
+    private static NativeTransport transport(ConfigReader settings) {
         return switch (settings.getChoice(NATIVE, "auto", "epoll", "nio")) {
             case "nio" -> new NioTransport();
             case "epoll" -> epoll(settings);
@@ -243,7 +244,7 @@ public final class EventLoops implements MetricSource {
         };
     }
 
-    private static NativeTransport epoll(Settings settings) {
+    private static NativeTransport epoll(ConfigReader settings) {
         if (!isEpollAvailable()) {
             throw settings.invalid(NATIVE, "auto or nio, because epoll is unavailable");
         }

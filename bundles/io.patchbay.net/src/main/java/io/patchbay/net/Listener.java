@@ -9,7 +9,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Uri;
 
@@ -74,7 +74,7 @@ public final class Listener {
     /**
      * Creates a listener and blocks until its server sockets are bound.
      *
-     * @throws InvalidSettingException if a setting cannot be applied, such as a port that is in use
+     * @throws ConfigException if a setting cannot be applied, such as a port that is in use
      */
     public static Listener open(
             EventLoops loops, ListenerSettings settings, TransportInitializer initializer) {
@@ -86,14 +86,14 @@ public final class Listener {
     /**
      * Reopens the server sockets after {@link #stopAccepting}.
      *
-     * @throws InvalidSettingException if a socket cannot be bound
+     * @throws ConfigException if a socket cannot be bound
      */
     public synchronized void startAccepting() {
         try {
             settings.port().ifPresent(this::openTcp);
             settings.unixPath().ifPresent(this::openUnix);
             scheduleCertificateRefresh();
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             stopAccepting();
             throw e;
         }
@@ -295,7 +295,7 @@ public final class Listener {
                 .childHandler(new ChildInitializer());
     }
 
-    private InvalidSettingException bindError(Throwable cause, int port) {
+    private ConfigException bindError(Throwable cause, int port) {
         String message = errorMessage(cause);
         return message.contains("in use") || message.contains("ermission")
                 ? invalid("port", port, "a free port that may be bound (" + message + ")")
@@ -306,8 +306,8 @@ public final class Listener {
         return ChannelTracker.systemErrorMessage(cause).toLowerCase(Locale.ROOT);
     }
 
-    private InvalidSettingException invalid(String key, Object value, String expectation) {
-        return new InvalidSettingException(settings.source(), key, value, expectation);
+    private ConfigException invalid(String key, Object value, String expectation) {
+        return new ConfigException(settings.source(), key, value, expectation);
     }
 
     private void accept(Channel channel) {

@@ -1,7 +1,7 @@
 package io.patchbay.net;
 
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -111,9 +111,9 @@ public record ListenerSettings(
      * {@code backlog}, {@code connections.max}, {@code connections.per.address.max}, {@code
      * proxy.*} and {@code tls.*}, which the component's configuration type must declare.
      *
-     * @throws InvalidSettingException if a value is invalid
+     * @throws ConfigException if a value is invalid
      */
-    public static ListenerSettings of(String name, Settings settings) {
+    public static ListenerSettings of(String name, ConfigReader settings) {
         int port = settings.getInt("port", -1, PORT_MAX);
         Optional<Path> unixPath = settings.getPath("unix.path");
         if (port < 0 && unixPath.isEmpty()) {
@@ -159,7 +159,7 @@ public record ListenerSettings(
         return samePort || (unixPath.isPresent() && unixPath.equals(other.unixPath));
     }
 
-    private static Set<PosixFilePermission> permissions(Settings settings) {
+    private static Set<PosixFilePermission> permissions(ConfigReader settings) {
         try {
             return PosixFilePermissions.fromString(settings.getString("unix.permissions"));
         } catch (IllegalArgumentException e) {

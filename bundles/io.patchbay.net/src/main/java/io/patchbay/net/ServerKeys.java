@@ -1,6 +1,6 @@
 package io.patchbay.net;
 
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.support.reload.FileWatch;
 
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ final class ServerKeys extends X509ExtendedKeyManager {
      * Loads the certificates and keys.
      *
      * @param source the configuration file name, for error messages
-     * @throws InvalidSettingException if a file is unreadable or invalid
+     * @throws ConfigException if a file is unreadable or invalid
      */
     ServerKeys(String source, List<KeyFiles> files) {
         this.source = source;
@@ -82,7 +82,7 @@ final class ServerKeys extends X509ExtendedKeyManager {
             previous = entries;
             entries = next;
             LOG.info("{}: reloaded TLS certificates, valid until {}", source, expiry());
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             LOG.error("{}; keeping the previous TLS certificates", e.getMessage());
         }
     }
@@ -119,9 +119,8 @@ final class ServerKeys extends X509ExtendedKeyManager {
         }
     }
 
-    private InvalidSettingException invalid(String key, Path file, Exception cause) {
-        return new InvalidSettingException(
-                source, key, file, "valid PEM (" + cause.getMessage() + ")");
+    private ConfigException invalid(String key, Path file, Exception cause) {
+        return new ConfigException(source, key, file, "valid PEM (" + cause.getMessage() + ")");
     }
 
     private static List<String> names(X509Certificate certificate)

@@ -11,7 +11,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.transport.ConnectOptions;
 
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ public final class Tls {
      * Creates a server context. Blocks while reading the PEM files.
      *
      * @param source the configuration file name, for error messages
-     * @throws InvalidSettingException if a file is unreadable or invalid
+     * @throws ConfigException if a file is unreadable or invalid
      */
     public static Tls forServer(String source, TlsSettings settings) {
         checkFiles(source, settings);
@@ -65,7 +65,7 @@ public final class Tls {
      * identity. Blocks while reading the PEM files.
      *
      * @param source the configuration file name, for error messages
-     * @throws InvalidSettingException if a file is unreadable or invalid
+     * @throws ConfigException if a file is unreadable or invalid
      */
     public static Tls forClient(String source, TlsSettings settings) {
         checkFiles(source, settings);
@@ -204,14 +204,12 @@ public final class Tls {
 
     private static void requireReadable(String source, String key, Path file) {
         if (!Files.isReadable(file)) {
-            throw new InvalidSettingException(source, key, file, "a readable PEM file");
+            throw new ConfigException(source, key, file, "a readable PEM file");
         }
     }
 
-    private static InvalidSettingException invalid(
-            String source, String key, Path file, Exception error) {
+    private static ConfigException invalid(String source, String key, Path file, Exception error) {
         Throwable cause = error.getCause() == null ? error : error.getCause();
-        return new InvalidSettingException(
-                source, key, file, "valid PEM (" + cause.getMessage() + ")");
+        return new ConfigException(source, key, file, "valid PEM (" + cause.getMessage() + ")");
     }
 }

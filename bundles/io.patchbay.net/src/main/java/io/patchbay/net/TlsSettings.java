@@ -1,7 +1,7 @@
 package io.patchbay.net;
 
 import io.netty.handler.ssl.ClientAuth;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ConfigReader;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ public record TlsSettings(
     }
 
     /** Parses the settings. Returns empty if neither a certificate nor a key is configured. */
-    static Optional<TlsSettings> of(Settings settings) {
+    static Optional<TlsSettings> of(ConfigReader settings) {
         List<Path> certificates = paths(settings, CERTIFICATE);
         List<Path> keys = paths(settings, KEY);
         if (certificates.isEmpty() && keys.isEmpty()) {
@@ -81,7 +81,7 @@ public record TlsSettings(
                         List.of()));
     }
 
-    private static List<Path> paths(Settings settings, String key) {
+    private static List<Path> paths(ConfigReader settings, String key) {
         try {
             return settings.getStringList(key).stream().map(Path::of).toList();
         } catch (InvalidPathException e) {
@@ -89,7 +89,7 @@ public record TlsSettings(
         }
     }
 
-    private static ClientAuth clientAuth(Settings settings) {
+    private static ClientAuth clientAuth(ConfigReader settings) {
         ClientAuth auth =
                 switch (settings.getChoice(CLIENT_AUTH, "none", "want", "need")) {
                     case "want" -> ClientAuth.OPTIONAL;
@@ -102,7 +102,7 @@ public record TlsSettings(
         return auth;
     }
 
-    private static List<String> protocols(Settings settings) {
+    private static List<String> protocols(ConfigReader settings) {
         List<String> protocols = settings.getStringList(PROTOCOLS);
         if (protocols.isEmpty() || !List.of("TLSv1.3", "TLSv1.2").containsAll(protocols)) {
             throw settings.invalid(PROTOCOLS, "TLSv1.3, TLSv1.2 or both");

@@ -1,6 +1,6 @@
 package io.patchbay.net;
 
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.support.net.Cidr;
 
 import java.net.InetSocketAddress;
@@ -21,9 +21,9 @@ public record TrustedProxies(List<Cidr> ranges, boolean trustsUnixSockets) {
     /**
      * Parses a setting that lists IP addresses, CIDR ranges or {@code unix}.
      *
-     * @throws io.patchbay.api.config.InvalidSettingException if an entry is invalid
+     * @throws io.patchbay.api.config.ConfigException if an entry is invalid
      */
-    static TrustedProxies of(Settings settings, String key) {
+    static TrustedProxies of(ConfigReader settings, String key) {
         List<String> entries = settings.getStringList(key);
         try {
             return new TrustedProxies(

@@ -1,7 +1,7 @@
 package io.patchbay.security;
 
 import io.patchbay.api.auth.TokenKind;
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementEvents;
@@ -310,7 +310,7 @@ public final class SecurityComponent
             Map<String, Object> properties, String fallbackMessage) {
         try {
             return Optional.of(SecuritySettings.of(properties));
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             LOG.error("{}; {}", e.getMessage(), fallbackMessage);
             return Optional.empty();
         }

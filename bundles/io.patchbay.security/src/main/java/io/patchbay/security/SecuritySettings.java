@@ -1,6 +1,7 @@
 package io.patchbay.security;
 
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmAutoCreateLimiter;
 import io.patchbay.security.dynamic.AuthProcedureClient;
@@ -45,11 +46,12 @@ record SecuritySettings(
     /**
      * Parses and validates the settings.
      *
-     * @throws io.patchbay.api.config.InvalidSettingException if a value is invalid
+     * @throws io.patchbay.api.config.ConfigException if a value is invalid
      */
     static SecuritySettings of(Map<String, ?> properties) {
-        Settings settings =
-                Settings.of(SecurityComponent.PID, SecurityComponent.Config.class, properties);
+        ConfigReader settings =
+                ComponentConfig.read(
+                        SecurityComponent.PID, SecurityComponent.Config.class, properties);
         return new SecuritySettings(
                 settings.getPath("realms.file")
                         .orElseThrow(() -> settings.invalid("realms.file", "a path")),
@@ -86,7 +88,7 @@ record SecuritySettings(
                         settings.getInt("oauth2.grants.per.user.max", 1, MAX_VALUE)));
     }
 
-    private static Optional<Uri> autoCreatePrototype(Settings settings) {
+    private static Optional<Uri> autoCreatePrototype(ConfigReader settings) {
         String text = settings.getString("realms.auto.prototype").toLowerCase(Locale.ROOT);
         if (!text.isEmpty() && !Uri.of(text).isValid(UriRule.LOOSE)) {
             throw settings.invalid("realms.auto.prototype", "the URI of a realm");
@@ -94,7 +96,7 @@ record SecuritySettings(
         return text.isEmpty() ? Optional.empty() : Optional.of(Uri.of(text));
     }
 
-    private static Set<String> ticketMethods(Settings settings) {
+    private static Set<String> ticketMethods(ConfigReader settings) {
         Set<String> methods = Set.copyOf(settings.getStringList("ticket.authmethods"));
         if (methods.stream().anyMatch(TicketSettings.FORBIDDEN_METHODS::contains)) {
             throw settings.invalid(

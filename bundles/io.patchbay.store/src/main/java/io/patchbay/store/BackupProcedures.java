@@ -2,7 +2,7 @@ package io.patchbay.store;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
 
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementEvents;
@@ -88,7 +88,7 @@ public final class BackupProcedures implements ManagementProcedures {
         try {
             Path configured = StoreSettings.of(properties, base).backupDirectory();
             return Optional.of(configured.toAbsolutePath().normalize());
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             return Optional.empty();
         }
     }

@@ -1,6 +1,6 @@
 package io.patchbay.store;
 
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.store.LocalStore;
@@ -75,7 +75,7 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
         this.base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
         try {
             load(StoreSettings.of(properties, base));
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             notReadyReason = e.getMessage();
             LOG.error("{}; the store is not opened", e.getMessage());
         }
@@ -91,7 +91,7 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
             StoreSettings changed = StoreSettings.of(properties, base);
             loaderThread.join();
             configure(changed);
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             LOG.error(
                     "{}; {}",
                     e.getMessage(),

@@ -1,6 +1,7 @@
 package io.patchbay.store;
 
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.store.backup.BackupKey;
 
 import java.io.IOException;
@@ -37,10 +38,11 @@ record StoreSettings(
      * Parses and validates the configuration.
      *
      * @param base the directory against which relative paths are resolved
-     * @throws io.patchbay.api.config.InvalidSettingException if a value is invalid
+     * @throws io.patchbay.api.config.ConfigException if a value is invalid
      */
     static StoreSettings of(Map<String, ?> properties, Path base) {
-        var settings = Settings.of(StoreComponent.PID, StoreComponent.Config.class, properties);
+        var settings =
+                ComponentConfig.read(StoreComponent.PID, StoreComponent.Config.class, properties);
         Path directory =
                 settings.getPath(DATA_DIR).orElseThrow(() -> settings.invalid(DATA_DIR, "a path"));
         return new StoreSettings(
@@ -53,7 +55,7 @@ record StoreSettings(
                 settings.getPath(KEY_FILE).map(file -> readKey(base.resolve(file), settings)));
     }
 
-    private static BackupKey readKey(Path file, Settings settings) {
+    private static BackupKey readKey(Path file, ConfigReader settings) {
         try {
             return BackupKey.read(file);
         } catch (IOException e) {

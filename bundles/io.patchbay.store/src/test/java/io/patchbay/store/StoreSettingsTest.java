@@ -3,7 +3,7 @@ package io.patchbay.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,7 +82,7 @@ class StoreSettingsTest {
 
     private void assertInvalid(String key, String value, String expected) {
         assertThatThrownBy(() -> settings(key, value))
-                .isInstanceOf(InvalidSettingException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith("io.patchbay.store: " + key + " = " + value + ": ")
                 .hasMessageContaining("expected " + expected);
     }

@@ -1,6 +1,6 @@
 package io.patchbay.auth.jwt;
 
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ConfigReader;
 
 import java.net.InetAddress;
 import java.net.MalformedURLException;
@@ -52,9 +52,9 @@ record IssuerSettings(
     /**
      * Parses and validates the settings.
      *
-     * @throws io.patchbay.api.config.InvalidSettingException if a value is invalid
+     * @throws io.patchbay.api.config.ConfigException if a value is invalid
      */
-    static IssuerSettings of(Settings settings) {
+    static IssuerSettings of(ConfigReader settings) {
         return new IssuerSettings(
                 requiredString(settings, "issuer", "the value of the iss claim"),
                 url(settings),
@@ -71,7 +71,7 @@ record IssuerSettings(
                 settings.getInt("fetch.timeout.ms", 1, MAX_TIMEOUT_MS));
     }
 
-    private static int rateLimitInterval(Settings settings) {
+    private static int rateLimitInterval(ConfigReader settings) {
         int intervalS = settings.getInt("jwks.rate.limit.interval.s", 1, MAX_DURATION_S);
         if (intervalS >= settings.getInt("jwks.cache.ttl.s", 1, MAX_DURATION_S)) {
             throw settings.invalid("jwks.rate.limit.interval.s", "less than jwks.cache.ttl.s");
@@ -79,14 +79,14 @@ record IssuerSettings(
         return intervalS;
     }
 
-    private static String requiredString(Settings settings, String key, String expected) {
+    private static String requiredString(ConfigReader settings, String key, String expected) {
         if (settings.getString(key).isEmpty()) {
             throw settings.invalid(key, expected);
         }
         return settings.getString(key);
     }
 
-    private static Set<String> requiredSet(Settings settings, String key, String expected) {
+    private static Set<String> requiredSet(ConfigReader settings, String key, String expected) {
         var values = new LinkedHashSet<>(settings.getStringList(key));
         if (values.isEmpty()) {
             throw settings.invalid(key, expected);
@@ -94,13 +94,13 @@ record IssuerSettings(
         return values;
     }
 
-    private static Set<String> realms(Settings settings) {
+    private static Set<String> realms(ConfigReader settings) {
         return requiredSet(settings, "realms", "one or more realm URIs").stream()
                 .map(realm -> realm.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private static Set<String> algorithms(Settings settings) {
+    private static Set<String> algorithms(ConfigReader settings) {
         String expected = "one or more of " + String.join(", ", SUPPORTED_ALGORITHMS);
         Set<String> algorithms = requiredSet(settings, "algorithms", expected);
         if (!SUPPORTED_ALGORITHMS.containsAll(algorithms)) {
@@ -110,7 +110,7 @@ record IssuerSettings(
     }
 
     /** Validates {@code jwks.url} or, if it is empty, the issuer URL used for discovery. */
-    private static String url(Settings settings) {
+    private static String url(ConfigReader settings) {
         String text = settings.getString("jwks.url");
         String key = text.isEmpty() ? "issuer" : "jwks.url";
         if (!isAllowedUrl(settings.getString(key), settings.getBoolean("jwks.insecure"))) {
@@ -158,7 +158,7 @@ record IssuerSettings(
         }
     }
 
-    private static Map<String, String> rolesMap(Settings settings) {
+    private static Map<String, String> rolesMap(ConfigReader settings) {
         var map = new HashMap<String, String>();
         for (String pair : settings.getStringList("roles.map")) {
             int separator = pair.indexOf('=');

@@ -1,7 +1,7 @@
 package io.patchbay.auth.jwt;
 
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.session.WampException;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -113,12 +113,13 @@ public final class JwtIssuer {
     @Modified
     synchronized void modified(Map<String, Object> properties) {
         try {
-            IssuerSettings next = IssuerSettings.of(Settings.of(PID, Config.class, properties));
+            IssuerSettings next =
+                    IssuerSettings.of(ComponentConfig.read(PID, Config.class, properties));
             if (!next.equals(settings)) {
                 settings = next;
                 verifier = null;
             }
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             String suffix = settings == null ? "" : "; keeping the previous configuration";
             LOG.error("{}{}", e.getMessage(), suffix);
         }

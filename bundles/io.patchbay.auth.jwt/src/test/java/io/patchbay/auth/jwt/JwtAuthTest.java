@@ -24,7 +24,7 @@ import com.nimbusds.jwt.SignedJWT;
 import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.testkit.TestClient;
@@ -585,7 +585,7 @@ class JwtAuthTest {
     void rejectsHttpJwksUrlFromHttpsIssuer() {
         IssuerSettings settings =
                 IssuerSettings.of(
-                        Settings.of(
+                        ComponentConfig.read(
                                 JwtIssuer.PID,
                                 JwtIssuer.Config.class,
                                 Map.of(

@@ -1,6 +1,7 @@
 package io.patchbay.bridge.config;
 
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.spec.LinkSpec;
 
 import org.osgi.service.metatype.annotations.AttributeDefinition;
@@ -55,7 +56,7 @@ public record BridgeSettings(
     private static final String TOPICS = "topics";
 
     public static BridgeSettings of(Map<String, Object> properties, Path base) {
-        Settings settings = Settings.of(PID, Config.class, properties);
+        ConfigReader settings = ComponentConfig.read(PID, Config.class, properties);
         return new BridgeSettings(
                 base.resolve(settings.getPath("file").orElse(Path.of("etc/bridges.json"))),
                 base.resolve(settings.getPath("data.dir").orElse(Path.of("data/bridge"))),

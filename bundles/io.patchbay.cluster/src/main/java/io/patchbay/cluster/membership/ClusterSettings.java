@@ -1,8 +1,8 @@
 package io.patchbay.cluster.membership;
 
 import io.netty.handler.ssl.ClientAuth;
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.cluster.config.Addresses;
 import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.config.Seeds;
@@ -52,9 +52,9 @@ public record ClusterSettings(
      * Parses and validates the configuration.
      *
      * @param base the directory against which relative paths are resolved
-     * @throws InvalidSettingException if a value is invalid
+     * @throws ConfigException if a value is invalid
      */
-    public static ClusterSettings of(Settings settings, Path base) {
+    public static ClusterSettings of(ConfigReader settings, Path base) {
         int port = settings.getInt("port", -1, PORT_MAX);
         return new ClusterSettings(
                 settings.getString("cluster.name"),
@@ -106,7 +106,7 @@ public record ClusterSettings(
                         other.forceBootstrap));
     }
 
-    private static Seeds seeds(Settings settings, Path base) {
+    private static Seeds seeds(ConfigReader settings, Path base) {
         List<String> entries = settings.getStringList("seeds");
         if (!entries.stream().allMatch(Seeds::isValid)) {
             throw settings.invalid(
@@ -120,7 +120,7 @@ public record ClusterSettings(
      *
      * @param localAddresses the addresses of this machine
      */
-    public static String advertisedAddress(Settings settings, List<String> localAddresses) {
+    public static String advertisedAddress(ConfigReader settings, List<String> localAddresses) {
         String configured = settings.getString("advertised.address");
         if (!configured.isEmpty()) {
             return configured;
@@ -140,11 +140,11 @@ public record ClusterSettings(
                         + host);
     }
 
-    private static Duration millis(Settings settings, String key) {
+    private static Duration millis(ConfigReader settings, String key) {
         return Duration.ofMillis(settings.getInt(key, 1, DAY_MS));
     }
 
-    private static ListenerSettings listener(Settings settings, int port, Path base) {
+    private static ListenerSettings listener(ConfigReader settings, int port, Path base) {
         Optional<TlsSettings> tls = tls(settings, base);
         String host = settings.getString("host");
         if (tls.isEmpty() && !isLoopback(settings, host)) {
@@ -166,11 +166,11 @@ public record ClusterSettings(
                 tls);
     }
 
-    private static boolean isLoopback(Settings settings, String host) {
+    private static boolean isLoopback(ConfigReader settings, String host) {
         return resolve(settings, host).isLoopbackAddress();
     }
 
-    private static InetAddress resolve(Settings settings, String host) {
+    private static InetAddress resolve(ConfigReader settings, String host) {
         try {
             return InetAddress.getByName(host);
         } catch (UnknownHostException e) {
@@ -179,7 +179,7 @@ public record ClusterSettings(
     }
 
     /** Returns the mutual TLS settings. Both sides must present a certificate from the same CA. */
-    private static Optional<TlsSettings> tls(Settings settings, Path base) {
+    private static Optional<TlsSettings> tls(ConfigReader settings, Path base) {
         Optional<Path> certificate = settings.getPath("tls.certificate.file");
         if (certificate.isEmpty()) {
             return Optional.empty();
@@ -193,7 +193,7 @@ public record ClusterSettings(
                         List.of("TLSv1.3")));
     }
 
-    private static Path required(Settings settings, String key) {
+    private static Path required(ConfigReader settings, String key) {
         return settings.getPath(key)
                 .orElseThrow(
                         () ->

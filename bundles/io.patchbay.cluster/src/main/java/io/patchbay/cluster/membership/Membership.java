@@ -5,7 +5,7 @@ import io.patchbay.api.cluster.ClusterIdentity;
 import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.cluster.config.Addresses;
 import io.patchbay.cluster.config.Seeds;
@@ -73,8 +73,7 @@ public final class Membership {
      * @param dataDirectory the directory in which node addresses are persisted
      * @param onConflict called, possibly repeatedly, if another node has this node's name
      * @param onEviction called, possibly repeatedly, for a node that exceeds the eviction timeout
-     * @throws InvalidSettingException if a setting cannot be applied, for example a port that is in
-     *     use
+     * @throws ConfigException if a setting cannot be applied, for example a port that is in use
      */
     public Membership(
             EventLoops loops,

@@ -1,8 +1,9 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.cluster.Cluster;
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.gateway.ActionType;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.LoginEndpoints;
@@ -113,7 +114,7 @@ public final class Gateway implements ManagementProcedures, MetricSource {
         this.bundle = bundle;
         this.listener = properties.getOrDefault(HttpRoute.LISTENER, "public");
         Path base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
-        Settings settings = Settings.of(PID, Config.class, properties);
+        ConfigReader settings = ComponentConfig.read(PID, Config.class, properties);
         sessionPool = new SessionPool(sessions, sessionTtl(settings), System::nanoTime);
         realmTracker = new RealmTracker(sessions);
         var forward = new ForwardAction(settings.getStringList("forward.hosts"), http::send);
@@ -154,10 +155,10 @@ public final class Gateway implements ManagementProcedures, MetricSource {
                 () -> runLoggingErrors(sessionPool::evictExpired), 1, 1, TimeUnit.SECONDS);
     }
 
-    private static Duration sessionTtl(Settings settings) {
+    private static Duration sessionTtl(ConfigReader settings) {
         try {
             return Duration.ofSeconds(settings.getInt("session.cache.ttl.s", 0, 3600));
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             LOG.error(
                     "{}; session reuse is disabled, so every request authenticates separately",
                     e.getMessage());

@@ -1,7 +1,7 @@
 package io.patchbay.http.server;
 
 import io.netty.channel.Channel;
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
@@ -183,7 +183,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
         this.name = HttpSettings.name(properties);
         try {
             applySettings(HttpSettings.of(properties));
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             reportConfigError(e);
         }
     }
@@ -200,7 +200,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
                 rebind(previous.listener(), next.listener());
             }
             applySettings(next);
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             LOG.error(
                     "Invalid configuration: {}{}",
                     e.getMessage(),
@@ -356,12 +356,12 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
         try {
             listener = Listener.open(loops, currentSettings.listener(), this::accept);
             configError = null;
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             reportConfigError(e);
         }
     }
 
-    private void reportConfigError(InvalidSettingException e) {
+    private void reportConfigError(ConfigException e) {
         configError = name() + ": " + e.getMessage();
         LOG.error("Cannot start HTTP listener: {}", e.getMessage());
     }
@@ -369,8 +369,8 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     /**
      * Applies new listener settings, reopening the sockets if necessary.
      *
-     * @throws InvalidSettingException if the new sockets cannot be opened; the old listener then
-     *     stays active
+     * @throws ConfigException if the new sockets cannot be opened; the old listener then stays
+     *     active
      */
     private void rebind(ListenerSettings previous, ListenerSettings next) {
         Listener old = listener;
@@ -383,7 +383,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
             old.stopAccepting();
             try {
                 listener = Listener.open(loops, next, this::accept);
-            } catch (InvalidSettingException e) {
+            } catch (ConfigException e) {
                 old.startAccepting();
                 throw e;
             }

@@ -1,7 +1,8 @@
 package io.patchbay.http.server;
 
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.http.message.ForwardedHeaders;
 import io.patchbay.net.ListenerSettings;
 
@@ -32,10 +33,11 @@ record HttpSettings(
     /**
      * Parses and validates the settings.
      *
-     * @throws InvalidSettingException if a value is invalid
+     * @throws ConfigException if a value is invalid
      */
     static HttpSettings of(Map<String, Object> properties) {
-        Settings settings = Settings.of(HttpListener.PID, HttpListener.Config.class, properties);
+        ConfigReader settings =
+                ComponentConfig.read(HttpListener.PID, HttpListener.Config.class, properties);
         String name = name(properties);
         HttpLimits limits = limits(settings);
         ListenerSettings listener = ListenerSettings.of("http-" + name, settings);
@@ -54,10 +56,10 @@ record HttpSettings(
 
     /** Returns the listener name, which is derived from the name of the configuration file. */
     static String name(Map<String, Object> properties) {
-        return Settings.instance(HttpListener.PID, properties);
+        return ComponentConfig.instanceName(HttpListener.PID, properties);
     }
 
-    private static HttpLimits limits(Settings settings) {
+    private static HttpLimits limits(ConfigReader settings) {
         return new HttpLimits(
                 settings.getInt("url.limit.bytes", BYTES_MIN, 1 << 20),
                 settings.getInt("header.limit.bytes", BYTES_MIN, 1 << 20),
@@ -71,11 +73,11 @@ record HttpSettings(
                 millis(settings, "idle.timeout.ms"));
     }
 
-    private static Duration millis(Settings settings, String key) {
+    private static Duration millis(ConfigReader settings, String key) {
         return Duration.ofMillis(settings.getInt(key, 1, DAY_MS));
     }
 
-    private static Map<String, String> headers(Settings settings, boolean overTls) {
+    private static Map<String, String> headers(ConfigReader settings, boolean overTls) {
         var headers = new LinkedHashMap<String, String>();
         headers.put("x-content-type-options", "nosniff");
         for (String name : List.of("x-frame-options", "content-security-policy", "server")) {

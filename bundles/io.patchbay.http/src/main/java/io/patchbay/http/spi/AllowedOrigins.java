@@ -1,6 +1,6 @@
 package io.patchbay.http.spi;
 
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ConfigReader;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -35,9 +35,9 @@ public final class AllowedOrigins {
      * Parses a setting with comma-separated entries: {@code loopback}, {@code null}, {@code *}, or
      * origins that may contain {@code *} wildcards.
      *
-     * @throws io.patchbay.api.config.InvalidSettingException if an entry is invalid
+     * @throws io.patchbay.api.config.ConfigException if an entry is invalid
      */
-    public static AllowedOrigins of(Settings settings, String key) {
+    public static AllowedOrigins of(ConfigReader settings, String key) {
         List<String> patterns = settings.getStringList(key);
         for (String pattern : patterns) {
             boolean isKeyword = pattern.equals(ANY) || pattern.equals(LOOPBACK);

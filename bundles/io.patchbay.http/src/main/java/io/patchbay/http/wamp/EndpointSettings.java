@@ -1,7 +1,7 @@
 package io.patchbay.http.wamp;
 
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.http.spi.AllowedOrigins;
 
 import java.time.Duration;
@@ -29,9 +29,9 @@ record EndpointSettings(
     /**
      * Parses and validates the settings.
      *
-     * @throws InvalidSettingException if a value is invalid
+     * @throws ConfigException if a value is invalid
      */
-    static EndpointSettings of(Settings settings) {
+    static EndpointSettings of(ConfigReader settings) {
         String listener = settings.getString("listener");
         if (listener.isEmpty()) {
             throw settings.invalid("listener", "the name of a listener");

@@ -1,7 +1,7 @@
 package io.patchbay.http.wamp;
 
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionAcceptor;
@@ -34,7 +34,7 @@ public final class HttpTransport {
     private final RouteRegistrar registrar;
     private final EventLoops loops;
     private final ConnectionAcceptor acceptor;
-    private final Function<Settings, DeliveryMode> deliveryModeFactory;
+    private final Function<ConfigReader, DeliveryMode> deliveryModeFactory;
     private @Nullable EndpointSettings settings;
     private @Nullable HttpWampEndpoint endpoint;
     private @Nullable Runnable unmount;
@@ -67,13 +67,13 @@ public final class HttpTransport {
      * Creates a transport, which is not mounted until {@link #configure} is called.
      *
      * @param deliveryModeFactory creates the delivery mode from the settings; throws {@link
-     *     InvalidSettingException} if they are invalid
+     *     ConfigException} if they are invalid
      */
     public HttpTransport(
             RouteRegistrar registrar,
             EventLoops loops,
             ConnectionAcceptor acceptor,
-            Function<Settings, DeliveryMode> deliveryModeFactory) {
+            Function<ConfigReader, DeliveryMode> deliveryModeFactory) {
         this.registrar = registrar;
         this.loops = loops;
         this.acceptor = acceptor;
@@ -83,10 +83,10 @@ public final class HttpTransport {
     /**
      * Applies a configuration. If it is invalid, logs the error once and keeps the previous one.
      */
-    public synchronized void configure(Settings next) {
+    public synchronized void configure(ConfigReader next) {
         try {
             apply(EndpointSettings.of(next), deliveryModeFactory.apply(next));
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             if (settings == null) {
                 configError = e.getMessage();
                 LOG.error("Cannot start HTTP transport: {}", e.getMessage());

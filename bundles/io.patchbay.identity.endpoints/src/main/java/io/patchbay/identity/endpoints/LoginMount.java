@@ -1,7 +1,8 @@
 package io.patchbay.identity.endpoints;
 
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.LoginEndpoints;
 import io.patchbay.wamp.Uri;
@@ -68,9 +69,9 @@ public final class LoginMount {
 
     /** A valid configuration. */
     private record Mount(
-            Settings settings, Uri realm, String type, String listener, String basePath) {
+            ConfigReader settings, Uri realm, String type, String listener, String basePath) {
         static Mount of(Map<String, Object> properties) {
-            Settings settings = Settings.of(PID, Config.class, properties);
+            ConfigReader settings = ComponentConfig.read(PID, Config.class, properties);
             String basePath = settings.getString("base.path");
             if (!basePath.startsWith("/") || basePath.endsWith("/")) {
                 throw settings.invalid("base.path", "a path like /auth");
@@ -83,7 +84,7 @@ public final class LoginMount {
                     basePath);
         }
 
-        private static Uri realm(Settings settings) {
+        private static Uri realm(ConfigReader settings) {
             try {
                 return Uri.of(settings.getString("realm"));
             } catch (IllegalArgumentException e) {
@@ -101,7 +102,7 @@ public final class LoginMount {
     private static Optional<Mount> read(Map<String, Object> properties) {
         try {
             return Optional.of(Mount.of(properties));
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             LOG.error("Cannot mount login endpoints: {}", e.getMessage());
             return Optional.empty();
         }

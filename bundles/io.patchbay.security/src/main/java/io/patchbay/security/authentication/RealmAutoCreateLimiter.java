@@ -1,11 +1,11 @@
 package io.patchbay.security.authentication;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.security.operation.OperationRejectedException;
 import io.patchbay.security.operation.RealmAutoCreator;
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.wamp.Uri;
 
@@ -80,9 +80,9 @@ public final class RealmAutoCreateLimiter {
 
     private static Optional<Uri> validate(Uri requested) {
         try {
-            Uri uri = RealmRecord.readUri(JsonCursor.root("HELLO", requested.toString()));
+            Uri uri = RealmRecord.readUri(ConfigReader.of("HELLO", requested.toString()));
             return uri.isReserved() ? Optional.empty() : Optional.of(uri);
-        } catch (InvalidRecordException e) {
+        } catch (ConfigException e) {
             return Optional.empty();
         }
     }

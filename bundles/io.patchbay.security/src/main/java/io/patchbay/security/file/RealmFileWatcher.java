@@ -1,9 +1,9 @@
 package io.patchbay.security.file;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.BlockingPasswordHasher;
-import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.RealmTree;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
@@ -71,7 +71,7 @@ public final class RealmFileWatcher {
                     "Loaded realm file {}: {}",
                     file,
                     trees.stream().map(tree -> tree.realm().uri()).toList());
-        } catch (InvalidRecordException e) {
+        } catch (ConfigException e) {
             LOG.error("Invalid realm file: {}; realms are unchanged", e.getMessage());
         } catch (CompletionException e) {
             watch.reset();

@@ -1,6 +1,7 @@
 package io.patchbay.security.oauth;
 
 import io.patchbay.api.auth.AccessTokens;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.session.Authentication;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.authentication.TokenSubject;
@@ -11,7 +12,6 @@ import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.CredentialBinding;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
-import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
@@ -258,7 +258,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
                             && now() < claims.expiresAt()
                             && keys.find(realm, jws.kid()).filter(jws::isSignedBy).isPresent();
             return isValid ? Optional.of(claims) : Optional.empty();
-        } catch (InvalidRecordException e) {
+        } catch (ConfigException e) {
             return Optional.empty();
         }
     }

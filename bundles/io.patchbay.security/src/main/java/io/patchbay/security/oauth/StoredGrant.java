@@ -1,8 +1,7 @@
 package io.patchbay.security.oauth;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.realm.CredentialBinding;
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.wamp.Uri;
 
@@ -32,13 +31,13 @@ record StoredGrant(
         CredentialBinding binding,
         String clientAccount) {
 
-    static StoredGrant read(JsonCursor json) throws InvalidRecordException {
+    static StoredGrant read(ConfigReader json) {
         return new StoredGrant(
                 json.get("id").asString(),
                 json.get("username").asString(),
                 json.get("client").asString(),
                 json.get("device").asString(),
-                json.getRenamed("generation", "turn").asLong(),
+                json.get("generation", "turn").asLong(),
                 json.get("issued_at").asLong(),
                 json.get("expires_at").asLong(),
                 json.get("refreshable").asBoolean(false),

@@ -1,8 +1,7 @@
 package io.patchbay.security.oauth;
 
 import io.patchbay.api.auth.AccessTokens.CodeBinding;
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
+import io.patchbay.api.config.ConfigReader;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,7 +30,7 @@ record TokenClaims(
     private static final String REDIRECT = "redirect_uri";
     private static final String CHALLENGE = "challenge";
 
-    static TokenClaims read(JsonCursor claims) throws InvalidRecordException {
+    static TokenClaims read(ConfigReader claims) {
         return new TokenClaims(
                 claims.get("id").asString(),
                 claims.get("sub").asString(),
@@ -41,7 +40,7 @@ record TokenClaims(
                 claims.get("exp").asLong(),
                 claims.has("auth") ? claims.get("auth").get("scope").asString() : "",
                 (claims.has("generation") || claims.has("turn"))
-                        ? Optional.of(claims.getRenamed("generation", "turn").asLong())
+                        ? Optional.of(claims.get("generation", "turn").asLong())
                         : Optional.empty(),
                 claims.has(CHALLENGE)
                         ? Optional.of(

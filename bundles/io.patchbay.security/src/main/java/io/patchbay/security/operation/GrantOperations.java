@@ -1,8 +1,7 @@
 package io.patchbay.security.operation;
 
 import io.patchbay.security.record.GrantRecord;
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
+import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
@@ -31,7 +30,9 @@ public final class GrantOperations {
     public CompletionStage<Void> create(Uri realm, Map<String, Object> data) {
         return executor.execute(
                 (transaction, events) -> {
-                    for (GrantRecord grant : read(transaction, realm, data)) {
+                    List<GrantRecord> grants = read(transaction, realm, data);
+                    GrantRecord.rejectUnknownPermissions(OperationExecutor.cursor(data));
+                    for (GrantRecord grant : grants) {
                         GrantRecord.splitByPermission(List.of(grant))
                                 .forEach(
                                         single ->
@@ -120,16 +121,11 @@ public final class GrantOperations {
         return GrantRecord.mergeByKey(grants);
     }
 
-    private static List<GrantRecord> read(RecordView records, Uri realm, Map<String, Object> data)
-            throws InvalidRecordException {
-        var unknown = new ArrayList<JsonCursor>();
-        List<GrantRecord> grants =
-                OperationExecutor.reader(records, unknown)
-                        .grants(
-                                OperationExecutor.requireRealm(records, realm),
-                                OperationExecutor.cursor(data));
-        OperationExecutor.rejectUnknownFields(unknown);
-        return grants;
+    private static List<GrantRecord> read(RecordView records, Uri realm, Map<String, Object> data) {
+        return new RealmReader(records)
+                .grants(
+                        OperationExecutor.requireRealm(records, realm),
+                        OperationExecutor.cursor(data));
     }
 
     private static SecurityEvent event(Uri realm, String eventType, GrantRecord grant) {

@@ -1,10 +1,10 @@
 package io.patchbay.security.operation;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
@@ -51,7 +51,7 @@ public final class GroupOperations {
         return executor.submit(
                 (transaction, events) -> {
                     GroupRecord current = find(transaction, realm, name);
-                    JsonCursor merged =
+                    ConfigReader merged =
                             OperationExecutor.merge(current.toJson(), data, IMMUTABLE_FIELDS);
                     GroupRecord group = read(transaction, realm, merged);
                     put(transaction, realm, group);
@@ -74,7 +74,7 @@ public final class GroupOperations {
                 (transaction, events) -> {
                     GroupRecord current = find(transaction, realm, name);
                     List<String> groups = change.apply(current.groups());
-                    JsonCursor merged =
+                    ConfigReader merged =
                             OperationExecutor.merge(
                                     current.toJson(), Map.of("groups", groups), IMMUTABLE_FIELDS);
                     put(transaction, realm, read(transaction, realm, merged));
@@ -147,14 +147,8 @@ public final class GroupOperations {
         return group;
     }
 
-    private static GroupRecord read(RecordView records, Uri realm, JsonCursor data)
-            throws InvalidRecordException {
-        var unknown = new ArrayList<JsonCursor>();
-        GroupRecord group =
-                OperationExecutor.reader(records, unknown)
-                        .group(OperationExecutor.requireRealm(records, realm), data);
-        OperationExecutor.rejectUnknownFields(unknown);
-        return group;
+    private static GroupRecord read(RecordView records, Uri realm, ConfigReader data) {
+        return new RealmReader(records).group(OperationExecutor.requireRealm(records, realm), data);
     }
 
     private static void put(RecordTransaction transaction, Uri realm, GroupRecord group) {

@@ -2,7 +2,6 @@ package io.patchbay.security.operation;
 
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
-import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RealmTree;
@@ -140,12 +139,6 @@ public final class MasterRealm {
                                                 "",
                                                 "match",
                                                 "prefix")));
-        try {
-            return new RealmReader(records, unknown -> {})
-                    .read(List.of(OperationExecutor.cursor(data)))
-                    .get(0);
-        } catch (InvalidRecordException e) {
-            throw new IllegalStateException(e); // the built-in definition is valid
-        }
+        return new RealmReader(records).read(List.of(OperationExecutor.cursor(data))).get(0);
     }
 }

@@ -1,11 +1,10 @@
 package io.patchbay.security.operation;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.store.StoreException;
 import io.patchbay.api.store.WriteOrigin;
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.JsonTree;
-import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
@@ -61,8 +60,7 @@ public final class OperationExecutor implements AutoCloseable {
          *
          * @throws OperationRejectedException if the operation is rejected
          */
-        T run(RecordTransaction transaction, List<SecurityEvent> events)
-                throws InvalidRecordException;
+        T run(RecordTransaction transaction, List<SecurityEvent> events);
     }
 
     private static final class Task<T> {
@@ -87,7 +85,7 @@ public final class OperationExecutor implements AutoCloseable {
                 transaction.changes().forEach(batch::apply);
                 events.addAll(taskEvents);
                 return () -> future.complete(result);
-            } catch (InvalidRecordException e) {
+            } catch (ConfigException e) {
                 return () -> future.completeExceptionally(OperationRejectedException.of(e));
             } catch (RuntimeException e) {
                 return () -> future.completeExceptionally(e);
@@ -125,8 +123,7 @@ public final class OperationExecutor implements AutoCloseable {
     @FunctionalInterface
     public interface VoidOperation {
         /** See {@link Operation#run}. */
-        void run(RecordTransaction transaction, List<SecurityEvent> events)
-                throws InvalidRecordException;
+        void run(RecordTransaction transaction, List<SecurityEvent> events);
     }
 
     public CompletionStage<Void> execute(VoidOperation operation) {
@@ -234,19 +231,8 @@ public final class OperationExecutor implements AutoCloseable {
     }
 
     /** Wraps request data in a cursor. */
-    static JsonCursor cursor(Map<String, Object> data) {
-        return JsonCursor.root("data", data);
-    }
-
-    /** Creates a reader that collects unknown fields so that they can be rejected. */
-    static RealmReader reader(RecordView records, List<JsonCursor> unknown) {
-        return new RealmReader(records, unknown::add);
-    }
-
-    static void rejectUnknownFields(List<JsonCursor> unknown) throws InvalidRecordException {
-        if (!unknown.isEmpty()) {
-            throw unknown.get(0).invalidSecret("no value (unknown field)"); // may be a secret
-        }
+    static ConfigReader cursor(Map<String, Object> data) {
+        return ConfigReader.of("data", data);
     }
 
     /** Returns a copy of the request data without the derived fields. */
@@ -263,8 +249,7 @@ public final class OperationExecutor implements AutoCloseable {
      * @param view the view of the record after the operation
      */
     static void checkDerived(
-            Map<String, Object> data, Set<String> derived, Map<String, Object> view)
-            throws InvalidRecordException {
+            Map<String, Object> data, Set<String> derived, Map<String, Object> view) {
         for (String field : derived) {
             if (data.containsKey(field) && !jsonEquals(data.get(field), view.get(field))) {
                 throw cursor(data)
@@ -281,9 +266,8 @@ public final class OperationExecutor implements AutoCloseable {
     }
 
     /** Overlays request data on the current fields, rejecting changes to immutable fields. */
-    static JsonCursor merge(
-            Map<String, Object> current, Map<String, Object> data, Set<String> immutableFields)
-            throws InvalidRecordException {
+    static ConfigReader merge(
+            Map<String, Object> current, Map<String, Object> data, Set<String> immutableFields) {
         var merged = new LinkedHashMap<String, Object>(current);
         for (var field : data.entrySet()) {
             Object previous = current.get(field.getKey());

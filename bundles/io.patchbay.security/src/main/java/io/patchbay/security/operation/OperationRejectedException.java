@@ -1,6 +1,7 @@
 package io.patchbay.security.operation;
 
-import io.patchbay.security.record.InvalidRecordException;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.security.record.ReferenceException;
 
 /**
  * Indicates that an operation was rejected. The message is returned to the caller. Has no stack
@@ -44,18 +45,19 @@ public final class OperationRejectedException extends RuntimeException {
         this.field = field;
     }
 
-    static OperationRejectedException of(InvalidRecordException invalid) {
-        String error =
-                switch (invalid.reason()) {
-                    case INVALID -> INVALID_DATA;
-                    case MISSING -> MISSING;
-                    case EXISTS -> ALREADY_EXISTS;
-                    case NO_SUCH_GROUP -> NO_SUCH_GROUPS;
-                    case NO_SUCH_USER -> NO_SUCH_USERS;
-                    case NO_SUCH_ROLE -> UNKNOWN_ROLES;
-                };
+    static OperationRejectedException of(ConfigException invalid) {
+        String error = invalid.isMissing() ? MISSING : INVALID_DATA;
+        if (invalid instanceof ReferenceException reference) {
+            error =
+                    switch (reference.reason()) {
+                        case EXISTS -> ALREADY_EXISTS;
+                        case NO_SUCH_GROUP -> NO_SUCH_GROUPS;
+                        case NO_SUCH_USER -> NO_SUCH_USERS;
+                        case NO_SUCH_ROLE -> UNKNOWN_ROLES;
+                    };
+        }
         return new OperationRejectedException(
-                error, String.valueOf(invalid.getMessage()), invalid.field());
+                error, invalid.getMessage(), invalid.path().replaceFirst("^/", ""));
     }
 
     public String field() {

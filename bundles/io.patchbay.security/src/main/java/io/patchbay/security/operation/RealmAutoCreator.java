@@ -1,6 +1,5 @@
 package io.patchbay.security.operation;
 
-import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
@@ -80,12 +79,11 @@ public final class RealmAutoCreator {
     }
 
     private static RealmRecord newRealm(
-            RecordTransaction transaction, Uri uri, Optional<Uri> prototype)
-            throws InvalidRecordException {
+            RecordTransaction transaction, Uri uri, Optional<Uri> prototype) {
         Map<String, Object> data = new LinkedHashMap<>();
         data.put("uri", uri.toString());
         prototype.ifPresent(prototypeUri -> data.put("prototype_uri", prototypeUri.toString()));
-        return new RealmReader(transaction, unknown -> {})
+        return new RealmReader(transaction)
                 .read(List.of(OperationExecutor.cursor(data)))
                 .get(0)
                 .realm();

@@ -1,11 +1,11 @@
 package io.patchbay.security.operation;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.key.KeyRing;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.InheritableSettings;
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RealmTree;
@@ -65,7 +65,7 @@ public final class RealmOperations {
         try {
             return CompletableFuture.completedStage(
                     read(executor.records(), OperationExecutor.cursor(data)));
-        } catch (InvalidRecordException e) {
+        } catch (ConfigException e) {
             return CompletableFuture.failedStage(OperationRejectedException.of(e));
         } catch (OperationRejectedException e) {
             return CompletableFuture.failedStage(e);
@@ -91,18 +91,14 @@ public final class RealmOperations {
         return result;
     }
 
-    private static RealmTree read(RecordView records, JsonCursor data)
-            throws InvalidRecordException {
+    private static RealmTree read(RecordView records, ConfigReader data) {
         Uri uri = RealmRecord.readUri(data.get("uri"));
         if (records.realm(uri).isPresent()) {
             throw new OperationRejectedException(
                     OperationRejectedException.ALREADY_EXISTS,
                     "realm '" + uri + "' already exists");
         }
-        var unknown = new ArrayList<JsonCursor>();
-        RealmTree tree = new RealmReader(records, unknown::add).read(List.of(data)).get(0);
-        OperationExecutor.rejectUnknownFields(unknown);
-        return tree;
+        return new RealmReader(records).read(List.of(data)).get(0);
     }
 
     private static RealmRecord create(
@@ -135,7 +131,7 @@ public final class RealmOperations {
     }
 
     private static Map<String, Object> checkDerived(
-            Map<String, Object> data, Map<String, Object> view) throws InvalidRecordException {
+            Map<String, Object> data, Map<String, Object> view) {
         OperationExecutor.checkDerived(data, DERIVED_FIELDS, view);
         return view;
     }
@@ -145,20 +141,18 @@ public final class RealmOperations {
         return executor.submit(
                 (transaction, events) -> {
                     RealmRecord previous = OperationExecutor.requireRealm(transaction, uri);
-                    JsonCursor merged =
+                    ConfigReader merged =
                             OperationExecutor.merge(
                                     previous.toJson(),
                                     updateFields(previous, data),
                                     IMMUTABLE_FIELDS);
                     checkSecured(uri, merged);
-                    var unknown = new ArrayList<JsonCursor>();
                     RealmRecord realm =
                             SigningKeys.ensureKey(
-                                    new RealmReader(transaction, unknown::add)
+                                    new RealmReader(transaction)
                                             .read(List.of(merged))
                                             .get(0)
                                             .realm());
-                    OperationExecutor.rejectUnknownFields(unknown);
                     rejectContentFields(merged);
                     transaction.put(RecordId.realm(uri), realm.toJson());
                     events.add(event("updated", uri));
@@ -200,7 +194,7 @@ public final class RealmOperations {
     }
 
     /** Rejects users, groups, sources and grants, which have their own operations. */
-    private static void rejectContentFields(JsonCursor data) throws InvalidRecordException {
+    private static void rejectContentFields(ConfigReader data) {
         for (String field : List.of("users", "groups", "sources", "grants")) {
             if (data.has(field)) {
                 throw data.get(field).invalid("no value (allowed only when creating a realm)");
@@ -208,7 +202,7 @@ public final class RealmOperations {
         }
     }
 
-    private static void checkSecured(Uri uri, JsonCursor data) throws InvalidRecordException {
+    private static void checkSecured(Uri uri, ConfigReader data) {
         if (uri.equals(RealmRecord.MASTER)
                 && Boolean.FALSE.equals(data.get("security_enabled").value())) {
             throw new OperationRejectedException(

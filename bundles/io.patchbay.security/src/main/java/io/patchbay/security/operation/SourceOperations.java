@@ -1,7 +1,7 @@
 package io.patchbay.security.operation;
 
-import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
@@ -33,13 +33,11 @@ public final class SourceOperations {
     public CompletionStage<List<Map<String, Object>>> add(Uri realm, Map<String, Object> data) {
         return executor.submit(
                 (transaction, events) -> {
-                    var unknown = new ArrayList<JsonCursor>();
                     List<SourceRecord> sources =
-                            OperationExecutor.reader(transaction, unknown)
+                            new RealmReader(transaction)
                                     .sources(
                                             OperationExecutor.requireRealm(transaction, realm),
                                             OperationExecutor.cursor(data));
-                    OperationExecutor.rejectUnknownFields(unknown);
                     for (SourceRecord source : sources) {
                         transaction.put(RecordId.source(realm, source), source.toJson());
                         events.add(event(realm, "added", source));

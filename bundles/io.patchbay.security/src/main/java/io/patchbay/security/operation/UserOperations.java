@@ -1,8 +1,9 @@
 package io.patchbay.security.operation;
 
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.record.PrincipalNames;
+import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
@@ -166,7 +167,7 @@ public final class UserOperations {
     }
 
     private static Map<String, Object> checkDerived(
-            Map<String, Object> data, Map<String, Object> view) throws InvalidRecordException {
+            Map<String, Object> data, Map<String, Object> view) {
         OperationExecutor.checkDerived(data, DERIVED_FIELDS, view);
         return view;
     }
@@ -180,8 +181,7 @@ public final class UserOperations {
             Uri realm,
             String username,
             Map<String, Object> data,
-            Map<String, Object> passwordHash)
-            throws InvalidRecordException {
+            Map<String, Object> passwordHash) {
         UserRecord previous = find(transaction, realm, username);
         UserDefinition user =
                 read(
@@ -430,14 +430,14 @@ public final class UserOperations {
 
     /** Hashes the password in the request data. The result is empty if there is none. */
     private CompletionStage<Map<String, Object>> hashPassword(Uri realm, Map<String, Object> data) {
-        JsonCursor cursor = new JsonCursor("data", "/password", data.get("password"));
+        ConfigReader cursor = OperationExecutor.cursor(data).get("password");
         if (cursor.value() == null) {
             return CompletableFuture.completedStage(Map.of());
         }
         try {
             String password = UserDefinition.readPassword(cursor);
             return hasher.hash(password, credentialRealm(realm, data));
-        } catch (InvalidRecordException e) {
+        } catch (ConfigException e) {
             return CompletableFuture.failedStage(OperationRejectedException.of(e));
         } catch (OperationRejectedException e) {
             return CompletableFuture.failedStage(e);
@@ -452,14 +452,8 @@ public final class UserOperations {
                 : userRealm;
     }
 
-    private static UserDefinition read(RecordView records, Uri realm, JsonCursor data)
-            throws InvalidRecordException {
-        var unknown = new ArrayList<JsonCursor>();
-        UserDefinition user =
-                OperationExecutor.reader(records, unknown)
-                        .user(OperationExecutor.requireRealm(records, realm), data);
-        OperationExecutor.rejectUnknownFields(unknown);
-        return user;
+    private static UserDefinition read(RecordView records, Uri realm, ConfigReader data) {
+        return new RealmReader(records).user(OperationExecutor.requireRealm(records, realm), data);
     }
 
     private void put(

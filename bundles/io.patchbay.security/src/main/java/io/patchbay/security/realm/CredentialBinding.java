@@ -1,15 +1,13 @@
 package io.patchbay.security.realm;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.Authentication;
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * Binds a stored ticket or token to the account and roles of the session that issued it. Immutable.
@@ -31,17 +29,17 @@ public record CredentialBinding(String credentials, @Nullable Issuer issuer) {
      */
     public record Issuer(Uri realm, String account, List<String> roles, boolean isRestricted) {}
 
-    public static CredentialBinding read(JsonCursor json) throws InvalidRecordException {
+    public static CredentialBinding read(ConfigReader json) {
         return new CredentialBinding(
                 json.get("credentials").asString(),
                 json.has("issuer") ? readIssuer(json.get("issuer")) : null);
     }
 
-    private static Issuer readIssuer(JsonCursor json) throws InvalidRecordException {
+    private static Issuer readIssuer(ConfigReader json) {
         return new Issuer(
                 Uri.of(json.get("realm").asString()),
                 json.get("account").asString(),
-                Objects.requireNonNullElse(json.get("roles").optionalStrings(), List.of()),
+                json.has("roles") ? json.get("roles").asStrings() : List.of(),
                 json.get("restricted").asBoolean(true));
     }
 

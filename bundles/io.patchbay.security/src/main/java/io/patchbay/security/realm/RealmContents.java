@@ -1,9 +1,9 @@
 package io.patchbay.security.realm;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.store.Change;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
-import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
@@ -38,7 +38,7 @@ final class RealmContents {
         }
         try {
             put(id, value);
-        } catch (InvalidRecordException e) {
+        } catch (ConfigException e) {
             LOG.error("Invalid security record: {}", e.getMessage());
             markUnreadable(id);
         }
@@ -59,7 +59,7 @@ final class RealmContents {
         }
     }
 
-    private void put(RecordId id, byte[] value) throws InvalidRecordException {
+    private void put(RecordId id, byte[] value) {
         switch (id.map()) {
             case RecordId.REALMS -> realm = RecordView.parse(id, value, RealmRecord::read);
             case RecordId.GROUPS -> groups.put(id, RecordView.parse(id, value, GroupRecord::read));

@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
@@ -26,12 +27,12 @@ public record DynamicAuthConfig(Map<String, Uri> authenticators, @Nullable Uri a
         authenticators = Map.copyOf(authenticators);
     }
 
-    static DynamicAuthConfig read(JsonCursor realm) throws InvalidRecordException {
-        JsonCursor authenticators = realm.get(AUTHENTICATORS);
-        JsonCursor authorizer = realm.get(AUTHORIZER);
+    static DynamicAuthConfig read(ConfigReader realm) {
+        ConfigReader authenticators = realm.get(AUTHENTICATORS);
+        ConfigReader authorizer = realm.get(AUTHORIZER);
         var byMethod = new LinkedHashMap<String, Uri>();
         for (String method : authenticators.asMap().keySet()) {
-            JsonCursor procedure = authenticators.get(method);
+            ConfigReader procedure = authenticators.get(method);
             if (!METHODS.contains(method)) {
                 throw procedure.invalid(
                         "no value (dynamic authenticators support only "
@@ -44,7 +45,7 @@ public record DynamicAuthConfig(Map<String, Uri> authenticators, @Nullable Uri a
                 byMethod, authorizer.value() == null ? null : procedure(authorizer));
     }
 
-    private static Uri procedure(JsonCursor cursor) throws InvalidRecordException {
+    private static Uri procedure(ConfigReader cursor) {
         Uri uri = Uri.of(cursor.asString());
         if (!uri.isValid(UriRule.LOOSE) || uri.isReserved()) {
             throw cursor.invalid("the URI of a procedure, such as \"com.example.authenticate\"");

@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.permission.Action;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -42,7 +43,7 @@ public record GrantRecord(
     private static final List<String> PERMISSIONS =
             Stream.concat(
                             Stream.of(Action.values()).map(Action::permission),
-                            Stream.of("bondy.authenticate"))
+                            Stream.of("bondy.authenticate", "bondy.callback.register"))
                     .sorted()
                     .toList();
     private static final Map<String, Action> ACTIONS =
@@ -53,7 +54,7 @@ public record GrantRecord(
     @FunctionalInterface
     public interface RoleNameResolver {
         /** Returns the role in {@link Role} format. */
-        String resolve(JsonCursor name) throws InvalidRecordException;
+        String resolve(ConfigReader name);
     }
 
     public static Set<String> fieldNames() {
@@ -65,14 +66,13 @@ public record GrantRecord(
     }
 
     /** Parses a grant definition into one grant per role and resource. */
-    public static List<GrantRecord> read(JsonCursor grant, RoleNameResolver roles)
-            throws InvalidRecordException {
+    public static List<GrantRecord> read(ConfigReader grant, RoleNameResolver roles) {
         var grants = new ArrayList<GrantRecord>();
         boolean denies = denies(grant.get("effect"));
-        for (JsonCursor name : grant.get("roles").oneOrMore()) {
+        for (ConfigReader name : grant.get("roles").oneOrMore()) {
             String role = roles.resolve(name);
             SortedSet<String> permissions = permissions(grant.get("permissions"));
-            for (JsonCursor resource : resources(grant)) {
+            for (ConfigReader resource : resources(grant)) {
                 Uri uri = uri(resource.get("uri"));
                 MatchPolicy match = match(resource.get("match"), uri);
                 grants.add(new GrantRecord(role, denies, permissions, uri, match));
@@ -82,24 +82,23 @@ public record GrantRecord(
     }
 
     /** Parses the output of {@link #toJson}. */
-    public static GrantRecord readStored(JsonCursor grant) throws InvalidRecordException {
-        return read(grant, JsonCursor::asString).get(0);
+    public static GrantRecord readStored(ConfigReader grant) {
+        return read(grant, ConfigReader::asString).get(0);
     }
 
     /**
      * Returns the resources of a grant definition: {@code resource}, the items of {@code
      * resources}, or the definition itself.
      */
-    public static List<JsonCursor> resources(JsonCursor grant) throws InvalidRecordException {
-        var present = new ArrayList<JsonCursor>();
+    public static List<ConfigReader> resources(ConfigReader grant) {
+        var present = new ArrayList<ConfigReader>();
         for (String field : List.of("uri", "resource", "resources")) {
             if (grant.has(field)) {
                 present.add(grant.get(field));
             }
         }
         if (present.size() > 1) {
-            throw present.get(1)
-                    .invalid("no value (conflicts with " + present.get(0).pointer() + ")");
+            throw present.get(1).invalid("no value (conflicts with " + present.get(0).path() + ")");
         }
         if (grant.has("resource")) {
             return List.of(grant.get("resource"));
@@ -109,7 +108,7 @@ public record GrantRecord(
                 : List.of(grant);
     }
 
-    private static boolean denies(JsonCursor cursor) throws InvalidRecordException {
+    private static boolean denies(ConfigReader cursor) {
         return switch (cursor.asString("allow")) {
             case "allow" -> false;
             case "deny" -> true;
@@ -117,9 +116,9 @@ public record GrantRecord(
         };
     }
 
-    private static SortedSet<String> permissions(JsonCursor list) throws InvalidRecordException {
+    private static SortedSet<String> permissions(ConfigReader list) {
         var permissions = new TreeSet<String>();
-        for (JsonCursor item : list.items("an array of permissions")) {
+        for (ConfigReader item : list.items("an array of permissions")) {
             if (!isPermission(item.asString())) {
                 throw item.invalid("a permission, one of " + PERMISSIONS + " or another URI");
             }
@@ -128,7 +127,24 @@ public record GrantRecord(
         return permissions;
     }
 
-    static Uri uri(JsonCursor cursor) throws InvalidRecordException {
+    /**
+     * Rejects undefined permissions in the {@code wamp} and {@code bondy} namespaces. Applies only
+     * to new grants, so that stored ones can still be loaded and revoked.
+     */
+    public static void rejectUnknownPermissions(ConfigReader grant) {
+        for (ConfigReader item : grant.get("permissions").items("an array of permissions")) {
+            String permission = item.asString();
+            if (permission.matches("(?i)(wamp|bondy)\\..*") && !PERMISSIONS.contains(permission)) {
+                throw item.invalid(
+                        "a defined permission; the closest is \"%s\""
+                                .formatted(
+                                        ConfigReader.closest(permission, PERMISSIONS)
+                                                .orElseThrow()));
+            }
+        }
+    }
+
+    static Uri uri(ConfigReader cursor) {
         String text = cursor.asString();
         if (text.isEmpty() || text.equals("*") || text.equals("any")) {
             return Uri.of("");
@@ -142,7 +158,7 @@ public record GrantRecord(
         return uri;
     }
 
-    static MatchPolicy match(JsonCursor cursor, Uri uri) throws InvalidRecordException {
+    static MatchPolicy match(ConfigReader cursor, Uri uri) {
         String match = cursor.asString(inferMatchPolicy(uri));
         return switch (match) {
             case "exact", "prefix", "wildcard" ->

@@ -1,5 +1,7 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +23,7 @@ public record GroupRecord(String name, List<String> groups, Map<String, Object> 
         return FIELDS;
     }
 
-    public static GroupRecord read(JsonCursor group) throws InvalidRecordException {
+    public static GroupRecord read(ConfigReader group) {
         return new GroupRecord(
                 PrincipalNames.readGroup(group.get("name")),
                 PrincipalNames.readGroups(group.get("groups")),

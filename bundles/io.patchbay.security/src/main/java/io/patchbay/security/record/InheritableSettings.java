@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -38,12 +39,16 @@ public record InheritableSettings(
         return realm.equals(RealmRecord.MASTER) ? MASTER_DEFAULTS : DEFAULTS;
     }
 
-    static InheritableSettings read(JsonCursor realm) throws InvalidRecordException {
-        JsonCursor sso = realm.get("sso_realm_uri");
+    static InheritableSettings read(ConfigReader realm) {
+        ConfigReader sso = realm.get("sso_realm_uri");
         return new InheritableSettings(
-                realm.get("authmethods").optionalStrings(),
-                realm.get("allow_connections").optionalBoolean(),
-                realm.get("security_enabled").optionalBoolean(),
+                realm.has("authmethods") ? realm.get("authmethods").asStrings() : null,
+                realm.has("allow_connections")
+                        ? realm.get("allow_connections").asBoolean(true)
+                        : null,
+                realm.has("security_enabled")
+                        ? realm.get("security_enabled").asBoolean(true)
+                        : null,
                 sso.value() == null ? null : RealmRecord.readUri(sso));
     }
 

@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 
@@ -13,32 +14,30 @@ import java.nio.file.Path;
 public final class JsonTree {
     private JsonTree() {}
 
-    public static @Nullable Object read(Path file) throws InvalidRecordException {
+    public static @Nullable Object read(Path file) {
         byte[] json;
         try {
             json = Files.readAllBytes(file);
         } catch (IOException e) {
-            throw new InvalidRecordException(file + ": cannot be read: " + e.getMessage());
+            throw new ConfigException(file + ": cannot be read: " + e.getMessage());
         }
         return read(file.toString(), json);
     }
 
-    public static @Nullable Object read(String document, byte[] json)
-            throws InvalidRecordException {
+    public static @Nullable Object read(String document, byte[] json) {
         try {
             return Json.read(json);
         } catch (InvalidJsonException e) {
-            throw new InvalidRecordException(document + ", " + e.getMessage());
+            throw new ConfigException(document + ", " + e.getMessage());
         }
     }
 
     /** Reads a document received from a peer; see {@link Json#readUntrusted}. */
-    public static @Nullable Object readUntrusted(String document, byte[] json)
-            throws InvalidRecordException {
+    public static @Nullable Object readUntrusted(String document, byte[] json) {
         try {
             return Json.readUntrusted(json);
         } catch (InvalidJsonException e) {
-            throw new InvalidRecordException(document + ", " + e.getMessage());
+            throw new ConfigException(document + ", " + e.getMessage());
         }
     }
 

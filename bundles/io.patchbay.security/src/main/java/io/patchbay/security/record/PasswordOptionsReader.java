@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.password.Kdf;
 import io.patchbay.security.password.PasswordOptions;
 
@@ -11,13 +12,13 @@ final class PasswordOptionsReader {
     private PasswordOptionsReader() {}
 
     /** Parses the options, assuming that the realm allows WAMP-CRA. */
-    static PasswordOptions read(JsonCursor options) throws InvalidRecordException {
+    static PasswordOptions read(ConfigReader options) {
         PasswordOptions defaults =
                 PasswordOptions.DEFAULT.withCra(PasswordOptions.DEFAULT_CRA_ITERATIONS);
         if (options.value() == null) {
             return defaults;
         }
-        JsonCursor params = options.get("params");
+        ConfigReader params = options.get("params");
         return switch (options.get("protocol").asString(SCRAM)) {
             case SCRAM -> params.value() == null ? defaults : scram(params, defaults);
             case CRA -> params.value() == null ? defaults : cra(params, defaults);
@@ -25,8 +26,7 @@ final class PasswordOptionsReader {
         };
     }
 
-    private static PasswordOptions cra(JsonCursor params, PasswordOptions defaults)
-            throws InvalidRecordException {
+    private static PasswordOptions cra(ConfigReader params, PasswordOptions defaults) {
         if (kdf(params.get("kdf"), Kdf.PBKDF2) != Kdf.PBKDF2) {
             throw params.get("kdf").invalid("\"pbkdf2\" where the protocol is \"cra\"");
         }
@@ -38,8 +38,7 @@ final class PasswordOptionsReader {
                         PasswordOptions.MAX_CRA_ITERATIONS));
     }
 
-    private static PasswordOptions scram(JsonCursor params, PasswordOptions defaults)
-            throws InvalidRecordException {
+    private static PasswordOptions scram(ConfigReader params, PasswordOptions defaults) {
         Kdf kdf = kdf(params.get("kdf"), defaults.kdf());
         return new PasswordOptions(
                 kdf,
@@ -56,13 +55,12 @@ final class PasswordOptionsReader {
                 defaults.craIterations());
     }
 
-    private static Kdf kdf(JsonCursor cursor, Kdf defaultValue) throws InvalidRecordException {
+    private static Kdf kdf(ConfigReader cursor, Kdf defaultValue) {
         return Kdf.of(cursor.asString(defaultValue.wireName()))
                 .orElseThrow(() -> cursor.invalid("\"argon2id13\" or \"pbkdf2\""));
     }
 
-    private static int intInRange(JsonCursor cursor, int defaultValue, int min, int max)
-            throws InvalidRecordException {
+    private static int intInRange(ConfigReader cursor, int defaultValue, int min, int max) {
         int number = cursor.asInt(defaultValue);
         if (number < min || number > max) {
             throw cursor.invalid("an integer from %d to %d".formatted(min, max));

@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.Identity;
 
 import java.nio.charset.StandardCharsets;
@@ -25,18 +26,18 @@ public final class PrincipalNames {
     }
 
     /** Parses a username or alias. */
-    public static String readUsername(JsonCursor cursor) throws InvalidRecordException {
+    public static String readUsername(ConfigReader cursor) {
         return readName(cursor, MIN_USERNAME_BYTES, "a username");
     }
 
-    public static String readGroup(JsonCursor cursor) throws InvalidRecordException {
+    public static String readGroup(ConfigReader cursor) {
         return readName(cursor, 1, "the name of a group");
     }
 
     /** Parses a list of group names, rejecting duplicates. */
-    public static List<String> readGroups(JsonCursor list) throws InvalidRecordException {
+    public static List<String> readGroups(ConfigReader list) {
         var names = new ArrayList<String>();
-        for (JsonCursor item : list.optionalItems("an array of group names")) {
+        for (ConfigReader item : list.optionalItems("an array of group names")) {
             String name = readGroup(item);
             if (names.contains(name)) {
                 throw item.invalid("a group that is not listed twice");
@@ -46,8 +47,7 @@ public final class PrincipalNames {
         return names;
     }
 
-    private static String readName(JsonCursor cursor, int minBytes, String description)
-            throws InvalidRecordException {
+    private static String readName(ConfigReader cursor, int minBytes, String description) {
         String name = normalize(cursor.asString());
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (bytes < minBytes || bytes > MAX_NAME_BYTES) {

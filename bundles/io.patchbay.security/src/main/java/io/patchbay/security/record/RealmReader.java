@@ -1,13 +1,18 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.key.SigningKey;
+import io.patchbay.security.record.ReferenceException.Reason;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.security.InvalidKeyException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,6 +28,7 @@ import java.util.stream.Stream;
  * and against existing records, which they override. Not thread-safe.
  */
 public final class RealmReader {
+    private static final Logger LOG = LoggerFactory.getLogger(RealmReader.class);
     private static final Set<String> CONTENT_FIELDS =
             Set.of("users", "groups", "sources", "grants");
     private static final Set<String> FIELDS =
@@ -31,34 +36,30 @@ public final class RealmReader {
                     .collect(Collectors.toUnmodifiableSet());
 
     private final RecordLookup lookup;
-    private final Consumer<JsonCursor> unknownFieldHandler;
-    private final Map<Uri, JsonCursor> cursors = new LinkedHashMap<>();
+
+    private final Map<Uri, ConfigReader> cursors = new LinkedHashMap<>();
     private final Map<Uri, RealmRecord> realms = new HashMap<>();
     private final Map<Uri, Map<String, GroupRecord>> groups = new HashMap<>();
     private final Map<Uri, UserList> users = new HashMap<>();
 
-    /**
-     * @param unknownFieldHandler called for each unknown field
-     */
-    public RealmReader(RecordLookup lookup, Consumer<JsonCursor> unknownFieldHandler) {
+    public RealmReader(RecordLookup lookup) {
         this.lookup = lookup;
-        this.unknownFieldHandler = unknownFieldHandler;
     }
 
     /**
      * Parses realms and returns them with prototypes and SSO realms first, as others may reference
      * those.
      */
-    public List<RealmTree> read(List<JsonCursor> items) throws InvalidRecordException {
-        for (JsonCursor item : items) {
+    public List<RealmTree> read(List<ConfigReader> items) {
+        for (ConfigReader item : items) {
             readRealm(item);
         }
-        for (Map.Entry<Uri, JsonCursor> entry : cursors.entrySet()) {
+        for (Map.Entry<Uri, ConfigReader> entry : cursors.entrySet()) {
             checkReferences(entry.getValue(), get(realms, entry.getKey()));
             readGroups(entry.getKey(), entry.getValue().get("groups"));
         }
         var trees = new ArrayList<RealmTree>();
-        for (Map.Entry<Uri, JsonCursor> entry : cursors.entrySet()) {
+        for (Map.Entry<Uri, ConfigReader> entry : cursors.entrySet()) {
             checkParents(entry.getKey(), entry.getValue().get("groups"));
             readUsers(entry.getKey(), entry.getValue().get("users"));
             trees.add(tree(entry.getKey(), entry.getValue()));
@@ -82,12 +83,21 @@ public final class RealmReader {
         return value;
     }
 
-    private void reportUnknownFields(JsonCursor object, Set<String> names)
-            throws InvalidRecordException {
-        object.unknownFields(names).forEach(unknownFieldHandler);
+    /** Rejects unknown keys, but only warns about keys that Bondy defines and Patchbay ignores. */
+    private static void checkFields(
+            ConfigReader object, Set<String> fields, String... unusedBondyKeys) {
+        var known = new HashSet<>(fields);
+        for (String key : unusedBondyKeys) {
+            if (object.has(key)) {
+                LOG.warn("{} is a Bondy key that has no effect", object.get(key));
+                known.add(key);
+            }
+        }
+        object.rejectUnknownKeys(known);
     }
 
-    private void readRealm(JsonCursor item) throws InvalidRecordException {
+    private void readRealm(ConfigReader item) {
+        checkFields(item, FIELDS, "public_keys", "security_status");
         RealmRecord realm = RealmRecord.read(item);
         if (realm.uri().equals(RealmRecord.MASTER)
                 && Boolean.FALSE.equals(realm.inheritable().securityEnabled())) {
@@ -97,12 +107,26 @@ public final class RealmReader {
         if (cursors.putIfAbsent(realm.uri(), item) != null) {
             throw item.get("uri").invalid("a unique realm URI");
         }
-        reportUnknownFields(item, FIELDS);
+        item.get("retention").rejectUnknownKeys();
+        item.get("history").rejectUnknownKeys();
+        // Options stored before they were validated must not block other updates of the realm.
+        if (lookup.realm(realm.uri())
+                .filter(stored -> stored.passwordOpts().equals(realm.passwordOpts()))
+                .isEmpty()) {
+            ConfigReader options = item.getSection("password_opts");
+            options.rejectUnknownKeys(Set.of("protocol", "params"));
+            checkFields(
+                    options.getSection("params"),
+                    Set.of("kdf", "iterations", "memory"),
+                    "salt_length",
+                    "hash_function",
+                    "hash_length");
+        }
         realms.put(realm.uri(), realm);
     }
 
-    private static void checkKeys(JsonCursor list) throws InvalidRecordException {
-        for (JsonCursor item : list.optionalItems("an array of PEM-encoded keys")) {
+    private static void checkKeys(ConfigReader list) {
+        for (ConfigReader item : list.optionalItems("an array of PEM-encoded keys")) {
             try {
                 SigningKey.of(item.asString());
             } catch (InvalidKeyException e) {
@@ -116,7 +140,7 @@ public final class RealmReader {
         return declared == null ? lookup.realm(uri) : Optional.of(declared);
     }
 
-    private void checkReferences(JsonCursor item, RealmRecord realm) throws InvalidRecordException {
+    private void checkReferences(ConfigReader item, RealmRecord realm) {
         checkPrototype(item.get("prototype_uri"), realm);
         checkSso(item.get("sso_realm_uri"), realm);
         Optional<RealmRecord> previous = lookup.realm(realm.uri());
@@ -125,8 +149,7 @@ public final class RealmReader {
         }
     }
 
-    private void checkPrototype(JsonCursor cursor, RealmRecord realm)
-            throws InvalidRecordException {
+    private void checkPrototype(ConfigReader cursor, RealmRecord realm) {
         Uri uri = realm.prototypeUri();
         if (uri == null) {
             return;
@@ -140,7 +163,7 @@ public final class RealmReader {
         }
     }
 
-    private void checkSso(JsonCursor cursor, RealmRecord realm) throws InvalidRecordException {
+    private void checkSso(ConfigReader cursor, RealmRecord realm) {
         Uri sso = realm.inheritable().ssoRealmUri();
         if (sso != null && !realm(sso).map(RealmRecord::isSso).orElse(false)) {
             throw cursor.invalid("an SSO realm");
@@ -148,8 +171,7 @@ public final class RealmReader {
     }
 
     private static void checkImmutableFields(
-            JsonCursor item, RealmRecord previous, RealmRecord realm)
-            throws InvalidRecordException {
+            ConfigReader item, RealmRecord previous, RealmRecord realm) {
         if (previous.isPrototype() && !realm.isPrototype()) {
             throw item.get("is_prototype").invalid("true (cannot be changed once set)");
         }
@@ -163,14 +185,14 @@ public final class RealmReader {
         }
     }
 
-    private void readGroups(Uri realm, JsonCursor list) throws InvalidRecordException {
+    private void readGroups(Uri realm, ConfigReader list) {
         Map<String, GroupRecord> parsed = new LinkedHashMap<>();
-        for (JsonCursor item : list.optionalItems("an array of groups")) {
+        for (ConfigReader item : list.optionalItems("an array of groups")) {
+            checkFields(item, GroupRecord.fieldNames(), "type", "version");
             GroupRecord group = GroupRecord.read(item);
             if (parsed.putIfAbsent(group.name(), group) != null) {
                 throw item.get("name").invalid("a unique group name");
             }
-            reportUnknownFields(item, GroupRecord.fieldNames());
         }
         groups.put(realm, parsed);
     }
@@ -188,15 +210,14 @@ public final class RealmReader {
         return allGroups;
     }
 
-    private void checkParents(Uri realm, JsonCursor list) throws InvalidRecordException {
+    private void checkParents(Uri realm, ConfigReader list) {
         Map<String, GroupRecord> allGroups = allGroups(realm);
-        for (JsonCursor item : list.optionalItems("an array of groups")) {
+        for (ConfigReader item : list.optionalItems("an array of groups")) {
             checkParents(item, allGroups);
         }
     }
 
-    private static void checkParents(JsonCursor item, Map<String, GroupRecord> allGroups)
-            throws InvalidRecordException {
+    private static void checkParents(ConfigReader item, Map<String, GroupRecord> allGroups) {
         checkGroups(item.get("groups"), allGroups);
         String name = PrincipalNames.readGroup(item.get("name"));
         if (new GroupTree(allGroups).expand(parents(allGroups, name)).contains(name)) {
@@ -206,9 +227,10 @@ public final class RealmReader {
     }
 
     /** Parses a group for an existing realm. */
-    public GroupRecord group(RealmRecord realm, JsonCursor item) throws InvalidRecordException {
+    public GroupRecord group(RealmRecord realm, ConfigReader item) {
+        checkFields(item, GroupRecord.fieldNames(), "type", "version");
         GroupRecord group = GroupRecord.read(item);
-        reportUnknownFields(item, GroupRecord.fieldNames());
+
         realms.put(realm.uri(), realm);
         groups.put(realm.uri(), Map.of(group.name(), group));
         checkParents(item, allGroups(realm.uri()));
@@ -216,10 +238,16 @@ public final class RealmReader {
     }
 
     /** Parses a user for an existing realm. */
-    public UserDefinition user(RealmRecord realm, JsonCursor item) throws InvalidRecordException {
+    public UserDefinition user(RealmRecord realm, ConfigReader item) {
         realms.put(realm.uri(), realm);
         var parsed = new UserList(realm.uri());
-        reportUnknownFields(item, UserRecord.fieldNames());
+        checkFields(
+                item,
+                UserRecord.fieldNames(),
+                "has_password",
+                "has_authorized_keys",
+                "type",
+                "version");
         checkGroups(item.get("groups"), allGroups(realm.uri()));
         UserDefinition user = parsed.add(item);
         parsed.checkAliases(item);
@@ -227,14 +255,12 @@ public final class RealmReader {
     }
 
     /** Parses a source definition for an existing realm into one source per user. */
-    public List<SourceRecord> sources(RealmRecord realm, JsonCursor item)
-            throws InvalidRecordException {
+    public List<SourceRecord> sources(RealmRecord realm, ConfigReader item) {
         return source(realm.uri(), item);
     }
 
     /** Parses a grant definition for an existing realm into one grant per role and resource. */
-    public List<GrantRecord> grants(RealmRecord realm, JsonCursor item)
-            throws InvalidRecordException {
+    public List<GrantRecord> grants(RealmRecord realm, ConfigReader item) {
         realms.put(realm.uri(), realm);
         return GrantRecord.mergeByKey(grant(realm.uri(), item, allGroups(realm.uri())));
     }
@@ -244,26 +270,30 @@ public final class RealmReader {
         return group == null ? List.of() : group.groups();
     }
 
-    private static void checkGroups(JsonCursor list, Map<String, GroupRecord> allGroups)
-            throws InvalidRecordException {
-        for (JsonCursor item : list.optionalItems("an array of group names")) {
+    private static void checkGroups(ConfigReader list, Map<String, GroupRecord> allGroups) {
+        for (ConfigReader item : list.optionalItems("an array of group names")) {
             if (!allGroups.containsKey(PrincipalNames.readGroup(item))) {
-                throw item.invalid(
-                        "a group of this realm", InvalidRecordException.Reason.NO_SUCH_GROUP);
+                throw new ReferenceException(item, "a group of this realm", Reason.NO_SUCH_GROUP);
             }
         }
     }
 
-    private void readUsers(Uri realm, JsonCursor list) throws InvalidRecordException {
+    private void readUsers(Uri realm, ConfigReader list) {
         var parsed = new UserList(realm);
         Map<String, GroupRecord> allGroups = allGroups(realm);
-        for (JsonCursor item : list.optionalItems("an array of users")) {
-            reportUnknownFields(item, UserRecord.fieldNames());
+        for (ConfigReader item : list.optionalItems("an array of users")) {
+            checkFields(
+                    item,
+                    UserRecord.fieldNames(),
+                    "has_password",
+                    "has_authorized_keys",
+                    "type",
+                    "version");
             checkGroups(item.get("groups"), allGroups);
             parsed.add(item);
         }
         users.put(realm, parsed);
-        for (JsonCursor item : list.optionalItems("an array of users")) {
+        for (ConfigReader item : list.optionalItems("an array of users")) {
             parsed.checkAliases(item);
         }
     }
@@ -278,7 +308,7 @@ public final class RealmReader {
             this.realm = realm;
         }
 
-        UserDefinition add(JsonCursor item) throws InvalidRecordException {
+        UserDefinition add(ConfigReader item) {
             UserDefinition user = UserDefinition.read(item);
             String name = user.user().username();
             if (byName.putIfAbsent(name, user) != null) {
@@ -288,7 +318,7 @@ public final class RealmReader {
             return user;
         }
 
-        private void checkSso(JsonCursor cursor, @Nullable Uri sso) throws InvalidRecordException {
+        private void checkSso(ConfigReader cursor, @Nullable Uri sso) {
             Uri expected = ssoOf(realm);
             if (sso != null && !Objects.equals(sso, expected)) {
                 throw cursor.invalid(
@@ -299,28 +329,28 @@ public final class RealmReader {
         }
 
         /** Checks that each alias belongs to one user and differs from all usernames. */
-        void checkAliases(JsonCursor item) throws InvalidRecordException {
+        void checkAliases(ConfigReader item) {
             String username = PrincipalNames.readUsername(item.get("username"));
             String owner = lookup.alias(realm, username).orElse(username);
             if (!owner.equals(username) && !byName.containsKey(owner)) {
-                throw item.get("username")
-                        .invalid(
-                                "a name that is not an alias of another user",
-                                InvalidRecordException.Reason.EXISTS);
+                throw new ReferenceException(
+                        item.get("username"),
+                        "a name that is not an alias of another user",
+                        Reason.EXISTS);
             }
-            for (JsonCursor alias : item.get("aliases").optionalItems("an array of aliases")) {
+            for (ConfigReader alias : item.get("aliases").optionalItems("an array of aliases")) {
                 checkAlias(alias, username);
             }
         }
 
-        private void checkAlias(JsonCursor cursor, String username) throws InvalidRecordException {
+        private void checkAlias(ConfigReader cursor, String username) {
             String alias = PrincipalNames.readUsername(cursor);
             String duplicateOwner = aliases.putIfAbsent(alias, username);
             String storedOwner = lookup.alias(realm, alias).orElse(username);
             boolean isTaken = !storedOwner.equals(username) && !byName.containsKey(storedOwner);
             if (duplicateOwner != null || isTaken || hasUser(realm, alias)) {
-                throw cursor.invalid(
-                        "a name that no other user has", InvalidRecordException.Reason.EXISTS);
+                throw new ReferenceException(
+                        cursor, "a name that no other user has", Reason.EXISTS);
             }
         }
     }
@@ -341,7 +371,7 @@ public final class RealmReader {
         return (parsed != null && parsed.byName.containsKey(name)) || lookup.hasUser(realm, name);
     }
 
-    private RealmTree tree(Uri uri, JsonCursor item) throws InvalidRecordException {
+    private RealmTree tree(Uri uri, ConfigReader item) {
         return new RealmTree(
                 get(realms, uri),
                 List.copyOf(get(groups, uri).values()),
@@ -350,54 +380,59 @@ public final class RealmReader {
                 grants(uri, item.get("grants")));
     }
 
-    private List<SourceRecord> sources(Uri realm, JsonCursor list) throws InvalidRecordException {
+    private List<SourceRecord> sources(Uri realm, ConfigReader list) {
         var sources = new ArrayList<SourceRecord>();
-        for (JsonCursor item : list.optionalItems("an array of sources")) {
+        for (ConfigReader item : list.optionalItems("an array of sources")) {
             sources.addAll(source(realm, item));
         }
         return sources;
     }
 
-    private List<SourceRecord> source(Uri realm, JsonCursor item) throws InvalidRecordException {
-        reportUnknownFields(item, SourceRecord.fieldNames());
+    private List<SourceRecord> source(Uri realm, ConfigReader item) {
+        checkFields(item, SourceRecord.fieldNames(), "type", "version");
         List<SourceRecord> parsed = SourceRecord.read(item);
         for (int i = 0; i < parsed.size(); i++) {
             String name = parsed.get(i).username();
             if (!name.equals(PrincipalNames.ALL)
                     && !name.equals(PrincipalNames.ANONYMOUS)
                     && !hasUser(realm, name)) {
-                throw item.get("usernames")
-                        .oneOrMore()
-                        .get(i)
-                        .invalid(
-                                "a user of this realm", InvalidRecordException.Reason.NO_SUCH_USER);
+                throw new ReferenceException(
+                        item.get("usernames").oneOrMore().get(i),
+                        "a user of this realm",
+                        Reason.NO_SUCH_USER);
             }
         }
         return parsed;
     }
 
-    private List<GrantRecord> grants(Uri realm, JsonCursor list) throws InvalidRecordException {
+    private List<GrantRecord> grants(Uri realm, ConfigReader list) {
         Map<String, GroupRecord> allGroups = allGroups(realm);
         var grants = new ArrayList<GrantRecord>();
-        for (JsonCursor item : list.optionalItems("an array of grants")) {
+        for (ConfigReader item : list.optionalItems("an array of grants")) {
             grants.addAll(grant(realm, item, allGroups));
+            GrantRecord.rejectUnknownPermissions(item);
         }
         return GrantRecord.mergeByKey(grants);
     }
 
-    private List<GrantRecord> grant(Uri realm, JsonCursor item, Map<String, GroupRecord> allGroups)
-            throws InvalidRecordException {
-        reportUnknownFields(item, GrantRecord.fieldNames());
+    private List<GrantRecord> grant(
+            Uri realm, ConfigReader item, Map<String, GroupRecord> allGroups) {
+        item.rejectUnknownKeys(GrantRecord.fieldNames());
+        if (!item.has("effect") && item.asMap().containsKey("effect")) {
+            throw item.get("effect").error("is null, expected \"allow\" or \"deny\"");
+        }
         if (item.has("resource") || item.has("resources")) {
-            for (JsonCursor resource : GrantRecord.resources(item)) {
-                reportUnknownFields(resource, GrantRecord.resourceFieldNames());
+            if (item.has("match")) {
+                throw item.invalid("match", "no value (each resource has its own match policy)");
+            }
+            for (ConfigReader resource : GrantRecord.resources(item)) {
+                resource.rejectUnknownKeys(GrantRecord.resourceFieldNames());
             }
         }
         return GrantRecord.read(item, name -> role(realm, name, allGroups));
     }
 
-    private String role(Uri realm, JsonCursor cursor, Map<String, GroupRecord> allGroups)
-            throws InvalidRecordException {
+    private String role(Uri realm, ConfigReader cursor, Map<String, GroupRecord> allGroups) {
         String name = PrincipalNames.normalize(cursor.asString());
         if (name.equals(PrincipalNames.ALL) || name.equals(PrincipalNames.ANONYMOUS)) {
             return name;
@@ -413,9 +448,10 @@ public final class RealmReader {
                             .formatted(unqualified, unqualified));
         }
         if (!isUser && !isGroup) {
-            throw cursor.invalid(
+            throw new ReferenceException(
+                    cursor,
                     "\"all\", \"anonymous\", or a user or a group of this realm",
-                    InvalidRecordException.Reason.NO_SUCH_ROLE);
+                    Reason.NO_SUCH_ROLE);
         }
         return isUser ? Role.user(unqualified) : Role.group(unqualified);
     }

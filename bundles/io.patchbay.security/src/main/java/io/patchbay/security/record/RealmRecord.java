@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.realm.RealmRules;
 import io.patchbay.security.password.PasswordOptions;
@@ -89,8 +90,8 @@ public record RealmRecord(
     }
 
     /** Parses a realm definition or the output of {@link #toJson}. */
-    public static RealmRecord read(JsonCursor realm) throws InvalidRecordException {
-        JsonCursor prototype = realm.get("prototype_uri");
+    public static RealmRecord read(ConfigReader realm) {
+        ConfigReader prototype = realm.get("prototype_uri");
         var parsed =
                 new RealmRecord(
                         readUri(realm.get("uri")),
@@ -112,7 +113,7 @@ public record RealmRecord(
         return parsed;
     }
 
-    private void validate(JsonCursor realm) throws InvalidRecordException {
+    private void validate(ConfigReader realm) {
         if (isPrototype && prototypeUri != null) {
             throw realm.get("prototype_uri")
                     .invalid("no value (a prototype cannot have a prototype)");
@@ -124,7 +125,7 @@ public record RealmRecord(
     }
 
     /** Parses and normalizes a realm URI. */
-    public static Uri readUri(JsonCursor cursor) throws InvalidRecordException {
+    public static Uri readUri(ConfigReader cursor) {
         Uri uri = Uri.of(PrincipalNames.normalize(cursor.asString()));
         if (!uri.isValid(UriRule.LOOSE)
                 || uri.toString().length() > MAX_URI_LENGTH
@@ -145,15 +146,11 @@ public record RealmRecord(
      * @param authmethods the effective authentication methods, which may be inherited
      */
     public PasswordOptions passwordOptions(List<String> authmethods) {
-        try {
-            PasswordOptions options = PasswordOptionsReader.read(JsonCursor.root("", passwordOpts));
-            return authmethods.contains("wampcra") ? options : options.withCra(0);
-        } catch (InvalidRecordException e) {
-            throw new IllegalStateException(e); // already validated
-        }
+        PasswordOptions options = PasswordOptionsReader.read(ConfigReader.of(passwordOpts));
+        return authmethods.contains("wampcra") ? options : options.withCra(0);
     }
 
-    private static String description(JsonCursor cursor) throws InvalidRecordException {
+    private static String description(ConfigReader cursor) {
         String text = cursor.asString("");
         if (text.getBytes(StandardCharsets.UTF_8).length > MAX_DESCRIPTION_BYTES) {
             throw cursor.invalid("up to " + MAX_DESCRIPTION_BYTES + " bytes");
@@ -161,14 +158,13 @@ public record RealmRecord(
         return text;
     }
 
-    private static List<String> pems(JsonCursor list) throws InvalidRecordException {
-        for (JsonCursor item : list.optionalItems("an array of PEM-encoded keys")) {
+    private static List<String> pems(ConfigReader list) {
+        for (ConfigReader item : list.optionalItems("an array of PEM-encoded keys")) {
             if (!(item.value() instanceof String text) || !text.startsWith("-----BEGIN ")) {
                 throw item.invalidSecret("a PEM-encoded key");
             }
         }
-        List<String> keys = list.optionalStrings();
-        return keys == null ? List.of() : keys;
+        return list.value() == null ? List.of() : list.asStrings();
     }
 
     /** Returns a copy that accepts no connections. */

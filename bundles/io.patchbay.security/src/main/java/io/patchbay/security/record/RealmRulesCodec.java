@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.HistoryRule;
@@ -28,17 +29,17 @@ final class RealmRulesCodec {
 
     private RealmRulesCodec() {}
 
-    static RealmRules read(JsonCursor realm) throws InvalidRecordException {
+    static RealmRules read(ConfigReader realm) {
         return new RealmRules(
                 uriRule(realm.get("uri_rule")),
-                features(realm.getRenamed("disabled_features", "features_off")),
+                features(realm.get("disabled_features", "features_off")),
                 disclosure(realm.get("caller_disclosure")),
                 disclosure(realm.get("publisher_disclosure")),
                 realm.has("retention") ? retention(realm.get("retention")) : Retention.DEFAULT,
                 history(realm.get("history")));
     }
 
-    private static UriRule uriRule(JsonCursor cursor) throws InvalidRecordException {
+    private static UriRule uriRule(ConfigReader cursor) {
         return switch (cursor.asString("loose")) {
             case "loose" -> UriRule.LOOSE;
             case "strict" -> UriRule.STRICT;
@@ -46,9 +47,9 @@ final class RealmRulesCodec {
         };
     }
 
-    private static Set<Feature> features(JsonCursor list) throws InvalidRecordException {
+    private static Set<Feature> features(ConfigReader list) {
         Set<Feature> features = EnumSet.noneOf(Feature.class);
-        for (JsonCursor item : list.optionalItems("an array of features")) {
+        for (ConfigReader item : list.optionalItems("an array of features")) {
             Feature feature = FEATURES.get(item.asString());
             if (feature == null) {
                 throw item.invalid("a feature, one of " + new TreeSet<>(FEATURES.keySet()));
@@ -58,7 +59,7 @@ final class RealmRulesCodec {
         return features;
     }
 
-    private static Disclosure disclosure(JsonCursor cursor) throws InvalidRecordException {
+    private static Disclosure disclosure(ConfigReader cursor) {
         return switch (cursor.asString("on_request")) {
             case "on_request" -> Disclosure.ON_REQUEST;
             case "always" -> Disclosure.ALWAYS;
@@ -67,23 +68,25 @@ final class RealmRulesCodec {
         };
     }
 
-    private static Retention retention(JsonCursor cursor) throws InvalidRecordException {
+    private static Retention retention(ConfigReader cursor) {
         Retention defaults = Retention.DEFAULT;
         return new Retention(
                 cursor.get("events_max").asInt(defaults.events()),
-                cursor.get("bytes_max").asInt(defaults.bytes()),
-                cursor.get("event_bytes_max").asInt(defaults.eventBytes()));
+                (int) cursor.getSize("bytes_max", defaults.bytes(), 0, Integer.MAX_VALUE),
+                (int)
+                        cursor.getSize(
+                                "event_bytes_max", defaults.eventBytes(), 0, Integer.MAX_VALUE));
     }
 
-    private static List<HistoryRule> history(JsonCursor list) throws InvalidRecordException {
+    private static List<HistoryRule> history(ConfigReader list) {
         var rules = new ArrayList<HistoryRule>();
-        for (JsonCursor item : list.optionalItems("an array of rules")) {
+        for (ConfigReader item : list.optionalItems("an array of rules")) {
             rules.add(historyRule(item));
         }
         return rules;
     }
 
-    private static HistoryRule historyRule(JsonCursor rule) throws InvalidRecordException {
+    private static HistoryRule historyRule(ConfigReader rule) {
         MatchPolicy match = match(rule.get("match"));
         Uri uri = Uri.of(rule.get("uri").asString());
         if (match == MatchPolicy.EXACT
@@ -95,12 +98,12 @@ final class RealmRulesCodec {
                 match,
                 uri,
                 rule.get("events_max").asInt(HistoryRule.DEFAULT_EVENTS),
-                rule.get("bytes_max").asInt(HistoryRule.DEFAULT_BYTES),
-                Duration.ofSeconds(rule.get("age_max_s").asInt(0)),
+                (int) rule.getSize("bytes_max", HistoryRule.DEFAULT_BYTES, 0, Integer.MAX_VALUE),
+                Duration.ofSeconds(rule.getInt("age_max_s", 0, 0, Integer.MAX_VALUE)),
                 rule.get("is_durable").asBoolean(false));
     }
 
-    private static MatchPolicy match(JsonCursor cursor) throws InvalidRecordException {
+    private static MatchPolicy match(ConfigReader cursor) {
         return switch (cursor.asString("exact")) {
             case "exact" -> MatchPolicy.EXACT;
             case "prefix" -> MatchPolicy.PREFIX;

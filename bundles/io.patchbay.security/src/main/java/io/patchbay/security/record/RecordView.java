@@ -1,5 +1,7 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
@@ -28,19 +30,19 @@ public interface RecordView extends UserLookup, RecordLookup {
     /** A parser for one record type. */
     @FunctionalInterface
     interface Parser<R> {
-        R read(JsonCursor json) throws InvalidRecordException;
+        R read(ConfigReader json);
     }
 
-    static <R> R parse(RecordId id, byte[] value, Parser<R> parser) throws InvalidRecordException {
+    static <R> R parse(RecordId id, byte[] value, Parser<R> parser) {
         String document = id.toString();
-        return parser.read(JsonCursor.root(document, JsonTree.read(document, value)));
+        return parser.read(ConfigReader.of(document, JsonTree.read(document, value)));
     }
 
     /** Parses a record, or logs the error and returns empty if it is invalid. */
     static <R> Optional<R> read(RecordId id, byte[] value, Parser<R> parser) {
         try {
             return Optional.of(parse(id, value, parser));
-        } catch (InvalidRecordException e) {
+        } catch (ConfigException e) {
             log().error("Ignoring invalid security record: {}", e.getMessage());
             return Optional.empty();
         }

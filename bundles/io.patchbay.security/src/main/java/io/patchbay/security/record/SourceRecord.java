@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.support.net.Cidr;
 
 import java.util.ArrayList;
@@ -22,9 +23,9 @@ public record SourceRecord(
     }
 
     /** Parses a source definition into one source per user. */
-    public static List<SourceRecord> read(JsonCursor source) throws InvalidRecordException {
+    public static List<SourceRecord> read(ConfigReader source) {
         var sources = new ArrayList<SourceRecord>();
-        for (JsonCursor name : source.get("usernames").oneOrMore()) {
+        for (ConfigReader name : source.get("usernames").oneOrMore()) {
             sources.add(
                     new SourceRecord(
                             username(name),
@@ -36,11 +37,11 @@ public record SourceRecord(
     }
 
     /** Parses the output of {@link #toJson}. */
-    public static SourceRecord readStored(JsonCursor source) throws InvalidRecordException {
+    public static SourceRecord readStored(ConfigReader source) {
         return read(source).get(0);
     }
 
-    private static String username(JsonCursor cursor) throws InvalidRecordException {
+    private static String username(ConfigReader cursor) {
         return switch (PrincipalNames.normalize(cursor.asString())) {
             case PrincipalNames.ALL -> PrincipalNames.ALL;
             case PrincipalNames.ANONYMOUS -> PrincipalNames.ANONYMOUS;
@@ -48,7 +49,7 @@ public record SourceRecord(
         };
     }
 
-    private static String authmethod(JsonCursor cursor) throws InvalidRecordException {
+    private static String authmethod(ConfigReader cursor) {
         String method = cursor.asString();
         if (method.isEmpty()
                 || method.length() > MAX_METHOD_LENGTH
@@ -58,7 +59,7 @@ public record SourceRecord(
         return method;
     }
 
-    private static Cidr cidr(JsonCursor cursor) throws InvalidRecordException {
+    private static Cidr cidr(ConfigReader cursor) {
         try {
             return Cidr.parse(cursor.asString());
         } catch (IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -28,25 +29,22 @@ public record TrustRule(Set<String> roles, Uri uri, MatchPolicy match, int level
         roles = Set.copyOf(roles);
     }
 
-    static List<TrustRule> read(JsonCursor list) throws InvalidRecordException {
+    static List<TrustRule> read(ConfigReader list) {
         var rules = new ArrayList<TrustRule>();
-        for (JsonCursor rule : list.optionalItems("an array of {roles, uri, match, level}")) {
+        for (ConfigReader rule : list.optionalItems("an array of {roles, uri, match, level}")) {
             if (rules.size() == MAX_RULES) {
                 throw rule.invalid("at most " + MAX_RULES + " rules");
             }
-            for (JsonCursor unknown : rule.unknownFields(RULE_FIELDS)) {
-                throw unknown.invalid(
-                        "no value (the allowed fields are " + new TreeSet<>(RULE_FIELDS) + ")");
-            }
+            rule.rejectUnknownKeys(RULE_FIELDS);
             rules.add(readRule(rule));
         }
         return List.copyOf(rules);
     }
 
-    private static TrustRule readRule(JsonCursor rule) throws InvalidRecordException {
+    private static TrustRule readRule(ConfigReader rule) {
         var roles = new TreeSet<String>();
         if (rule.has("roles")) {
-            for (JsonCursor name : rule.get("roles").oneOrMore()) {
+            for (ConfigReader name : rule.get("roles").oneOrMore()) {
                 roles.add(role(name));
             }
         }
@@ -59,7 +57,7 @@ public record TrustRule(Set<String> roles, Uri uri, MatchPolicy match, int level
     }
 
     /** Parses a role. An unqualified name denotes a group. */
-    private static String role(JsonCursor name) throws InvalidRecordException {
+    private static String role(ConfigReader name) {
         String text = PrincipalNames.normalize(name.asString());
         return switch (text) {
             case PrincipalNames.ALL, PrincipalNames.ANONYMOUS -> text;

@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.password.PasswordHashExecutor;
 
 import org.jspecify.annotations.Nullable;
@@ -10,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param password the clear-text password, or {@code null} if unspecified; never exposed
  */
 public record UserDefinition(UserRecord user, @Nullable String password) {
-    public static UserDefinition read(JsonCursor user) throws InvalidRecordException {
+    public static UserDefinition read(ConfigReader user) {
         UserRecord record = UserRecord.read(user);
-        JsonCursor password = user.get("password");
+        ConfigReader password = user.get("password");
         return new UserDefinition(record, password.value() == null ? null : readPassword(password));
     }
 
     /** Parses and validates a clear-text password. */
-    public static String readPassword(JsonCursor cursor) throws InvalidRecordException {
+    public static String readPassword(ConfigReader cursor) {
         if (cursor.value() instanceof String text
                 && text.length() >= PasswordHashExecutor.MIN_PASSWORD_LENGTH
                 && text.length() <= PasswordHashExecutor.MAX_PASSWORD_LENGTH) {

@@ -1,5 +1,6 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -17,14 +18,13 @@ import java.util.regex.Pattern;
 /**
  * A user of a realm.
  *
- * @param isEnabled whether it may come in
- * @param groups those that it is a member of
- * @param aliases other names that it may come in by
+ * @param isEnabled whether the user may log in
+ * @param groups the groups that the user belongs to
+ * @param aliases alternative login names
  * @param authorizedKeys Ed25519 public keys, in hexadecimal
- * @param meta what its sessions are told
+ * @param meta the metadata sent to the user's sessions
  * @param ssoRealmUri the realm that keeps its credentials, if not this one
- * @param passwordHash what its password is checked against; empty if it has none. Not shown to
- *     anybody
+ * @param passwordHash the password hash, or empty if there is no password; never exposed
  * @param revision identifies the account and the version of its credentials
  */
 public record UserRecord(
@@ -87,18 +87,17 @@ public record UserRecord(
     }
 
     /** Parses a user definition, ignoring its clear-text password. */
-    public static UserRecord read(JsonCursor user) throws InvalidRecordException {
+    public static UserRecord read(ConfigReader user) {
         return read(user, Map.of());
     }
 
     /** Parses the output of {@link #toJson}. */
-    public static UserRecord readStored(JsonCursor user) throws InvalidRecordException {
+    public static UserRecord readStored(ConfigReader user) {
         return read(user, user.get(PASSWORD_FIELD).asMap()).withRevision(UserRevision.read(user));
     }
 
-    private static UserRecord read(JsonCursor user, Map<String, Object> passwordHash)
-            throws InvalidRecordException {
-        JsonCursor sso = user.get("sso_realm_uri");
+    private static UserRecord read(ConfigReader user, Map<String, Object> passwordHash) {
+        ConfigReader sso = user.get("sso_realm_uri");
         String username = PrincipalNames.readUsername(user.get("username"));
         return new UserRecord(
                 username,
@@ -111,10 +110,9 @@ public record UserRecord(
                 passwordHash);
     }
 
-    private static List<String> aliases(JsonCursor list, String username)
-            throws InvalidRecordException {
+    private static List<String> aliases(ConfigReader list, String username) {
         var aliases = new ArrayList<String>();
-        for (JsonCursor item : list.optionalItems("an array of aliases")) {
+        for (ConfigReader item : list.optionalItems("an array of aliases")) {
             String alias = PrincipalNames.readUsername(item);
             if (alias.equals(username) || aliases.contains(alias)) {
                 throw item.invalid("an alias that differs from the username and the other aliases");
@@ -127,9 +125,9 @@ public record UserRecord(
         return aliases;
     }
 
-    private static List<String> keys(JsonCursor list) throws InvalidRecordException {
+    private static List<String> keys(ConfigReader list) {
         var keys = new ArrayList<String>();
-        for (JsonCursor item : list.optionalItems("an array of public keys")) {
+        for (ConfigReader item : list.optionalItems("an array of public keys")) {
             if (keys.size() == MAX_KEYS) {
                 throw list.invalid("up to " + MAX_KEYS + " keys");
             }
@@ -138,7 +136,7 @@ public record UserRecord(
         return keys;
     }
 
-    private static String key(JsonCursor cursor) throws InvalidRecordException {
+    private static String key(ConfigReader cursor) {
         String key = PrincipalNames.normalize(cursor.asString());
         if (!KEY_PATTERN.matcher(key).matches()) {
             throw cursor.invalid("an Ed25519 public key of 64 hexadecimal digits");

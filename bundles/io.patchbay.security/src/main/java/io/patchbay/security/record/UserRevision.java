@@ -1,5 +1,7 @@
 package io.patchbay.security.record;
 
+import io.patchbay.api.config.ConfigReader;
+
 import java.util.Map;
 
 /**
@@ -19,7 +21,7 @@ public record UserRevision(String id, String credentials, long changedBy) {
         return new UserRevision(id, "", 0);
     }
 
-    static UserRevision read(JsonCursor user) throws InvalidRecordException {
+    static UserRevision read(ConfigReader user) {
         return new UserRevision(
                 user.has(ID) ? user.get(ID).asString() : "",
                 user.has(CREDENTIALS) ? user.get(CREDENTIALS).asString() : "",

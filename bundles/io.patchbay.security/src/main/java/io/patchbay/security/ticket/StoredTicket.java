@@ -1,8 +1,7 @@
 package io.patchbay.security.ticket;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.realm.CredentialBinding;
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
 
 import java.util.Map;
 
@@ -13,7 +12,7 @@ import java.util.Map;
  */
 record StoredTicket(Ticket ticket, CredentialBinding binding) {
 
-    static StoredTicket read(JsonCursor json) throws InvalidRecordException {
+    static StoredTicket read(ConfigReader json) {
         return new StoredTicket(Ticket.read(json), CredentialBinding.read(json));
     }
 

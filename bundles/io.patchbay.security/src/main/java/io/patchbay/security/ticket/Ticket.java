@@ -1,7 +1,6 @@
 package io.patchbay.security.ticket;
 
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.wamp.Uri;
@@ -35,7 +34,7 @@ public record Ticket(
         List<String> roles) {
     private static final String ROLES = "roles";
 
-    static Ticket read(JsonCursor claims) throws InvalidRecordException {
+    static Ticket read(ConfigReader claims) {
         return new Ticket(
                 claims.get("id").asString(),
                 RealmRecord.readUri(claims.get("authrealm")),
@@ -49,8 +48,8 @@ public record Ticket(
                 roles(claims.get(ROLES)));
     }
 
-    private static List<String> roles(JsonCursor claim) throws InvalidRecordException {
-        List<String> roles = claim.optionalStrings();
+    private static List<String> roles(ConfigReader claim) {
+        List<String> roles = claim.value() == null ? null : claim.asStrings();
         return roles == null ? List.of() : List.copyOf(roles);
     }
 

@@ -1,5 +1,6 @@
 package io.patchbay.security.ticket;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.session.Authentication;
@@ -14,7 +15,6 @@ import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.CredentialBinding;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
-import io.patchbay.security.record.InvalidRecordException;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
@@ -304,7 +304,7 @@ public final class TicketIssuer implements AutoCloseable {
         Ticket ticket;
         try {
             ticket = Ticket.read(jws.claims());
-        } catch (InvalidRecordException e) {
+        } catch (ConfigException e) {
             return Optional.empty();
         }
         boolean isValid =

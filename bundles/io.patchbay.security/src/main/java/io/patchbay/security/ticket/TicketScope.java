@@ -1,7 +1,6 @@
 package io.patchbay.security.ticket;
 
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.wamp.Uri;
 
@@ -27,16 +26,15 @@ public record TicketScope(
     private static final String CLIENT = "client_id";
     private static final String DEVICE = "device_id";
 
-    static TicketScope read(JsonCursor json) throws InvalidRecordException {
-        JsonCursor realm = json.get(REALM);
+    static TicketScope read(ConfigReader json) {
+        ConfigReader realm = json.get(REALM);
         return new TicketScope(
                 realm.value() == null ? null : RealmRecord.readUri(realm),
                 optionalString(json.get(CLIENT)),
                 optionalString(json.get(DEVICE)));
     }
 
-    private static @Nullable String optionalString(JsonCursor cursor)
-            throws InvalidRecordException {
+    private static @Nullable String optionalString(ConfigReader cursor) {
         return cursor.value() == null ? null : cursor.asString();
     }
 

@@ -1,8 +1,8 @@
 package io.patchbay.security.token;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.key.SigningKey;
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.JsonTree;
 
 import java.nio.charset.StandardCharsets;
@@ -21,11 +21,11 @@ public final class Jws {
     private static final Base64.Decoder DECODER = Base64.getUrlDecoder();
 
     private final String kid;
-    private final JsonCursor claims;
+    private final ConfigReader claims;
     private final byte[] signingInput;
     private final byte[] signature;
 
-    private Jws(String kid, JsonCursor claims, byte[] signingInput, byte[] signature) {
+    private Jws(String kid, ConfigReader claims, byte[] signingInput, byte[] signature) {
         this.kid = kid;
         this.claims = claims;
         this.signingInput = signingInput;
@@ -61,7 +61,7 @@ public final class Jws {
             return Optional.empty();
         }
         try {
-            JsonCursor header = decodeJson("header", parts[0]);
+            ConfigReader header = decodeJson("header", parts[0]);
             if (!header.get("alg").asString().equals(SigningKey.ALGORITHM)) {
                 return Optional.empty();
             }
@@ -72,13 +72,13 @@ public final class Jws {
                             decodeJson("claims", parts[1]),
                             signingInput.getBytes(StandardCharsets.US_ASCII),
                             DECODER.decode(parts[2])));
-        } catch (InvalidRecordException | IllegalArgumentException e) {
+        } catch (ConfigException | IllegalArgumentException e) {
             return Optional.empty();
         }
     }
 
-    private static JsonCursor decodeJson(String name, String part) throws InvalidRecordException {
-        return JsonCursor.root(name, JsonTree.readUntrusted(name, DECODER.decode(part)));
+    private static ConfigReader decodeJson(String name, String part) {
+        return ConfigReader.of(name, JsonTree.readUntrusted(name, DECODER.decode(part)));
     }
 
     /** Returns the key ID from the header. */
@@ -86,7 +86,7 @@ public final class Jws {
         return kid;
     }
 
-    public JsonCursor claims() {
+    public ConfigReader claims() {
         return claims;
     }
 

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.realm.RealmSecurity;
@@ -14,7 +15,7 @@ import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.realm.LoginAttemptFactory;
 import io.patchbay.security.realm.StoredRealmDirectory;
-import io.patchbay.security.record.InvalidRecordException;
+import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmTree;
 import io.patchbay.security.record.RecordLookup;
 import io.patchbay.security.record.SecurityRepository;
@@ -56,9 +57,24 @@ class RealmFileTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{}| the document is {}, expected an array of realms",
+                "{}| the document is an object, expected an array of realms",
                 "null| the document is missing, expected an array of realms",
                 "[1]| /0 is 1, expected an object",
+                "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': ['wamp.call'], 'uri': 'x', 'efect': 'deny'}]}]"
+                        + "| /0/grants/0/efect is an unknown key; the closest valid key is \"effect\"",
+                "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': ['wamp.call'], 'uri': 'x', 'effect': null}]}]"
+                        + "| /0/grants/0/effect is null",
+                "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': ['wamp.call'], 'resources': [{'uri': 'x'}], 'match': 'prefix'}]}]"
+                        + "| /0/grants/0/match is \"prefix\", expected no value",
+                "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': ['wamp.subscibe'], 'uri': 'x'}]}]"
+                        + "| the closest is \"wamp.subscribe\"",
+                "[{'uri': 'a', 'retention': {'event_max': 1}}]"
+                        + "| /0/retention/event_max is an unknown key",
+                "[{'uri': 'a', 'history': [{'uri': 'x', 'durable': true}]}]"
+                        + "| /0/history/0/durable is an unknown key",
+                "[{'uri': 'a', 'password_opts': {'params': {'iteration': 9}}}]"
+                        + "| /0/password_opts/params/iteration is an unknown key",
+                "[{'uri': 'a', 'odd/key~': 1}]" + "| /0/odd~1key~0 is an unknown key",
                 "[{}]| /0/uri is missing, expected a string",
                 "[{'uri': 7}]| /0/uri is 7, expected a string",
                 "[{'uri': 'a..b'}]| /0/uri is \"a..b\", expected a URI",
@@ -105,16 +121,16 @@ class RealmFileTest {
                         + "| /0/retention/bytes_max is 3000000000, expected an integer",
                 "[{'uri': 'a', 'retention': {'event_bytes_max': '1k'}}]"
                         + "| /0/retention/event_bytes_max is \"1k\", expected an integer",
-                "[{'uri': 'a', 'trust_levels': {}}]| /0/trust_levels is {}, expected an array of",
+                "[{'uri': 'a', 'trust_levels': {}}]| /0/trust_levels is an object, expected an array of",
                 "[{'uri': 'a', 'trust_levels': [{'uri': 'b'}]}]"
                         + "| /0/trust_levels/0/level is missing, expected a non-negative integer",
                 "[{'uri': 'a', 'trust_levels': [{'uri': 'b', 'level': -1}]}]"
                         + "| /0/trust_levels/0/level is -1, expected an integer from 0",
                 "[{'uri': 'a', 'trust_levels': [{'uri': 'b', 'level': 1, 'role': 'x'}]}]"
-                        + "| /0/trust_levels/0/role is \"x\", expected no value (the allowed fields",
+                        + "| /0/trust_levels/0/role is an unknown key",
                 "[{'uri': 'a', 'trust_levels': [{'uri': 'b', 'level': 1, 'roles': ['user/']}]}]"
                         + "| /0/trust_levels/0/roles/0 is \"user/\", expected \"all\"",
-                "[{'uri': 'a', 'sources': {}}]| /0/sources is {}, expected an array of sources",
+                "[{'uri': 'a', 'sources': {}}]| /0/sources is an object, expected an array of sources",
                 "[{'uri': 'a', 'sources': [1]}]| /0/sources/0 is 1, expected an object",
                 "[{'uri': 'a', 'sources': [{'usernames': 'all', 'authmethod': 'x', 'cidr': 'y'}]}]"
                         + "| /0/sources/0/cidr is \"y\", expected an address range",
@@ -162,7 +178,7 @@ class RealmFileTest {
                         + "| /0/groups/0/groups/0 is \"y\", expected a group of this realm",
                 "[{'uri': 'a', 'groups': [{'name': 'x', 'groups': ['y']},"
                         + " {'name': 'y', 'groups': ['x']}]}]"
-                        + "| /0/groups/0/groups is [y], expected groups that do not form a cycle",
+                        + "| /0/groups/0/groups is [\"y\"], expected groups that do not form a cycle",
                 "[{'uri': 'a', 'users': [{'username': 'ab'}]}]"
                         + "| /0/users/0/username is \"ab\", expected a username of 3 to 254 bytes",
                 "[{'uri': 'a', 'users': [{'username': 'anonymous'}]}]"
@@ -216,7 +232,7 @@ class RealmFileTest {
         Files.writeString(file, json.replace('\'', '"'));
 
         assertThatThrownBy(() -> new RealmFile(file).read(RecordLookup.EMPTY))
-                .isInstanceOf(InvalidRecordException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith(file.toString())
                 .hasMessageContaining(expectedMessage);
 
@@ -297,18 +313,18 @@ class RealmFileTest {
 
             Files.writeString(file, json.formatted(field, "ä".repeat(127) + "x"));
             assertThatThrownBy(() -> new RealmFile(file).read(RecordLookup.EMPTY))
-                    .isInstanceOf(InvalidRecordException.class)
+                    .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("to 254 bytes");
         }
     }
 
     @Test
-    void loadsBondyFileAndWarnsAboutUnknownFields() throws Exception {
+    void loadsBondyFileAndWarnsAboutUnusedKeys() throws Exception {
         Path file = tempDir.resolve("realms.json");
         Files.writeString(file, BONDY);
         var log = new ListAppender<ILoggingEvent>();
         log.start();
-        var logger = (Logger) LoggerFactory.getLogger(RealmFile.class);
+        var logger = (Logger) LoggerFactory.getLogger(RealmReader.class);
         logger.addAppender(log);
 
         List<RealmTree> trees = new RealmFile(file).read(RecordLookup.EMPTY);
@@ -333,8 +349,28 @@ class RealmFileTest {
         assertThat(log.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .containsExactlyInAnyOrder(
-                        file + ": ignoring unknown field /0/odd~1key~0",
-                        file + ": ignoring unknown field /0/users/0/nick");
+                        file + ": /0/public_keys is a Bondy key that has no effect",
+                        file + ": /0/users/0/has_password is a Bondy key that has no effect");
+    }
+
+    @Test
+    void acceptsUnitsInHistoryRules() throws Exception {
+        Path file = tempDir.resolve("realms.json");
+        String json =
+                "[{'uri': 'a', 'history': [{'uri': 'x', 'bytes_max': '2KiB', 'age_max_s': '1h'}]}]";
+        Files.writeString(file, json.replace('\'', '"'));
+
+        var rule =
+                new RealmFile(file)
+                        .read(RecordLookup.EMPTY)
+                        .getFirst()
+                        .realm()
+                        .rules()
+                        .history()
+                        .getFirst();
+
+        assertThat(rule.bytes()).isEqualTo(2048);
+        assertThat(rule.age()).hasHours(1);
     }
 
     private static final String BONDY =
@@ -342,13 +378,13 @@ class RealmFileTest {
             [{"uri": "com.example.realm", "authmethods": ["cryptosign", "anonymous"],
               "security_enabled": true, "is_prototype": false, "prototype_uri": "com.example.proto",
               "sso_realm_uri": "com.example.sso", "password_opts": {"protocol": "scram"},
-              "users": [{"username": "Dev1", "groups": ["ops", "inherited"], "nick": 1,
+              "users": [{"username": "Dev1", "groups": ["ops", "inherited"], "has_password": true,
                 "authorized_keys":
                   ["1766c9e6ec7d7b354fd7a2e4542753a23cae0b901228305621e5b8713299ccdd"],
                 "password": "correct horse", "sso_realm_uri": "com.example.sso",
                 "aliases": ["dev.one"], "enabled": true, "meta": {"a": [1, 2.5, null]}}],
               "groups": [{"name": "ops", "groups": [], "meta": {}}],
-              "odd/key~": 1,
+              "public_keys": [],
               "sources": [{"usernames": "all", "authmethod": "cryptosign",
                 "cidr": "0.0.0.0/0", "meta": {}},
                 {"usernames": ["anonymous", "DEV1"], "authmethod": "trust", "cidr": "::1/128"}],

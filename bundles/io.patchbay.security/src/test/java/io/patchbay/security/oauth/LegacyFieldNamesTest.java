@@ -2,8 +2,8 @@ package io.patchbay.security.oauth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.realm.CredentialBinding;
-import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.RealmRecord;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,7 @@ class LegacyFieldNamesTest {
         var json = new HashMap<>(grant.toJson());
         json.put(field, json.remove("generation"));
 
-        assertThat(StoredGrant.read(JsonCursor.root("grant", json))).isEqualTo(grant);
+        assertThat(StoredGrant.read(ConfigReader.of("grant", json))).isEqualTo(grant);
     }
 
     @ParameterizedTest
@@ -44,7 +44,7 @@ class LegacyFieldNamesTest {
                         "id", "id", "sub", "joe", "iss", "app", "device", "phone", "iat", 1L, "exp",
                         2L, field, 7L);
 
-        TokenClaims claims = TokenClaims.read(JsonCursor.root("token", json));
+        TokenClaims claims = TokenClaims.read(ConfigReader.of("token", json));
 
         assertThat(claims.generation()).contains(7L);
         assertThat(claims.isAccessToken()).isFalse();
@@ -55,7 +55,7 @@ class LegacyFieldNamesTest {
     void readsDisabledFeatures(String field) throws Exception {
         Map<String, Object> json = Map.of("uri", "com.example", field, List.of("reflection"));
 
-        assertThat(RealmRecord.read(JsonCursor.root("realm", json)).toJson())
+        assertThat(RealmRecord.read(ConfigReader.of("realm", json)).toJson())
                 .containsEntry("disabled_features", List.of("reflection"))
                 .doesNotContainKey("features_off");
     }

@@ -153,7 +153,7 @@ class OperationExecutorTest {
         assertRejected(
                 () -> join(users.add(REALM, Map.of("username", "jim", "nick", "x"))),
                 "invalid_data",
-                "/nick is invalid");
+                "/nick is an unknown key");
         assertThat(fixture.repository().hasUser(REALM, "jim")).isFalse();
     }
 

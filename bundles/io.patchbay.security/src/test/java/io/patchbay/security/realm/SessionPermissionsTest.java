@@ -2,6 +2,8 @@ package io.patchbay.security.realm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.realm.RealmRules;
@@ -12,8 +14,6 @@ import io.patchbay.security.record.DynamicAuthConfig;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.InheritableSettings;
-import io.patchbay.security.record.InvalidRecordException;
-import io.patchbay.security.record.JsonCursor;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.UserLookup;
 import io.patchbay.security.record.UserRecord;
@@ -293,8 +293,8 @@ class SessionPermissionsTest {
 
     private static RealmRules rules() {
         try {
-            return RealmRecord.read(JsonCursor.root("", Map.of("uri", "a"))).rules();
-        } catch (InvalidRecordException e) {
+            return RealmRecord.read(ConfigReader.of("", Map.of("uri", "a"))).rules();
+        } catch (ConfigException e) {
             throw new IllegalStateException(e);
         }
     }

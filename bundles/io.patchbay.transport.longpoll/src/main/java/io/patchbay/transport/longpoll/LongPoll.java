@@ -1,7 +1,7 @@
 package io.patchbay.transport.longpoll;
 
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.serializer.Subprotocol;
 import io.patchbay.http.wamp.DeliveryMode;
 import io.patchbay.http.wamp.ReceiveRequest;
@@ -17,9 +17,9 @@ record LongPoll(Duration idleTimeout, int successStatus) implements DeliveryMode
     /**
      * Parses and validates the settings.
      *
-     * @throws InvalidSettingException if a value is invalid
+     * @throws ConfigException if a value is invalid
      */
-    static LongPoll of(Settings settings) {
+    static LongPoll of(ConfigReader settings) {
         int successStatus = settings.getInt(SUCCESS_STATUS_KEY, 200, 299);
         if (successStatus != 202 && successStatus != 204) {
             throw settings.invalid(SUCCESS_STATUS_KEY, "202 or 204");

@@ -1,7 +1,7 @@
 package io.patchbay.transport.rawsocket;
 
 import io.netty.channel.Channel;
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.ConnectionAcceptor;
@@ -37,7 +37,7 @@ final class RawSocketListener {
     /**
      * Creates the listener and blocks until it is bound.
      *
-     * @throws InvalidSettingException if a setting cannot be applied, such as a port that is in use
+     * @throws ConfigException if a setting cannot be applied, such as a port that is in use
      */
     RawSocketListener(EventLoops loops, ConnectionAcceptor acceptor, RawSocketSettings settings) {
         this.loops = loops;
@@ -51,8 +51,7 @@ final class RawSocketListener {
      * Applies new settings. The message limit and timeouts apply to new connections. Any change to
      * the {@link ListenerSettings} rebinds the listener and closes its sessions.
      *
-     * @throws InvalidSettingException if the settings cannot be applied; the previous ones then
-     *     stay active
+     * @throws ConfigException if the settings cannot be applied; the previous ones then stay active
      */
     synchronized void reconfigure(RawSocketSettings next) {
         RawSocketSettings previous = settings;
@@ -60,7 +59,7 @@ final class RawSocketListener {
         if (!next.listener().equals(previous.listener())) {
             try {
                 rebind(next.listener());
-            } catch (InvalidSettingException e) {
+            } catch (ConfigException e) {
                 settings = previous;
                 throw e;
             }
@@ -123,7 +122,7 @@ final class RawSocketListener {
         old.stopAccepting();
         try {
             return open(next);
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             old.startAccepting();
             throw e;
         }

@@ -1,7 +1,7 @@
 package io.patchbay.transport.rawsocket;
 
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.transport.ConnectOptions;
 import io.patchbay.net.ListenerSettings;
 
@@ -40,9 +40,9 @@ record RawSocketSettings(
     /**
      * Parses and validates the settings.
      *
-     * @throws InvalidSettingException if a value is invalid
+     * @throws ConfigException if a value is invalid
      */
-    static RawSocketSettings of(String name, Settings settings) {
+    static RawSocketSettings of(String name, ConfigReader settings) {
         return new RawSocketSettings(
                 ListenerSettings.of(name, settings),
                 messageLimit(settings),
@@ -68,7 +68,7 @@ record RawSocketSettings(
         return Integer.numberOfTrailingZeros(messageLimitBytes / Frame.LENGTH_MIN);
     }
 
-    private static int messageLimit(Settings settings) {
+    private static int messageLimit(ConfigReader settings) {
         String key = "message.limit.bytes";
         int bytes = settings.getInt(key, Frame.LENGTH_MIN, Frame.LENGTH_MAX);
         if (Integer.bitCount(bytes) != 1) {
@@ -77,7 +77,7 @@ record RawSocketSettings(
         return bytes;
     }
 
-    private static Duration millis(Settings settings, String key, int min) {
+    private static Duration millis(ConfigReader settings, String key, int min) {
         return Duration.ofMillis(settings.getInt(key, min, DAY_MS));
     }
 }

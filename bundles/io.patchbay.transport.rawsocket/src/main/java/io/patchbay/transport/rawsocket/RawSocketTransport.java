@@ -1,7 +1,7 @@
 package io.patchbay.transport.rawsocket;
 
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionAcceptor;
@@ -140,16 +140,17 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
     synchronized void modified(Map<String, Object> properties) {
         RawSocketListener activeListener = listener;
         // The instance started without a configuration is reused for the first one.
-        name = "rawsocket-" + Settings.instance(PID, properties);
+        name = "rawsocket-" + ComponentConfig.instanceName(PID, properties);
         try {
-            var next = RawSocketSettings.of(name, Settings.of(PID, Config.class, properties));
+            var next =
+                    RawSocketSettings.of(name, ComponentConfig.read(PID, Config.class, properties));
             if (activeListener == null) {
                 listener = new RawSocketListener(loops, acceptor, next);
             } else {
                 activeListener.reconfigure(next);
             }
             configError = "";
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             String suffix = activeListener == null ? "" : "; keeping the previous configuration";
             LOG.error("Invalid configuration: {}{}", e.getMessage(), suffix);
             configError = e.getMessage();

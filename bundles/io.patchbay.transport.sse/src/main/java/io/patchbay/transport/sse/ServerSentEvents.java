@@ -1,7 +1,7 @@
 package io.patchbay.transport.sse;
 
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.serializer.Subprotocol;
 import io.patchbay.http.wamp.DeliveryMode;
@@ -25,9 +25,9 @@ record ServerSentEvents(Duration idleTimeout, int replayBytes) implements Delive
     /**
      * Parses and validates the settings.
      *
-     * @throws InvalidSettingException if a value is invalid
+     * @throws ConfigException if a value is invalid
      */
-    static ServerSentEvents of(Settings settings) {
+    static ServerSentEvents of(ConfigReader settings) {
         return new ServerSentEvents(
                 Duration.ofMillis(settings.getInt("heartbeat.ms", 1, DAY_MS)),
                 settings.getInt("replay.limit.bytes", 0, REPLAY_BYTES_MAX));

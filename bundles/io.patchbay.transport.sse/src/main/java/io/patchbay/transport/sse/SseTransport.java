@@ -1,6 +1,7 @@
 package io.patchbay.transport.sse;
 
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionAcceptor;
@@ -76,8 +77,8 @@ public final class SseTransport implements MetricSource, ReadyCheck {
         transport.configure(settings(properties));
     }
 
-    static Settings settings(Map<String, Object> properties) {
-        return Settings.of(PID, Config.class, properties);
+    static ConfigReader settings(Map<String, Object> properties) {
+        return ComponentConfig.read(PID, Config.class, properties);
     }
 
     @Modified

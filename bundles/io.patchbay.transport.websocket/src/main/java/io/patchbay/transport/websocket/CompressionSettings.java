@@ -1,6 +1,6 @@
 package io.patchbay.transport.websocket;
 
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ConfigReader;
 
 /**
  * The permessage-deflate settings.
@@ -10,7 +10,7 @@ import io.patchbay.api.config.Settings;
  *     compression but costs about 300 KiB per connection
  */
 record CompressionSettings(boolean enabled, int thresholdBytes, boolean contextTakeover) {
-    static CompressionSettings of(Settings settings) {
+    static CompressionSettings of(ConfigReader settings) {
         return new CompressionSettings(
                 settings.getBoolean("compression"),
                 settings.getInt("compression.threshold.bytes", 0, Integer.MAX_VALUE),

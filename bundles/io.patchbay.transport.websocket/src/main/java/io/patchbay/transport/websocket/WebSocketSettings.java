@@ -1,7 +1,8 @@
 package io.patchbay.transport.websocket;
 
-import io.patchbay.api.config.InvalidSettingException;
-import io.patchbay.api.config.Settings;
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.http.spi.AllowedOrigins;
 
 import java.time.Duration;
@@ -33,11 +34,12 @@ record WebSocketSettings(
     /**
      * Parses and validates the settings.
      *
-     * @throws InvalidSettingException if a value is invalid
+     * @throws ConfigException if a value is invalid
      */
     static WebSocketSettings of(Map<String, Object> properties) {
-        Settings settings =
-                Settings.of(WebSocketTransport.PID, WebSocketTransport.Config.class, properties);
+        ConfigReader settings =
+                ComponentConfig.read(
+                        WebSocketTransport.PID, WebSocketTransport.Config.class, properties);
         return new WebSocketSettings(
                 listenerName(settings, "listener"),
                 path(settings),
@@ -50,7 +52,7 @@ record WebSocketSettings(
                 CompressionSettings.of(settings));
     }
 
-    private static String listenerName(Settings settings, String key) {
+    private static String listenerName(ConfigReader settings, String key) {
         String value = settings.getString(key);
         if (value.isEmpty()) {
             throw settings.invalid(key, "the name of a listener");
@@ -58,7 +60,7 @@ record WebSocketSettings(
         return value;
     }
 
-    private static String path(Settings settings) {
+    private static String path(ConfigReader settings) {
         String path = settings.getString("path");
         if (!path.startsWith("/") || path.contains("?") || path.contains("#")) {
             throw settings.invalid("path", "a path like /ws");
@@ -66,11 +68,11 @@ record WebSocketSettings(
         return path;
     }
 
-    private static int bytes(Settings settings, String key) {
+    private static int bytes(ConfigReader settings, String key) {
         return settings.getInt(key, LIMIT_BYTES_MIN, LIMIT_BYTES_MAX);
     }
 
-    private static Duration millis(Settings settings, String key, int min) {
+    private static Duration millis(ConfigReader settings, String key, int min) {
         return Duration.ofMillis(settings.getInt(key, min, DAY_MS));
     }
 }

@@ -1,6 +1,6 @@
 package io.patchbay.transport.websocket;
 
-import io.patchbay.api.config.InvalidSettingException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
@@ -130,7 +130,7 @@ public final class WebSocketTransport implements MetricSource, ReadyCheck {
         WebSocketSettings previous = settings;
         try {
             apply(previous, WebSocketSettings.of(properties));
-        } catch (InvalidSettingException e) {
+        } catch (ConfigException e) {
             if (previous == null) {
                 configError = "websocket: " + e.getMessage();
                 LOG.error("Cannot start WebSocket transport: {}", e.getMessage());

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-class SettingsTest {
+class ComponentConfigTest {
     private static final String PID = "com.example.thing";
     private static final String FILE = "felix.fileinstall.filename";
 
@@ -30,7 +30,7 @@ class SettingsTest {
 
     @Test
     void usesDefinitionDefaultsForAbsentValues() {
-        Settings settings = settings();
+        ConfigReader settings = settings();
 
         assertThat(settings.getInt("size.limit.bytes", 0, 10)).isEqualTo(7);
         assertThat(settings.getString("native")).isEqualTo("auto");
@@ -41,7 +41,7 @@ class SettingsTest {
 
     @Test
     void acceptsTypedAndStringValues() {
-        Settings settings =
+        ConfigReader settings =
                 settings(
                         "size.limit.bytes", " 9 ",
                         "log_all", false,
@@ -57,12 +57,12 @@ class SettingsTest {
     @ParameterizedTest
     @ValueSource(strings = {"11", "-1", "1.5", "ten", "", "99999999999999999999"})
     void reportsInvalidNumber(String value) {
-        Settings settings =
+        ConfigReader settings =
                 settings("size.limit.bytes", value, FILE, "file:/etc/com.example.thing-a.cfg");
 
         assertThatThrownBy(() -> settings.getInt("size.limit.bytes", 0, 10))
-                .isInstanceOf(InvalidSettingException.class)
-                .hasMessage(
+                .isInstanceOf(ConfigException.class)
+                .hasMessageStartingWith(
                         "com.example.thing-a.cfg: size.limit.bytes = "
                                 + value
                                 + ": expected an integer from 0 to 10");
@@ -77,7 +77,7 @@ class SettingsTest {
     @Test
     void rejectsUndeclaredKey() {
         assertThatThrownBy(() -> settings().getString("colour"))
-                .isInstanceOf(IllegalArgumentException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("colour");
     }
 
@@ -89,28 +89,28 @@ class SettingsTest {
         "file:/etc/com.example.thing.cfg, default"
     })
     void derivesInstanceNameFromFileName(String file, String name) {
-        assertThat(Settings.instance(PID, Map.of(FILE, file))).isEqualTo(name);
+        assertThat(ComponentConfig.instanceName(PID, Map.of(FILE, file))).isEqualTo(name);
     }
 
     @Test
     void derivesInstanceNameFromPidWithoutFile() {
-        assertThat(Settings.instance(PID, Map.of("service.pid", "com.example.thing~d")))
+        assertThat(ComponentConfig.instanceName(PID, Map.of("service.pid", "com.example.thing~d")))
                 .isEqualTo("d");
-        assertThat(Settings.instance(PID, Map.of())).isEqualTo("default");
+        assertThat(ComponentConfig.instanceName(PID, Map.of())).isEqualTo("default");
     }
 
     @Test
     void reportsInvalidPathAsInvalidSetting() {
         assertThatThrownBy(() -> settings("folder", "a\0b").getPath("folder"))
-                .isInstanceOf(InvalidSettingException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("expected a path");
     }
 
-    private static Settings settings(Object... pairs) {
+    private static ConfigReader settings(Object... pairs) {
         var properties = new HashMap<String, Object>();
         for (int i = 0; i < pairs.length; i += 2) {
             properties.put((String) pairs[i], pairs[i + 1]);
         }
-        return Settings.of(PID, Config.class, properties);
+        return ComponentConfig.read(PID, Config.class, properties);
     }
 }
