@@ -145,10 +145,10 @@ public final class Broker {
         String key = shardKey(message.options());
         Uri topic = message.topic();
         var validator = RequestValidator.of(session, message);
-        if (!validator.isValid(topic, match)
-                || !validator.isAllowed(Action.SUBSCRIBE, topic, match)
-                || !checkCapacity(state, validator, topic, match)
-                || !checkCapacity(validator, topic, match, key)) {
+        if (!validator.validateOrReject(topic, match)
+                || !validator.authorizeOrReject(Action.SUBSCRIBE, topic, match)
+                || !checkCapacityOrReject(state, validator, topic, match)
+                || !checkShardLimitOrReject(validator, topic, match, key)) {
             return;
         }
         Subscriber existing = findSubscriber(state, topic, match);
@@ -201,7 +201,7 @@ public final class Broker {
         }
     }
 
-    private boolean checkCapacity(
+    private boolean checkCapacityOrReject(
             BrokerSession state, RequestValidator validator, Uri topic, MatchPolicy match) {
         RouterSession session = state.session();
         int count = state.subscriptions().size();
@@ -215,7 +215,7 @@ public final class Broker {
                 || validator.reject(WampError.UNAVAILABLE, Registry.PATTERN_LIMIT_MESSAGE);
     }
 
-    private boolean checkCapacity(
+    private boolean checkShardLimitOrReject(
             RequestValidator validator, Uri topic, MatchPolicy match, @Nullable String key) {
         Subscription existing = key == null ? null : subscriptions.find(match, topic);
         return existing == null
@@ -266,7 +266,7 @@ public final class Broker {
             validator.reject(
                     WampError.NO_SUCH_SUBSCRIPTION,
                     "this session has no subscription " + message.subscription());
-        } else if (validator.isAllowed(
+        } else if (validator.authorizeOrReject(
                 Action.UNSUBSCRIBE,
                 subscriber.subscription.topic(),
                 subscriber.subscription.match())) {
@@ -335,7 +335,7 @@ public final class Broker {
                 options.acknowledge()
                         ? RequestValidator.of(session, message)
                         : RequestValidator.silent(session, message);
-        if (!mayPublish(session, validator, message.topic(), options)) {
+        if (!authorizePublishOrReject(session, validator, message.topic(), options)) {
             return;
         }
         Dict details = details(session, message.topic(), options);
@@ -357,7 +357,7 @@ public final class Broker {
         }
         CompletableFuture<Void> historyWrite =
                 history.isEmpty() ? History.COMPLETED : updateHistory(publication, message);
-        subscriptions.forEachMatch(message.topic(), publication);
+        publication.fanOut(subscriptions);
         if (options.retain()) {
             publication.addRemoteRealms(peers.remoteRealms());
         }
@@ -388,19 +388,20 @@ public final class Broker {
      * Returns whether the session may currently publish the message, and rejects the request if
      * not.
      */
-    public boolean validatePublish(
+    public boolean validatePublishOrReject(
             RouterSession session, RequestValidator validator, Publish message) {
         PublishOptions options = PublishOptions.of(message.options());
         Passthru.check(session, ClientRole.PUBLISHER, options.custom(), message.payload());
-        return mayPublish(session, validator, message.topic(), options);
+        return authorizePublishOrReject(session, validator, message.topic(), options);
     }
 
-    private static boolean mayPublish(
+    private static boolean authorizePublishOrReject(
             RouterSession session, RequestValidator validator, Uri topic, PublishOptions options) {
-        return validator.isValid(topic)
-                && validator.isUnreserved(topic)
-                && validator.isAllowed(Action.PUBLISH, topic)
-                && (!options.disclosesMe() || mayDisclose(session, topic, validator));
+        return validator.validateOrReject(topic)
+                && validator.checkUnreservedOrReject(topic)
+                && validator.authorizeOrReject(Action.PUBLISH, topic)
+                && (!options.disclosesMe()
+                        || authorizeDisclosureOrReject(session, topic, validator));
     }
 
     /** Sends PUBLISHED once the event history and all taps have stored the event. */
@@ -458,14 +459,14 @@ public final class Broker {
         taps.remove(tap);
     }
 
-    private static boolean mayDisclose(
+    private static boolean authorizeDisclosureOrReject(
             RouterSession session, Uri topic, RequestValidator validator) {
         return session.policy().publisherDisclosure() == Disclosure.NEVER
                 ? validator.reject(
                         WampError.DISCLOSE_ME_DISALLOWED,
                         "option 'disclose_me' is not allowed: publisher disclosure is"
                                 + " disabled in this realm")
-                : validator.isAllowed(
+                : validator.authorizeOrReject(
                         Action.DISCLOSE_PUBLISHER,
                         topic,
                         MatchPolicy.EXACT,
@@ -540,7 +541,7 @@ public final class Broker {
             retain(counters, message, options, publishedMicros, publication);
         }
         if (!message.options().bool(PublishOptions.RETAIN_ONLY, false)) {
-            subscriptions.forEachMatch(message.topic(), publication);
+            publication.fanOut(subscriptions);
         }
     }
 
@@ -631,7 +632,7 @@ public final class Broker {
             updateHistory(
                     publication, new Publish(1, Dict.EMPTY, topic, publication.detachedPayload()));
         }
-        subscriptions.forEachMatch(topic, publication);
+        publication.fanOut(subscriptions);
         publication.forward(session, Dict.EMPTY);
         if (!taps.isEmpty()) {
             taps.dispatch(publication, session, topic);

@@ -1,6 +1,7 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.session.Identity;
+import io.patchbay.core.registry.Registry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.EncodedEvent;
@@ -59,6 +60,14 @@ final class Publication implements Consumer<Subscription> {
         this.topic = topic;
         this.details = details;
         this.payload = payload;
+    }
+
+    /**
+     * Delivers the event to all matching subscriptions and collects the nodes that have
+     * subscribers.
+     */
+    void fanOut(Registry<Subscription> subscriptions) {
+        subscriptions.forEachMatch(topic, this); // passing this avoids allocating a callback
     }
 
     /** Delivers the event to the subscription's local subscribers, preserving publication order. */

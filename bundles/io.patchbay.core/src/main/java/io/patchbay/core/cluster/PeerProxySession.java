@@ -89,7 +89,7 @@ final class PeerProxySession implements SessionOutput, RemoteDealer.Proxy {
 
     /** Forwards an event, or drops it if the channel is overloaded or the event is too large. */
     void publish(RouterSession publisher, Publish event) {
-        if (session.isOverloaded(publisher, event.payload())
+        if (!session.tryAdmit(publisher, event.payload())
                 || !channel.writer().send(realm.uri(), publisher.id(), event)) {
             channel.counters().nodeEventsDropped.increment();
         } else {

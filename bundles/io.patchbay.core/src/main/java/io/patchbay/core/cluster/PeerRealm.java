@@ -44,17 +44,19 @@ final class PeerRealm implements RemoteDealer {
         return digest;
     }
 
+    /** Compares the peer's digest with the local view. Runs on the control channel's event loop. */
+    void recordPeerDigest(RouteDigest.Snapshot peerDigest) {
+        RouteDigest.Snapshot difference = peerDigest.minus(digest.snapshot());
+        repeatCount = difference.equals(lastDifference) ? repeatCount + 1 : 1;
+        lastDifference = difference;
+    }
+
     /**
-     * Compares the peer's digest with the local view. Runs on the control channel's event loop.
-     *
-     * @return {@code true} exactly when the same mismatch occurs for the second time in a row; the
-     *     first may be due to in-flight updates, and repeating a resync would not help
+     * Returns whether the same mismatch has occurred exactly twice in a row. The first may be due
+     * to in-flight updates, and repeating a resync would not help.
      */
-    boolean needsResync(RouteDigest.Snapshot peerDigest) {
-        RouteDigest.Snapshot currentDifference = peerDigest.minus(digest.snapshot());
-        repeatCount = currentDifference.equals(lastDifference) ? repeatCount + 1 : 1;
-        lastDifference = currentDifference;
-        return !currentDifference.isZero() && repeatCount == 2;
+    boolean needsResync() {
+        return !lastDifference.isZero() && repeatCount == 2;
     }
 
     @Override

@@ -66,7 +66,8 @@ final class RouteAntiEntropy {
 
     /** Compares the peer's digest with the local view and starts a repair if needed. */
     void check(PeerRealm remoteRealm, RouteDigest.Snapshot digest) {
-        if (remoteRealm.needsResync(digest)) {
+        remoteRealm.recordPeerDigest(digest);
+        if (remoteRealm.needsResync()) {
             channel.counters().routeResyncs.increment();
             LOG.warn(
                     "Routing table digest mismatch with node {} in realm {};"

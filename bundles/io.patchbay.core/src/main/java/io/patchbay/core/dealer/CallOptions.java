@@ -165,4 +165,9 @@ record CallOptions(
         }
         return hash ^ hash >>> 32;
     }
+
+    /** Returns whether the options of a CALL or YIELD announce further chunks. */
+    static boolean isProgress(Dict options) {
+        return !options.isEmpty() && options.bool("progress", false);
+    }
 }

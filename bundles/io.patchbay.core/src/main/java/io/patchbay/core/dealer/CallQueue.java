@@ -55,7 +55,7 @@ final class CallQueue {
     synchronized boolean assignPermit(LimitedCallee callee) {
         for (PendingCall call : calls.keySet()) {
             if (!callee.hasLeft() && call.canBeServedBy(callee)) {
-                dequeue(call, payload -> CallScheduler.resume(call, callee, payload));
+                dequeue(call, payload -> CallerSide.resume(call, callee, payload));
                 return true;
             }
         }
@@ -67,7 +67,7 @@ final class CallQueue {
     synchronized void rerouteMatching(Callee removedCallee, Predicate<PendingCall> filter) {
         for (PendingCall call : List.copyOf(calls.keySet())) {
             if (filter.test(call)) {
-                dequeue(call, payload -> CallScheduler.onCalleeLeft(call, removedCallee, payload));
+                dequeue(call, payload -> CallerSide.onCalleeLeft(call, removedCallee, payload));
             }
         }
     }

@@ -40,6 +40,6 @@ final class CallTimeout extends TimerWheel.Deadline {
     @Override
     protected void expire() {
         call.caller.counters().callsTimedOut.increment();
-        CallResponder.abort(call, WampError.TIMEOUT, "the call timed out after " + millis + " ms");
+        CallerSide.abort(call, WampError.TIMEOUT, "the call timed out after " + millis + " ms");
     }
 }

@@ -7,6 +7,7 @@ import io.patchbay.api.realm.Feature;
 import io.patchbay.core.registry.Registry;
 import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RouteEntry;
+import io.patchbay.core.runtime.Limits;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
@@ -18,7 +19,6 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.Call;
 import io.patchbay.wamp.Message.Cancel;
 import io.patchbay.wamp.Message.Register;
-import io.patchbay.wamp.Message.Result;
 import io.patchbay.wamp.Message.Unregister;
 import io.patchbay.wamp.Message.Yield;
 import io.patchbay.wamp.Uri;
@@ -37,7 +37,6 @@ public final class Dealer {
     /** Inter-node option that carries the registration pattern matched by a forwarded call. */
     static final String PATTERN = "pattern";
 
-    private static final Dict PROGRESS = Dict.of("progress", true);
     private static final String SHUTTING_DOWN = "the router is shutting down";
 
     private final Registry<Registration> registry;
@@ -88,79 +87,65 @@ public final class Dealer {
         return registrations.revoke(state, registration, reason);
     }
 
-    /** Handles a CALL with a new request ID. */
+    /**
+     * Handles a CALL with a new request ID: validates, authorizes, matches and invokes. The
+     * response arrives through {@link #yield} or {@link #fail}.
+     */
     public void call(DealerSession state, Call message) {
         RouterSession caller = state.session();
+        Uri procedure = message.procedure();
         var validator = RequestValidator.of(caller, message);
-        if (!validator.isValid(message.procedure())
-                || !validator.isAllowed(Action.CALL, message.procedure())
-                || !checkCapacity(state, validator)) {
+
+        if (!validator.validateOrReject(procedure)) {
             return;
         }
         CallOptions options = CallOptions.of(message.options());
-        if (checkOptions(caller, message, options, validator)
-                && checkCapacity(state, options, validator)
-                && !builtIns.tryHandle(caller, validator, message)) {
-            Registration registration = registrations.find(message.procedure());
-            Callee callee = registration == null ? null : registration.select(caller, options);
-            if (callee == null) {
-                validator.reject(
-                        WampError.NO_SUCH_PROCEDURE,
-                        "no procedure '" + message.procedure() + "' is registered");
-            } else {
-                route(state, message, options, callee, validator);
-            }
+        requireAnnouncedFeatures(caller, message, options);
+
+        if (!validator.authorizeOrReject(Action.CALL, procedure)) {
+            return;
         }
+        if (options.disclosesMe() && !authorizeDisclosureOrReject(caller, procedure, validator)) {
+            return;
+        }
+        String unavailable = unavailableReason(state, options);
+        if (unavailable != null) {
+            validator.reject(WampError.UNAVAILABLE, unavailable);
+            return;
+        }
+
+        if (builtIns.tryHandle(caller, validator, message)) {
+            return;
+        }
+        Registration registration = registrations.find(procedure);
+        Callee callee = registration == null ? null : registration.select(caller, options);
+        if (callee == null) {
+            validator.reject(
+                    WampError.NO_SUCH_PROCEDURE, "no procedure '" + procedure + "' is registered");
+            return;
+        }
+
+        invoke(state, message, options, callee, validator);
     }
 
-    private static void route(
+    private static void invoke(
             DealerSession state,
             Call message,
             CallOptions options,
             Callee chosen,
             RequestValidator validator) {
-        RouterSession caller = state.session();
-        Callee callee = chosen.registration().selectCapable(chosen, caller, options);
+        Callee callee = chosen.registration().selectCapable(chosen, state.session(), options);
         if (callee == null) {
             validator.reject(
                     WampError.FEATURE_NOT_SUPPORTED,
                     "the callee does not support " + options.unsupportedFeature(chosen.session()));
-        } else {
-            var call = new PendingCall(state, message, options, callee);
-            state.calls().open(call);
-            caller.counters().callsOpened.increment();
-            CallScheduler.schedule(call, message.payload());
+            return;
         }
+        CallerSide.start(new PendingCall(state, message, options, callee), message.payload());
     }
 
-    private static boolean checkCapacity(DealerSession state, RequestValidator validator) {
-        RouterSession caller = state.session();
-        if (caller.isDraining()) {
-            return validator.reject(WampError.UNAVAILABLE, SHUTTING_DOWN);
-        }
-        return state.calls().size() < caller.limits().maxPendingCalls()
-                || validator.reject(
-                        WampError.UNAVAILABLE,
-                        "pending call limit reached: this session has "
-                                + state.calls().size()
-                                + " pending calls");
-    }
-
-    private static boolean checkCapacity(
-            DealerSession state, CallOptions options, RequestValidator validator) {
-        RouterSession caller = state.session();
-        long pendingBytes = state.calls().optionsBytes();
-        return options.customBytes() == 0
-                || pendingBytes <= caller.limits().outboundBytes()
-                || validator.reject(
-                        WampError.UNAVAILABLE,
-                        "size limit exceeded: the options of this session's pending calls use "
-                                + pendingBytes
-                                + " bytes");
-    }
-
-    private static boolean checkOptions(
-            RouterSession caller, Call message, CallOptions options, RequestValidator validator) {
+    private static void requireAnnouncedFeatures(
+            RouterSession caller, Call message, CallOptions options) {
         if (options.progress()
                 && !caller.supports(ClientRole.CALLER, Feature.PROGRESSIVE_CALL_INVOCATIONS)) {
             throw new ProtocolViolationException(
@@ -168,17 +153,36 @@ public final class Dealer {
                             + " both client and router");
         }
         Passthru.check(caller, ClientRole.CALLER, options.custom(), message.payload());
-        return !options.disclosesMe() || mayDisclose(caller, message.procedure(), validator);
     }
 
-    private static boolean mayDisclose(
+    /** Returns why the caller cannot start another call now, or {@code null} if it can. */
+    private static @Nullable String unavailableReason(DealerSession state, CallOptions options) {
+        PendingCalls calls = state.calls();
+        Limits limits = state.session().limits();
+        if (state.session().isDraining()) {
+            return SHUTTING_DOWN;
+        }
+        if (calls.size() >= limits.maxPendingCalls()) {
+            return "pending call limit reached: this session has "
+                    + calls.size()
+                    + " pending calls";
+        }
+        if (options.customBytes() > 0 && calls.optionsBytes() > limits.outboundBytes()) {
+            return "size limit exceeded: the options of this session's pending calls use "
+                    + calls.optionsBytes()
+                    + " bytes";
+        }
+        return null;
+    }
+
+    private static boolean authorizeDisclosureOrReject(
             RouterSession caller, Uri procedure, RequestValidator validator) {
         return caller.policy().callerDisclosure() == Disclosure.NEVER
                 ? validator.reject(
                         WampError.DISCLOSE_ME_DISALLOWED,
                         "option 'disclose_me' is not allowed: caller disclosure is"
                                 + " disabled in this realm")
-                : validator.isAllowed(
+                : validator.authorizeOrReject(
                         Action.DISCLOSE_CALLER,
                         procedure,
                         MatchPolicy.EXACT,
@@ -196,7 +200,7 @@ public final class Dealer {
             continueCall(pending, message);
         } else if (state.calls().recordRequestId(message.request())) {
             if (remoteCaller.isDraining()) {
-                CallResponder.returnToOrigin(
+                CallerSide.returnToOrigin(
                         remoteCaller,
                         message.request(),
                         message.payload(),
@@ -209,14 +213,14 @@ public final class Dealer {
             Callee callee =
                     registration == null ? null : registration.selectLocal(remoteCaller, options);
             if (callee == null) {
-                CallResponder.returnToOrigin(
+                CallerSide.returnToOrigin(
                         remoteCaller,
                         message.request(),
                         message.payload(),
                         WampError.NO_SUCH_PROCEDURE,
-                        CallScheduler.CALLEE_LEFT);
+                        CallerSide.CALLEE_LEFT);
             } else {
-                route(state, message, options, callee, RequestValidator.of(remoteCaller, message));
+                invoke(state, message, options, callee, RequestValidator.of(remoteCaller, message));
             }
         }
     }
@@ -231,7 +235,7 @@ public final class Dealer {
         if (call != null) {
             boolean isSameLoop = call.caller.loopState() == proxy.loopState();
             Dict reason = message.details();
-            InvocationDispatcher.returnForRerouting(
+            CalleeSide.returnForRerouting(
                     call,
                     call.callee,
                     isSameLoop ? message.payload() : message.payload().detach(),
@@ -256,7 +260,7 @@ public final class Dealer {
         PendingCall call = state.calls().get(message.request());
         if (call != null) {
             String reason = message.options().string("reason", WampError.CANCELED.toString());
-            cancel(call, CancelMode.of(message.options()), Uri.of(reason));
+            CallerSide.cancel(call, CancelMode.of(message.options()), Uri.of(reason));
         }
     }
 
@@ -286,105 +290,21 @@ public final class Dealer {
             throw new ProtocolViolationException("request id " + message.request() + " is in use");
         }
         try {
-            call.expectsMore = isProgress(message.options());
-            InvocationDispatcher.continueCall(call, call.expectsMore, message.payload());
+            call.expectsMore = CallOptions.isProgress(message.options());
+            CallerSide.continueCall(call, call.expectsMore, message.payload());
         } catch (InvalidOptionException e) {
-            CallResponder.abort(call, WampError.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+            CallerSide.abort(call, WampError.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
         }
     }
 
-    private static boolean isProgress(Dict options) {
-        return !options.isEmpty() && options.bool("progress", false);
-    }
-
-    public void yield(DealerSession state, Yield message) {
-        RouterSession callee = state.session();
-        Dict details = message.options().custom();
-        if (Passthru.check(callee, ClientRole.CALLEE, details, message.payload())
-                && !checkCallerSupportsPassthru(state, message)) {
-            return;
-        }
-        if (isProgress(message.options())) {
-            progress(state, message, details);
-            return;
-        }
-        PendingCall call = state.invocations().complete(message.request());
-        if (call != null) {
-            call.callee.onCallEnded();
-            InvocationDispatcher.respond(
-                    call,
-                    callee,
-                    message.payload(),
-                    payload -> new Result(call.request, details, payload));
-        }
-    }
-
-    /**
-     * Fails the call and returns {@code false} if the caller does not support payload passthru
-     * mode.
-     */
-    private static boolean checkCallerSupportsPassthru(DealerSession state, Yield message) {
-        RouterSession callee = state.session();
-        PendingCall call = state.invocations().findForProgress(message.request());
-        if (call == null
-                || call.caller.supports(ClientRole.CALLER, Feature.PAYLOAD_PASSTHRU_MODE)) {
-            return true;
-        }
-        String text = "the caller does not support payload passthru mode";
-        RequestValidator.of(callee, message).reject(WampError.FEATURE_NOT_SUPPORTED, text);
-        InvocationDispatcher.failWithoutInterrupt(
-                call, call.callee, WampError.FEATURE_NOT_SUPPORTED, text);
-        return false;
-    }
-
-    private static void progress(DealerSession state, Yield message, Dict custom) {
-        RouterSession callee = state.session();
-        PendingCall call = state.invocations().findForProgress(message.request());
-        if (call == null) {
-            return; // the call has already ended
-        }
-        if (call.receivesProgress) {
-            Dict details = custom.isEmpty() ? PROGRESS : custom.with("progress", true);
-            InvocationDispatcher.progress(call, callee, details, message.payload());
-        } else {
-            callee.counters().resultsDropped.increment();
-        }
+    /** Handles a callee's YIELD. */
+    public void yield(DealerSession callee, Yield message) {
+        CalleeSide.onYield(callee, message);
     }
 
     /** Handles a callee's ERROR response to an invocation. */
-    public void fail(DealerSession state, Message.Error message) {
-        RouterSession callee = state.session();
-        if (message.requestType() != Message.INVOCATION) {
-            throw new ProtocolViolationException(
-                    "received ERROR for request type " + message.requestType());
-        }
-        PendingCall call = state.invocations().complete(message.request());
-        if (call == null) {
-            return;
-        }
-        call.callee.onCallEnded();
-        if (message.error().equals(WampError.UNAVAILABLE) && call.callee.supportsReroute()) {
-            Callee decliner = call.callee;
-            call.caller.loopState().run(callee, 0, () -> CallScheduler.decline(call, decliner));
-        } else if (message.error().isValid(callee.policy().uriRule())) {
-            InvocationDispatcher.respond(
-                    call,
-                    callee,
-                    message.payload(),
-                    payload ->
-                            new Message.Error(
-                                    Message.CALL,
-                                    call.request,
-                                    message.details(),
-                                    message.error(),
-                                    payload));
-        } else {
-            InvocationDispatcher.fail(
-                    call,
-                    call.callee,
-                    WampError.INVALID_URI,
-                    "the callee failed with '" + message.error() + "', which is not a valid URI");
-        }
+    public void fail(DealerSession callee, Message.Error message) {
+        CalleeSide.onError(callee, message);
     }
 
     public void cancel(DealerSession state, Cancel message) {
@@ -398,21 +318,7 @@ public final class Dealer {
             caller.counters().rejected(WampError.NOT_AUTHORIZED); // CANCEL has no error response
             return;
         }
-        cancel(call, mode, WampError.CANCELED);
-    }
-
-    private static void cancel(PendingCall call, CancelMode mode, Uri reason) {
-        if (call.queue != null) {
-            CallResponder.cancel(call);
-            return;
-        }
-        boolean isInterruptible =
-                call.callee.session().supports(ClientRole.CALLEE, Feature.CALL_CANCELING);
-        CancelMode effectiveMode = isInterruptible ? mode : CancelMode.SKIP;
-        if (effectiveMode != CancelMode.KILL) {
-            CallResponder.cancel(call);
-        }
-        InvocationDispatcher.cancel(call, effectiveMode, reason);
+        CallerSide.cancel(call, mode, WampError.CANCELED);
     }
 
     /**
@@ -425,14 +331,14 @@ public final class Dealer {
                 .drain(
                         call -> {
                             call.callee.onCallEnded();
-                            InvocationDispatcher.fail(
+                            CalleeSide.fail(
                                     call, call.callee, WampError.CANCELLED, "the callee has left");
                         });
         state.calls()
                 .drain(
                         call -> {
-                            CallResponder.cleanUp(call);
-                            InvocationDispatcher.cancel(
+                            CallerSide.cleanUp(call);
+                            CallerSide.cancelInvocation(
                                     call, CancelMode.KILL_NO_WAIT, WampError.CANCELED);
                         });
     }

@@ -48,12 +48,13 @@ final class Registrations {
         RouterSession session = state.session();
         var validator = RequestValidator.of(session, message);
         RegisterOptions options = RegisterOptions.of(message.options());
-        if (!validator.isValid(message.procedure(), options.match())
-                || !validator.isUnreserved(message.procedure())
-                || !validator.isAllowed(Action.REGISTER, message.procedure(), options.match())
-                || !authorizeOptions(message.procedure(), options, validator)
-                || !checkSessionLimit(state, validator)
-                || !checkPatternLimit(message.procedure(), options.match(), validator)) {
+        if (!validator.validateOrReject(message.procedure(), options.match())
+                || !validator.checkUnreservedOrReject(message.procedure())
+                || !validator.authorizeOrReject(
+                        Action.REGISTER, message.procedure(), options.match())
+                || !authorizeOptionsOrReject(message.procedure(), options, validator)
+                || !checkSessionLimitOrReject(state, validator)
+                || !checkPatternLimitOrReject(message.procedure(), options.match(), validator)) {
             return;
         }
         var operation = new RegisterOperation(state, message.procedure(), options);
@@ -71,36 +72,37 @@ final class Registrations {
     }
 
     /** Checks the permissions required by the REGISTER options. */
-    private static boolean authorizeOptions(
+    private static boolean authorizeOptionsOrReject(
             Uri procedure, RegisterOptions options, RequestValidator validator) {
-        return authorizeOption(
+        return authorizeOptionOrReject(
                         options.disclosesCaller(),
                         Action.DISCLOSE_CALLER,
                         options,
                         procedure,
                         validator)
-                && authorizeOption(
+                && authorizeOptionOrReject(
                         options.disclosesSession(),
                         Action.DISCLOSE_SESSION_INFO,
                         options,
                         procedure,
                         validator)
-                && authorizeOption(
+                && authorizeOptionOrReject(
                         options.isForced(), Action.FORCE_REREGISTER, options, procedure, validator);
     }
 
-    private static boolean authorizeOption(
+    private static boolean authorizeOptionOrReject(
             boolean isRequested,
             Action action,
             RegisterOptions options,
             Uri procedure,
             RequestValidator validator) {
         return !isRequested
-                || validator.isAllowed(
+                || validator.authorizeOrReject(
                         action, procedure, options.match(), WampError.OPTION_NOT_ALLOWED);
     }
 
-    private static boolean checkSessionLimit(DealerSession state, RequestValidator validator) {
+    private static boolean checkSessionLimitOrReject(
+            DealerSession state, RequestValidator validator) {
         RouterSession session = state.session();
         int count = state.registrations().size();
         return count < session.limits().maxRegistrations()
@@ -109,7 +111,7 @@ final class Registrations {
                         "registration limit reached: this session has " + count + " registrations");
     }
 
-    private boolean checkPatternLimit(
+    private boolean checkPatternLimitOrReject(
             Uri procedure, MatchPolicy match, RequestValidator validator) {
         return registry.accepts(match, procedure)
                 || validator.reject(WampError.UNAVAILABLE, Registry.PATTERN_LIMIT_MESSAGE);
@@ -210,7 +212,7 @@ final class Registrations {
             validator.reject(
                     WampError.NO_SUCH_REGISTRATION,
                     "this session has no registration " + message.registration());
-        } else if (validator.isAllowed(
+        } else if (validator.authorizeOrReject(
                 Action.UNREGISTER,
                 callee.registration().procedure(),
                 callee.registration().match())) {

@@ -69,7 +69,7 @@ final class EventHistoryProcedures {
     /** Runs the query if the caller is authorized to subscribe to the topic. */
     private void getEvents(MetaCall call, Subscription subscription, EventFilter filter) {
         if (call.validator()
-                .isAllowed(Action.SUBSCRIBE, subscription.topic(), subscription.match())) {
+                .authorizeOrReject(Action.SUBSCRIBE, subscription.topic(), subscription.match())) {
             resolveBounds(call, filter, resolved -> gather(call, subscription, resolved));
         }
     }

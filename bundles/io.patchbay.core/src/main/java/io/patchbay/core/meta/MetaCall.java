@@ -171,10 +171,10 @@ final class MetaCall {
      * Checks that the URI is valid and unreserved and that the action is authorized. Rejects the
      * call otherwise.
      */
-    boolean isAllowed(Action action, Uri uri) {
-        return validator.isValid(uri)
-                && validator.isUnreserved(uri)
-                && validator.isAllowed(action, uri);
+    boolean authorizeOrReject(Action action, Uri uri) {
+        return validator.validateOrReject(uri)
+                && validator.checkUnreservedOrReject(uri)
+                && validator.authorizeOrReject(action, uri);
     }
 
     void reject(Uri error, String text) {

@@ -74,7 +74,7 @@ final class ReflectionProcedures {
         call.dict(1, "description").forEach((key, value) -> content.put(key.toString(), value));
         content.put(ReflectionEntry.URI, uri);
         ReflectionKind kind = ReflectionKind.of(content.get(ReflectionEntry.TYPE));
-        if (!call.isAllowed(kind.providerAction(), Uri.of(uri))) {
+        if (!call.authorizeOrReject(kind.providerAction(), Uri.of(uri))) {
             return;
         }
         if (SizeEstimator.of(content) > MAX_DEFINITION_BYTES) {

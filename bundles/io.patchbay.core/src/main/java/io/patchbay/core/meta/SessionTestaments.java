@@ -96,17 +96,15 @@ final class SessionTestaments {
     /** Publishes the testaments in order, subject to current permissions and realm features. */
     void publishAll() {
         if (session.policy().isEnabled(Feature.TESTAMENT_META_API)) {
-            publish(all().map(Testament::message).filter(this::isSupported).toList().iterator());
+            List<Publish> supported =
+                    all().map(Testament::message).filter(this::isSupported).toList();
+            session.counters().publishesRejected.add(all().count() - supported.size());
+            publish(supported.iterator());
         }
     }
 
     private boolean isSupported(Publish message) {
-        boolean isSupported =
-                Passthru.isAllowed(session, ClientRole.PUBLISHER, message.options().custom());
-        if (!isSupported) {
-            session.counters().publishesRejected.increment();
-        }
-        return isSupported;
+        return Passthru.isAllowed(session, ClientRole.PUBLISHER, message.options().custom());
     }
 
     private void publish(Iterator<Publish> messages) {

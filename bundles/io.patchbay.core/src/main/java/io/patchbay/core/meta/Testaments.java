@@ -76,7 +76,7 @@ final class Testaments {
             call.reject(
                     WampError.FEATURE_NOT_SUPPORTED,
                     "payload passthru mode was not announced by both client and router");
-        } else if (realm.broker().validatePublish(session, call.validator(), message)) {
+        } else if (realm.broker().validatePublishOrReject(session, call.validator(), message)) {
             SessionTestaments sessionTestaments =
                     bySession.computeIfAbsent(session.id(), id -> open(session));
             if (sessionTestaments.add(scope, message)) {

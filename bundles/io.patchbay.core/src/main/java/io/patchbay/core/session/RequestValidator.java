@@ -47,7 +47,7 @@ public final class RequestValidator {
     }
 
     /** Limits the URI length so that a client cannot exhaust memory. */
-    private boolean checkLength(Uri uri) {
+    private boolean checkLengthOrReject(Uri uri) {
         int length = uri.toString().length();
         return length <= MAX_URI_LENGTH
                 || reject(
@@ -59,18 +59,18 @@ public final class RequestValidator {
                                 + " characters");
     }
 
-    public boolean isValid(Uri uri) {
-        return checkLength(uri)
+    public boolean validateOrReject(Uri uri) {
+        return checkLengthOrReject(uri)
                 && (uri.isValid(session.policy().uriRule())
                         || reject(WampError.INVALID_URI, "'" + uri + "' is not a valid URI"));
     }
 
     /** Checks that the URI or pattern is valid for the match policy. */
-    public boolean isValid(Uri uri, MatchPolicy match) {
+    public boolean validateOrReject(Uri uri, MatchPolicy match) {
         if (match == MatchPolicy.EXACT) {
-            return isValid(uri);
+            return validateOrReject(uri);
         }
-        return checkLength(uri)
+        return checkLengthOrReject(uri)
                 && (uri.isValidPattern(session.policy().uriRule())
                         || reject(
                                 WampError.INVALID_URI,
@@ -78,19 +78,19 @@ public final class RequestValidator {
     }
 
     /** Checks that the URI is not reserved, unless the session is trusted. */
-    public boolean isUnreserved(Uri uri) {
+    public boolean checkUnreservedOrReject(Uri uri) {
         return !uri.isReserved()
                 || session.isTrusted()
                 || reject(WampError.INVALID_URI, "'" + uri + "' is reserved");
     }
 
-    public boolean isAllowed(Action action, Uri uri) {
-        return isAllowed(action, uri, MatchPolicy.EXACT);
+    public boolean authorizeOrReject(Action action, Uri uri) {
+        return authorizeOrReject(action, uri, MatchPolicy.EXACT);
     }
 
     /** Checks that the action is authorized for every URI that the pattern matches. */
-    public boolean isAllowed(Action action, Uri uri, MatchPolicy match) {
-        return isAllowed(action, uri, match, WampError.NOT_AUTHORIZED);
+    public boolean authorizeOrReject(Action action, Uri uri, MatchPolicy match) {
+        return authorizeOrReject(action, uri, match, WampError.NOT_AUTHORIZED);
     }
 
     /**
@@ -98,7 +98,7 @@ public final class RequestValidator {
      *
      * @param deniedError the error URI to send on denial
      */
-    public boolean isAllowed(Action action, Uri uri, MatchPolicy match, Uri deniedError) {
+    public boolean authorizeOrReject(Action action, Uri uri, MatchPolicy match, Uri deniedError) {
         return switch (session.authorize(action, uri, match)) {
             case ALLOW -> true;
             case DENY ->

@@ -295,27 +295,29 @@ public final class RouterSession implements Session, FlowControlled {
     }
 
     /**
-     * Returns whether the outbound limit is exceeded. If the session is merely congested, applies
-     * back-pressure to the sender.
+     * Admits a message to the outbound queue. If the queue is congested, applies back-pressure to
+     * the sender.
+     *
+     * @return {@code false} if the outbound limit is exceeded and the message must not be sent
      */
-    public boolean isOverloaded(FlowControlled sender, Payload payload) {
+    public boolean tryAdmit(FlowControlled sender, Payload payload) {
         if (!isCongested()) {
-            return false;
+            return true;
         }
         boolean admitted = slowConsumerHandler().admit(sender, payload.length());
         if (!admitted || isOverOutboundLimit()) {
             overloaded = true;
         }
-        return !admitted;
+        return admitted;
     }
 
     /**
      * Returns whether the session has capacity for another invocation. May apply back-pressure to
      * the caller.
      */
-    public boolean acceptsInvocation(
+    public boolean tryAdmitInvocation(
             FlowControlled caller, Payload payload, int pendingInvocations) {
-        if (isOverloaded(caller, payload)) {
+        if (!tryAdmit(caller, payload)) {
             return false;
         }
         if (pendingInvocations >= context.limits().maxPendingCalls()) {

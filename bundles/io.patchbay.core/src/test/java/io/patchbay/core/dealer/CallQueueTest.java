@@ -43,8 +43,6 @@ class CallQueueTest {
     private static void call(DealerSession caller, Callee chosen) {
         var message = new Message.Call(1, Dict.EMPTY, PROCEDURE, Payload.EMPTY);
         var call = new PendingCall(caller, message, CallOptions.NONE, chosen);
-        caller.calls().open(call);
-        caller.session().counters().callsOpened.increment();
-        CallScheduler.schedule(call, message.payload());
+        CallerSide.start(call, message.payload());
     }
 }

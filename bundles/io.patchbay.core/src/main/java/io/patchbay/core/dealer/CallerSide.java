@@ -1,0 +1,336 @@
+package io.patchbay.core.dealer;
+
+import io.patchbay.api.realm.Feature;
+import io.patchbay.core.runtime.ErrorText;
+import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.core.session.ClientRole;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Message.Result;
+import io.patchbay.wamp.Message.ToClient;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+
+/**
+ * The half of the call state machine that runs on the caller's event loop: dispatching, queueing,
+ * rerouting, and sending results and the single final response. It hands off to {@link CalleeSide}.
+ */
+final class CallerSide {
+    static final String CALLEE_LEFT = "the callee has left";
+
+    private static final String TOO_LARGE = "the result exceeds the caller's maximum message size";
+
+    private static final String SLOW = "the caller is not reading progressive results fast enough";
+
+    /**
+     * Added to the router's timeout so that a callee that enforces the timeout itself can respond
+     * first.
+     */
+    private static final int TIMEOUT_GRACE_MILLIS = 1000;
+
+    private CallerSide() {}
+
+    /** Records a new call as pending and schedules it. */
+    static void start(PendingCall call, Payload payload) {
+        call.callerState.calls().open(call);
+        call.caller.counters().callsOpened.increment();
+        schedule(call, payload);
+    }
+
+    /** Dispatches the call, or queues it if the callee is at its concurrency limit. */
+    private static void schedule(PendingCall call, Payload payload) {
+        if (!(call.callee instanceof LimitedCallee limited)) {
+            call.callee.onCallStarted();
+            deliver(call, payload);
+        } else if (!call.callerState.calls().hasQueuedCalls() && limited.tryAcquire()) {
+            deliver(call, payload);
+        } else {
+            enqueue(call, limited, payload);
+        }
+    }
+
+    /** Dispatches the call to its callee. */
+    private static void deliver(PendingCall call, Payload payload) {
+        Callee callee = call.callee;
+        RouterSession caller = call.caller;
+        long timeout = call.timeoutMillis();
+        call.receivesProgress = receivesProgress(call);
+        call.details = callee.details(call, timeout);
+        if (!callee.forwardsTimeout()) {
+            CallTimeout.start(call, timeout);
+        } else if (caller.limits().enforcesTimeout(call.options.timeout())) {
+            CallTimeout.start(call, timeout + TIMEOUT_GRACE_MILLIS);
+        }
+        boolean isReroutable =
+                callee.supportsReroute() && callee.registration().hasMultipleTargets();
+        if (callee.session().loopState() == caller.loopState() && !isReroutable) {
+            CalleeSide.invoke(call, callee, payload);
+            return;
+        }
+        Payload detached = payload.detach();
+        if (isReroutable) {
+            call.callerState.calls().savePayload(call, detached);
+        }
+        callee.session()
+                .loopState()
+                .run(caller, detached.length(), () -> CalleeSide.invoke(call, callee, detached));
+    }
+
+    private static boolean receivesProgress(PendingCall call) {
+        return call.options.receivesProgress()
+                && call.caller.supports(ClientRole.CALLER, Feature.PROGRESSIVE_CALL_RESULTS)
+                && call.callee
+                        .session()
+                        .supports(ClientRole.CALLEE, Feature.PROGRESSIVE_CALL_RESULTS);
+    }
+
+    /** Dispatches a further chunk of a progressive call. */
+    static void continueCall(PendingCall call, boolean progress, Payload payload) {
+        Callee callee = call.callee;
+        call.callerState.calls().onContinuation(call);
+        if (callee.session().loopState() == call.caller.loopState()) {
+            CalleeSide.sendContinuation(call, callee, progress, payload);
+        } else {
+            Payload detached = payload.detach();
+            callee.session()
+                    .loopState()
+                    .run(
+                            call.caller,
+                            detached.length(),
+                            () -> CalleeSide.sendContinuation(call, callee, progress, detached));
+        }
+    }
+
+    /** Cancels the call at the request of its caller. */
+    static void cancel(PendingCall call, CancelMode mode, Uri reason) {
+        if (call.queue != null) {
+            completeCanceled(call);
+            return;
+        }
+        boolean isInterruptible =
+                call.callee.session().supports(ClientRole.CALLEE, Feature.CALL_CANCELING);
+        CancelMode effectiveMode = isInterruptible ? mode : CancelMode.SKIP;
+        if (effectiveMode != CancelMode.KILL) {
+            completeCanceled(call);
+        }
+        cancelInvocation(call, effectiveMode, reason);
+    }
+
+    /** Cancels the invocation, sending INTERRUPT if the mode and the callee allow it. */
+    static void cancelInvocation(PendingCall call, CancelMode mode, Uri reason) {
+        Callee callee = call.callee;
+        call.isPinned = true;
+        callee.session()
+                .loopState()
+                .run(call.caller, 0, () -> CalleeSide.interrupt(call, callee, mode, reason));
+    }
+
+    private static void enqueue(PendingCall call, LimitedCallee busy, Payload payload) {
+        if (!call.canBeQueued()) {
+            reject(
+                    call,
+                    payload,
+                    WampError.UNAVAILABLE,
+                    "the callee has reached its concurrency limit and the call cannot be queued");
+        } else if (!busy.queue().add(call, payload.detach())) {
+            reject(
+                    call,
+                    payload,
+                    WampError.UNAVAILABLE,
+                    "the call queue of the registration is full");
+        } else {
+            call.callerState.calls().markQueued(call, busy.queue());
+            CallTimeout.start(call, call.timeoutMillis());
+            Registration registration = busy.registration();
+            registration.dispatchQueuedCalls(); // a permit may have been released concurrently
+            if (!registration.canServeLater(call)) { // or the callee may have left
+                busy.queue().rerouteMatching(busy, other -> other == call);
+            }
+        }
+    }
+
+    /** Dispatches a queued call to the callee whose permit it was assigned. */
+    static void resume(PendingCall call, LimitedCallee available, Payload payload) {
+        if (call.callerState.calls().dequeue(call)) {
+            call.callee = available;
+            deliver(call, payload);
+        } else {
+            available.onCallEnded();
+        }
+    }
+
+    /** Reroutes a queued call whose callee has left. */
+    static void onCalleeLeft(PendingCall call, Callee removedCallee, Payload payload) {
+        if (call.callerState.calls().dequeue(call)) {
+            reroute(call, removedCallee, payload, WampError.NO_SUCH_PROCEDURE, CALLEE_LEFT);
+        }
+    }
+
+    /** Reroutes a call that its callee declined. */
+    static void decline(PendingCall call, Callee decliner) {
+        Payload payload = call.payload;
+        String text = "no callee is available for the call";
+        if (payload == null) {
+            fail(call, WampError.NO_AVAILABLE_CALLEE, text);
+        } else {
+            reroute(call, decliner, payload, WampError.NO_AVAILABLE_CALLEE, text);
+        }
+    }
+
+    /**
+     * Reroutes the call if another callee can accept it without violating call order.
+     *
+     * @param error the error to report otherwise
+     */
+    static void reroute(
+            PendingCall call, Callee failedCallee, Payload payload, Uri error, String text) {
+        if (!call.callerState.calls().isOpen(call)) {
+            return;
+        }
+        if (error.equals(WampError.NO_AVAILABLE_CALLEE)) {
+            call.declinedBy(failedCallee);
+        }
+        Callee alternative = call.isPinned ? null : findAlternative(call, failedCallee);
+        if (alternative == null) {
+            reject(call, payload, error, text);
+        } else {
+            call.callee = alternative;
+            schedule(call, payload);
+        }
+    }
+
+    /** Returns an available callee, otherwise a busy one to queue for, or {@code null}. */
+    private static @Nullable Callee findAlternative(PendingCall call, Callee failedCallee) {
+        Registration registration = failedCallee.registration();
+        Callee available =
+                registration.selectAlternative(
+                        failedCallee,
+                        call.caller,
+                        call.options,
+                        callee -> callee.acceptsCalls() && call.canRerouteTo(callee));
+        return available == null
+                ? registration.selectAlternative(
+                        failedCallee,
+                        call.caller,
+                        call.options,
+                        callee -> callee.isBusy() && call.canRerouteTo(callee))
+                : available;
+    }
+
+    /**
+     * Fails the call, or returns it to the caller's node if it can still be rerouted from there.
+     */
+    private static void reject(PendingCall call, Payload payload, Uri error, String text) {
+        if (call.caller.isRemote() && !call.isPinned) {
+            returnToOrigin(call, payload, error, text);
+        } else {
+            fail(call, error, text);
+        }
+    }
+
+    /** Forwards the callee's final answer, or fails the call if the caller's queue is full. */
+    static void forward(PendingCall call, CalleeSide.ResponseFactory response, Payload payload) {
+        RouterSession caller = call.caller;
+        if (caller.isUnderPressure()
+                && call.callerState.calls().isOpen(call)
+                && !caller.admitResult(call.callee.resultFlowControl(caller), payload)) {
+            fail(call, WampError.UNAVAILABLE, SLOW);
+        } else {
+            complete(call, response.create(payload));
+        }
+    }
+
+    /** Sends the final response unless the call is already closed. */
+    private static void complete(PendingCall call, ToClient response) {
+        RouterSession caller = call.caller;
+        if (!call.callerState.calls().close(call)) {
+            return;
+        }
+        cleanUp(call);
+        if (!caller.send(response)) {
+            caller.send(error(call, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE));
+        }
+    }
+
+    /** Releases the resources of a closed call. */
+    static void cleanUp(PendingCall call) {
+        call.callerState.calls().cleanUp(call);
+        call.caller.counters().callsClosed.increment();
+        if (call.timeout != null) {
+            call.timeout.stop();
+        }
+    }
+
+    /** Completes the call with a cancellation error. */
+    private static void completeCanceled(PendingCall call) {
+        complete(call, error(call, WampError.CANCELED, "the call was canceled"));
+    }
+
+    /** Fails the call with a router error. */
+    static void fail(PendingCall call, Uri error, String text) {
+        call.caller.counters().rejected(error);
+        complete(call, error(call, error, text));
+    }
+
+    /** Returns an undeliverable call to the caller's node, which may retry it on another node. */
+    static void returnToOrigin(PendingCall call, Payload payload, Uri error, String text) {
+        if (call.callerState.calls().close(call)) {
+            cleanUp(call);
+            returnToOrigin(call.caller, call.request, payload, error, text);
+        }
+    }
+
+    /**
+     * Returns a call together with the error to report if rerouting fails. Sends only the error if
+     * the call is too large to return.
+     */
+    static void returnToOrigin(
+            RouterSession remoteCaller, long request, Payload payload, Uri error, String text) {
+        remoteCaller.counters().callsUndeliverable.increment();
+        Dict reason = Dict.of(Map.of("error", error.toString(), "message", text));
+        if (!remoteCaller.send(new Message.Invocation(request, request, reason, payload))) {
+            remoteCaller.send(error(request, error, text));
+        }
+    }
+
+    private static Message.Error error(PendingCall call, Uri error, String text) {
+        return error(call.request, error, text);
+    }
+
+    private static Message.Error error(long request, Uri error, String text) {
+        return new Message.Error(
+                Message.CALL, request, Dict.EMPTY, error, Payload.of(ErrorText.truncate(text)));
+    }
+
+    /** Fails the call with a router error and interrupts the callee. */
+    static void abort(PendingCall call, Uri error, String text) {
+        fail(call, error, text);
+        cancelInvocation(call, CancelMode.KILL_NO_WAIT, error);
+    }
+
+    /** Sends a progressive result if the call is still open. */
+    static void progress(PendingCall call, Result result) {
+        RouterSession caller = call.caller;
+        if (!call.callerState.calls().isOpen(call)) {
+            return;
+        }
+        call.isPinned = true;
+        FlowControlled callee = call.callee.resultFlowControl(caller);
+        if (!caller.tryAdmit(callee, result.payload())) {
+            abort(call, WampError.UNAVAILABLE, SLOW);
+        } else if (!caller.send(result)) {
+            abort(call, WampError.PAYLOAD_SIZE_EXCEEDED, TOO_LARGE);
+        } else {
+            caller.applyBackPressure(call.request, callee);
+            if (call.timeout != null) {
+                call.timeout.restart();
+            }
+        }
+    }
+}
