@@ -12,10 +12,10 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.format.Bytes;
 import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.ValueReader;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,8 +58,14 @@ final class ChannelReader {
             case FrameType.SYMBOL ->
                     symbols.addInbound(
                             new String(data, offset + 1, length - 1, StandardCharsets.UTF_8));
-            case FrameType.MESSAGE, FrameType.QUERY, FrameType.QUERY_RESULT ->
-                    receiveMessage(frameType, data, offset, length);
+            case FrameType.MESSAGE,
+                    FrameType.QUERY,
+                    FrameType.QUERY_RESULT,
+                    FrameType.CALLER_OPEN,
+                    FrameType.CALL_REJECTED ->
+                    readSessionFrame(frameType, data, offset, length);
+            case FrameType.CALLER_CLOSE ->
+                    removeRemoteCaller(Bytes.getLong(data, offset + 1 + Integer.BYTES));
             case FrameType.SYNC_COMPLETE ->
                     channel.advertiser().onSyncComplete(Bytes.getLong(data, offset + 1));
             case FrameType.ROUTE_UPDATE,
@@ -104,7 +110,7 @@ final class ChannelReader {
                         offset,
                         end,
                         entry -> actualRoutes.add(RouteAntiEntropy.actualRoute(realm, entry)));
-                channel.writer().sendRouteState(realm, actualRoutes);
+                channel.writer().sendRoutes(realm, actualRoutes);
             }
             case FrameType.PAUSE -> pause(realm, Bytes.getLong(data, offset));
             default -> resume(Bytes.getLong(data, offset));
@@ -140,23 +146,34 @@ final class ChannelReader {
         }
     }
 
-    private void receiveMessage(int frameType, byte[] data, int offset, int length) {
+    private void readSessionFrame(int frameType, byte[] data, int offset, int length) {
         Uri serializer = symbols.resolve(Bytes.getShort(data, offset + 1));
         Uri realmUri = symbols.resolve(Bytes.getInt(data, offset + 3));
         long session = Bytes.getLong(data, offset + 7);
-        MessageCodec codec = channel.loopState().codecs().of(serializer(serializer.toString()));
-        Message message =
-                codec.decodeTrusted(
-                        data,
-                        offset + ChannelWriter.HEADER_BYTES,
-                        length - ChannelWriter.HEADER_BYTES);
+        Format format = serializer(serializer.toString());
         Realm realm = protocol.realm(realmUri);
+        int bodyOffset = offset + ChannelWriter.HEADER_BYTES;
+        int bodyLength = length - ChannelWriter.HEADER_BYTES;
+        if (frameType == FrameType.CALLER_OPEN) {
+            if (realm != null) {
+                ValueReader body = format.newReader();
+                body.reset(data, bodyOffset, bodyLength);
+                remoteCallers.put(
+                        session,
+                        new RemoteCallerSession(channel, realm, session, Dict.of(body.readMap())));
+            }
+            return;
+        }
+        Message message =
+                channel.loopState().codecs().of(format).decodeTrusted(data, bodyOffset, bodyLength);
         if (frameType == FrameType.QUERY_RESULT) {
             channel.pendingRequests().onResponse(message);
         } else if (realm == null) {
             rejectUnknownRealm(frameType, realmUri, session, message);
         } else if (frameType == FrameType.QUERY) {
             handleQuery(realm, session, (Message.Call) message);
+        } else if (frameType == FrameType.CALL_REJECTED) {
+            onCallRejected(realm, (Message.Error) message);
         } else {
             handle(realm, session, message);
         }
@@ -181,7 +198,7 @@ final class ChannelReader {
                             realm,
                             session,
                             new Message.Error(
-                                    Message.INVOCATION,
+                                    Message.CALL,
                                     call.request(),
                                     Dict.EMPTY,
                                     WampError.NO_SUCH_PROCEDURE,
@@ -218,10 +235,11 @@ final class ChannelReader {
                                     channel.index() == 0);
             case Message.Call m -> realm.dealer().receive(remoteCaller(session), m);
             case Message.Cancel m -> realm.dealer().receive(remoteCaller(session), m);
-            case Message.Yield m -> {
+            case Message.Result m -> {
                 DealerSession proxy = findAwaitingProxy(realm, m.request());
                 if (proxy != null) {
-                    realm.dealer().yield(proxy, m);
+                    realm.dealer()
+                            .yield(proxy, new Message.Yield(m.request(), m.details(), m.payload()));
                 }
             }
             case Message.Error m -> {
@@ -230,17 +248,20 @@ final class ChannelReader {
                     realm.dealer().fail(proxy, m);
                 }
             }
-            case Message.Invocation m -> {
-                DealerSession proxy = findAwaitingProxy(realm, m.request());
-                if (proxy != null) {
-                    realm.dealer().onCallReturned(proxy, m);
-                }
-            }
-            case Message.Welcome m ->
-                    remoteCallers.put(
-                            session, new RemoteCallerSession(channel, realm, session, m.details()));
-            case Message.Goodbye m -> removeRemoteCaller(session);
             default -> throw new ProtocolViolationException("unexpected message " + message.type());
+        }
+    }
+
+    private void onCallRejected(Realm realm, Message.Error rejection) {
+        DealerSession proxy = findAwaitingProxy(realm, rejection.request());
+        if (proxy != null) {
+            realm.dealer()
+                    .onCallReturned(
+                            proxy,
+                            rejection.request(),
+                            rejection.payload(),
+                            rejection.error(),
+                            rejection.details().string("message", ""));
         }
     }
 

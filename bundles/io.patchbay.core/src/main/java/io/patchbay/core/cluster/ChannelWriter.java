@@ -5,6 +5,7 @@ import io.patchbay.core.realm.Realm;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.remote.RouteEntry;
 import io.patchbay.core.runtime.LoopState;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.WithPayload;
 import io.patchbay.wamp.Payload;
@@ -12,6 +13,7 @@ import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.format.ByteSink;
 import io.patchbay.wamp.format.Format;
+import io.patchbay.wamp.format.ValueWriter;
 
 import org.jspecify.annotations.Nullable;
 
@@ -79,22 +81,26 @@ final class ChannelWriter {
     boolean send(int frameType, Uri realm, long session, Message message) {
         Format format = format(message);
         MessageCodec codec = loopState.codecs().of(format);
-        int serializer = symbolId(format.name());
-        int realmId = symbolId(realm.toString());
+        beginFrame(frameType, format, realm, session);
         codec.encode(message);
         Payload tail = codec.tail();
         int length = HEADER_BYTES + codec.headLength() + tail.length();
         if (length > connection.maxMessageBytes()) {
             return false;
         }
-        sink.reset();
-        sink.put(frameType);
-        sink.putShort(serializer);
-        sink.putInt(realmId);
-        sink.putLong(session);
         sink.put(codec.head(), 0, codec.headLength());
         connection.send(sink.array(), sink.length(), tail.bytes(), tail.offset(), tail.length());
         return true;
+    }
+
+    /** Sends the session details of a local caller. */
+    void sendCallerOpen(Uri realm, long session, Dict details) {
+        Format format = Objects.requireNonNull(fallbackFormat);
+        ValueWriter body = format.newWriter();
+        body.reset();
+        body.write(details.asMap());
+        beginFrame(FrameType.CALLER_OPEN, format, realm, session);
+        connection.send(sink.array(), sink.length(), body.buffer(), 0, body.length());
     }
 
     private Format format(Message message) {
@@ -121,6 +127,16 @@ final class ChannelWriter {
         sink.putInt(realmId);
     }
 
+    private void beginFrame(int frameType, Format format, Uri realm, long session) {
+        int serializer = symbolId(format.name());
+        int realmId = symbolId(realm.toString());
+        sink.reset();
+        sink.put(frameType);
+        sink.putShort(serializer);
+        sink.putInt(realmId);
+        sink.putLong(session);
+    }
+
     private void flush() {
         connection.send(sink.array(), sink.length(), sink.array(), 0, 0);
     }
@@ -133,7 +149,7 @@ final class ChannelWriter {
     }
 
     /** Sends the digest of a realm's local routes. */
-    void sendRouteState(Realm realm, RouteDigest.Snapshot digest) {
+    void sendDigest(Realm realm, RouteDigest.Snapshot digest) {
         beginFrame(FrameType.ROUTE_DIGEST, realm);
         sink.putLong(digest.count());
         sink.putLong(digest.digest());
@@ -141,11 +157,11 @@ final class ChannelWriter {
     }
 
     /** Sends local routes of a realm. */
-    void sendRouteState(Realm realm, List<RouteEntry> routes) {
-        sendRouteState(FrameType.ROUTE_UPDATE, realm, routes);
+    void sendRoutes(Realm realm, List<RouteEntry> routes) {
+        sendRoutes(FrameType.ROUTE_UPDATE, realm, routes);
     }
 
-    void sendRouteState(int frameType, Realm realm, List<RouteEntry> routes) {
+    void sendRoutes(int frameType, Realm realm, List<RouteEntry> routes) {
         beginFrame(frameType, realm);
         for (RouteEntry route : routes) {
             if (sink.length() > ROUTE_FRAME_BYTES) {

@@ -13,7 +13,7 @@ final class FrameType {
     /** Defines the name for the next symbol ID. */
     static final int SYMBOL = 1;
 
-    /** A WAMP message: serializer, realm, session, and the message. */
+    /** A PUBLISH, CALL, CANCEL, RESULT or ERROR: serializer, realm, session, and the message. */
     static final int MESSAGE = 2;
 
     /** Route entries of a realm. */
@@ -49,6 +49,22 @@ final class FrameType {
      * served, and no realm.
      */
     static final int SYNC_COMPLETE = 11;
+
+    /**
+     * Precedes a session's first forwarded call. Has the header of {@link #MESSAGE}, followed by a
+     * map of the caller's session details.
+     */
+    static final int CALLER_OPEN = 12;
+
+    /** Reports that a caller announced by {@link #CALLER_OPEN} has ended: realm and session. */
+    static final int CALLER_CLOSE = 13;
+
+    /**
+     * Returns an undeliverable call for rerouting. Has the header of {@link #MESSAGE}, followed by
+     * the ERROR to report if rerouting fails. Its text is in the {@code message} detail, and its
+     * payload is that of the call.
+     */
+    static final int CALL_REJECTED = 14;
 
     private FrameType() {}
 }

@@ -10,10 +10,8 @@ import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionContext;
-import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.Format;
 
 import org.jspecify.annotations.Nullable;
@@ -158,16 +156,13 @@ final class PeerChannel implements ConnectionHandler {
         Runnable closeListener =
                 () -> loopState.loop().execute(() -> onCallerClosed(realm, caller));
         announcedCallers.put(caller.id(), new AnnouncedCaller(caller, closeListener));
-        writer.send(
-                realm.uri(),
-                caller.id(),
-                new Message.Welcome(caller.id(), RemoteCallerSession.callerDetails(caller)));
+        writer.sendCallerOpen(realm.uri(), caller.id(), RemoteCallerSession.callerDetails(caller));
         caller.loopState().loop().execute(() -> caller.addCloseListener(closeListener));
     }
 
     private void onCallerClosed(Realm realm, RouterSession caller) {
         announcedCallers.remove(caller.id());
-        writer.send(realm.uri(), caller.id(), new Message.Goodbye(Dict.EMPTY, WampError.NORMAL));
+        writer.sendControl(FrameType.CALLER_CLOSE, realm, caller.id());
     }
 
     @Override

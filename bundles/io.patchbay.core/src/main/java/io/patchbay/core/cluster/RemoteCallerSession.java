@@ -3,6 +3,7 @@ package io.patchbay.core.cluster;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.core.dealer.CallOrigin;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.session.ClientRole;
@@ -13,7 +14,7 @@ import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Message.ToClient;
-import io.patchbay.wamp.Message.Yield;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
 import java.net.SocketAddress;
@@ -24,7 +25,7 @@ import java.util.List;
  * A proxy session for a caller on another node. Responses are sent to the realm's {@link
  * PeerProxySession} on that node. Confined to the channel's event loop.
  */
-final class RemoteCallerSession implements SessionOutput {
+final class RemoteCallerSession implements SessionOutput, CallOrigin {
     /** Inter-node detail that indicates whether the caller supports payload passthru mode. */
     private static final String PASSTHRU = "payload_passthru_mode";
 
@@ -62,7 +63,7 @@ final class RemoteCallerSession implements SessionOutput {
                         channel.context(),
                         channel.loopState(),
                         this);
-        this.dealerSession = new DealerSession(session);
+        this.dealerSession = new DealerSession(session, this);
     }
 
     DealerSession dealerSession() {
@@ -129,25 +130,19 @@ final class RemoteCallerSession implements SessionOutput {
         return true;
     }
 
+    /** Sends a RESULT or ERROR, the only messages that a caller receives. */
     @Override
     public boolean send(ToClient message) {
-        return switch (message) {
-            case Message.Result m -> respond(new Yield(m.request(), m.details(), m.payload()));
-            case Message.Error m ->
-                    respond(
-                            new Message.Error(
-                                    Message.INVOCATION,
-                                    m.request(),
-                                    m.details(),
-                                    m.error(),
-                                    m.payload()));
-            case Message.Invocation m -> respond(m); // returns an undeliverable call
-            default -> true;
-        };
+        return channel.writer().send(realm.uri(), id, message);
     }
 
-    private boolean respond(Message response) {
-        return channel.writer().send(realm.uri(), id, response);
+    @Override
+    public boolean returnCall(long request, Payload payload, Uri error, String text) {
+        var rejection =
+                new Message.Error(Message.CALL, request, Dict.of("message", text), error, payload);
+        boolean sent = channel.writer().send(FrameType.CALL_REJECTED, realm.uri(), id, rejection);
+        session.queued(payload);
+        return sent;
     }
 
     /** Applies or releases back-pressure from the remote caller. Pauses are reference-counted. */

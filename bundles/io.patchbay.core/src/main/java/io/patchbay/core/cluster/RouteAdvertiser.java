@@ -64,7 +64,7 @@ final class RouteAdvertiser {
             Change change = batch.get(i);
             routes.add(change.entry.localRoute());
             if (i + 1 == batch.size() || batch.get(i + 1).realm != change.realm) {
-                channel.writer().sendRouteState(change.realm, routes);
+                channel.writer().sendRoutes(change.realm, routes);
                 routes.clear();
             }
         }
@@ -170,7 +170,7 @@ final class RouteAdvertiser {
             }
         }
         if (!routes.isEmpty()) {
-            channel.writer().sendRouteState(realm, routes);
+            channel.writer().sendRoutes(realm, routes);
         }
     }
 

@@ -58,7 +58,7 @@ final class RouteAntiEntropy {
             Realm realm = realms.next();
             RouteDigest.Snapshot digest = channel.advertiser().advertisedDigest(realm);
             if (digest != null) {
-                channel.writer().sendRouteState(realm, digest);
+                channel.writer().sendDigest(realm, digest);
             }
         }
         start();
@@ -89,7 +89,7 @@ final class RouteAntiEntropy {
                 .add(
                         () -> {
                             channel.writer()
-                                    .sendRouteState(
+                                    .sendRoutes(
                                             FrameType.VERIFY_ROUTES,
                                             remoteRealm.realm(),
                                             nextBatch(remoteRealm, entries));

@@ -12,7 +12,6 @@ import io.patchbay.wamp.Message.Yield;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.ProtocolViolationException;
 
 import java.util.Map;
 
@@ -157,10 +156,6 @@ final class CalleeSide {
     /** Handles a callee's ERROR response to an invocation. */
     static void onError(DealerSession state, Message.Error message) {
         RouterSession callee = state.session();
-        if (message.requestType() != Message.INVOCATION) {
-            throw new ProtocolViolationException(
-                    "received ERROR for request type " + message.requestType());
-        }
         PendingCall call = state.invocations().complete(message.request());
         if (call == null) {
             return;

@@ -15,8 +15,6 @@ import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Map;
-
 /**
  * The half of the call state machine that runs on the caller's event loop: dispatching, queueing,
  * rerouting, and sending results and the single final response. It hands off to {@link CalleeSide}.
@@ -282,7 +280,7 @@ final class CallerSide {
     static void returnToOrigin(PendingCall call, Payload payload, Uri error, String text) {
         if (call.callerState.calls().close(call)) {
             cleanUp(call);
-            returnToOrigin(call.caller, call.request, payload, error, text);
+            returnToOrigin(call.callerState, call.request, payload, error, text);
         }
     }
 
@@ -291,11 +289,11 @@ final class CallerSide {
      * the call is too large to return.
      */
     static void returnToOrigin(
-            RouterSession remoteCaller, long request, Payload payload, Uri error, String text) {
-        remoteCaller.counters().callsUndeliverable.increment();
-        Dict reason = Dict.of(Map.of("error", error.toString(), "message", text));
-        if (!remoteCaller.send(new Message.Invocation(request, request, reason, payload))) {
-            remoteCaller.send(error(request, error, text));
+            DealerSession remoteCaller, long request, Payload payload, Uri error, String text) {
+        remoteCaller.session().counters().callsUndeliverable.increment();
+        CallOrigin origin = remoteCaller.origin();
+        if (origin == null || !origin.returnCall(request, payload, error, text)) {
+            remoteCaller.session().send(error(request, error, text));
         }
     }
 

@@ -12,7 +12,6 @@ import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
 import io.patchbay.core.session.RouterSession;
-import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message;
@@ -21,6 +20,7 @@ import io.patchbay.wamp.Message.Cancel;
 import io.patchbay.wamp.Message.Register;
 import io.patchbay.wamp.Message.Unregister;
 import io.patchbay.wamp.Message.Yield;
+import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.codec.ProtocolViolationException;
@@ -201,7 +201,7 @@ public final class Dealer {
         } else if (state.calls().recordRequestId(message.request())) {
             if (remoteCaller.isDraining()) {
                 CallerSide.returnToOrigin(
-                        remoteCaller,
+                        state,
                         message.request(),
                         message.payload(),
                         WampError.UNAVAILABLE,
@@ -214,7 +214,7 @@ public final class Dealer {
                     registration == null ? null : registration.selectLocal(remoteCaller, options);
             if (callee == null) {
                 CallerSide.returnToOrigin(
-                        remoteCaller,
+                        state,
                         message.request(),
                         message.payload(),
                         WampError.NO_SUCH_PROCEDURE,
@@ -229,18 +229,13 @@ public final class Dealer {
      * Reroutes a call that another node returned as undeliverable. Runs on the channel's event
      * loop.
      */
-    public void onCallReturned(DealerSession state, Message.Invocation message) {
-        RouterSession proxy = state.session();
-        PendingCall call = state.invocations().complete(message.request());
+    public void onCallReturned(
+            DealerSession proxy, long request, Payload payload, Uri error, String text) {
+        PendingCall call = proxy.invocations().complete(request);
         if (call != null) {
-            boolean isSameLoop = call.caller.loopState() == proxy.loopState();
-            Dict reason = message.details();
+            boolean isSameLoop = call.caller.loopState() == proxy.session().loopState();
             CalleeSide.returnForRerouting(
-                    call,
-                    call.callee,
-                    isSameLoop ? message.payload() : message.payload().detach(),
-                    Uri.of(reason.string("error", "")),
-                    reason.string("message", ""));
+                    call, call.callee, isSameLoop ? payload : payload.detach(), error, text);
         }
     }
 

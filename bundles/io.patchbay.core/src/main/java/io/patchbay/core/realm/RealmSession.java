@@ -181,7 +181,7 @@ public final class RealmSession {
             case Message.Call m -> call(m);
             case Message.Yield m -> dealer.yield(dealerSession, m);
             case Message.Publish m -> broker.publish(session, checkRequest(m, m.options()));
-            case Message.Error m -> dealer.fail(dealerSession, m);
+            case Message.Error m -> dealer.fail(dealerSession, checkRequestType(m));
             case Message.Subscribe m ->
                     broker.subscribe(brokerSession, checkRequest(m, m.options()));
             case Message.Unsubscribe m -> broker.unsubscribe(brokerSession, checkRequestId(m));
@@ -271,6 +271,14 @@ public final class RealmSession {
     private static boolean mayBeAcknowledged(Message.Publish message) {
         Object acknowledge = message.options().get("acknowledge");
         return acknowledge != null && !acknowledge.equals(false);
+    }
+
+    private static Message.Error checkRequestType(Message.Error message) {
+        if (message.requestType() != Message.INVOCATION) {
+            throw new ProtocolViolationException(
+                    "received ERROR for request type " + message.requestType());
+        }
+        return message;
     }
 
     private <M extends Message.Request> M checkRequestId(M message) {
