@@ -85,7 +85,7 @@ final class EventHistoryProcedures {
         List<Long> localTimestamps = timestamps(ids);
         RouterSession caller = call.caller();
         Runnable resume = caller.suspend();
-        ClusterQuery.send(caller, realm, POSITIONS, Payload.of((Object) ids))
+        ScatterGather.query(caller, realm, POSITIONS, Payload.of((Object) ids))
                 .thenAccept(
                         query -> {
                             resume.run();
@@ -140,7 +140,7 @@ final class EventHistoryProcedures {
                                 filter.to().publication(),
                                 filter.isReverse(),
                                 (long) filter.limit()));
-        ScatterGatherCall.start(
+        ScatterGather.call(
                 caller,
                 query,
                 filter.isReverse() ? MergeStrategy.LATEST : MergeStrategy.EARLIEST,

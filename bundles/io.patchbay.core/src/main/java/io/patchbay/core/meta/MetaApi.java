@@ -132,7 +132,7 @@ public final class MetaApi implements RealmMeta {
             Message.Call message) {
         try {
             Page page = Page.of(new MetaCall(caller, validator, message));
-            ScatterGatherCall.start(
+            ScatterGather.call(
                     caller,
                     message,
                     mergeStrategy,

@@ -132,7 +132,7 @@ final class ReflectionProcedures {
             List<?> localResults,
             Consumer<Stream<?>> callback) {
         Runnable resume = call.caller().suspend();
-        ClusterQuery.send(call.caller(), realm, procedure, Payload.of(argument))
+        ScatterGather.query(call.caller(), realm, procedure, Payload.of(argument))
                 .thenAccept(
                         query -> {
                             resume.run();

@@ -50,8 +50,8 @@ record RegistryViews(Realm realm, ManagementCall call, RouterSession caller) {
                 ManagementError.NOT_FOUND, "there is no " + entryType + " " + id, entryType);
     }
 
-    private CompletionStage<ClusterQuery> queryPeers(Uri procedure, Object... arguments) {
-        return ClusterQuery.send(caller, realm, procedure, Payload.of(arguments));
+    private CompletionStage<ScatterGather> queryPeers(Uri procedure, Object... arguments) {
+        return ScatterGather.query(caller, realm, procedure, Payload.of(arguments));
     }
 
     /**
@@ -85,7 +85,7 @@ record RegistryViews(Realm realm, ManagementCall call, RouterSession caller) {
                 : completed(callee(id, localResults));
     }
 
-    private Payload callee(long id, ClusterQuery query) {
+    private Payload callee(long id, ScatterGather query) {
         List<Long> registrations = query.mergeWith(List.of()).toList();
         if (!registrations.isEmpty()) {
             return callee(id, registrations);

@@ -1,0 +1,226 @@
+package io.patchbay.core.meta;
+
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.realm.Realm;
+import io.patchbay.core.remote.RemoteRealm;
+import io.patchbay.core.session.RouterSession;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+import io.patchbay.wamp.WampError;
+import io.patchbay.wamp.format.DecodeLimitException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Sends a request to all peers and gathers their responses until a timeout. Confined to the
+ * caller's event loop until it completes, and read-only afterwards.
+ */
+final class ScatterGather {
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final String UNANSWERED_NODES = "x_unanswered";
+    private static final String LOCAL_NODE = "";
+
+    /** Errors that are ignored if another node returns a result. */
+    private static final Set<Uri> NOT_FOUND_ERRORS =
+            Set.of(
+                    WampError.NO_SUCH_SESSION,
+                    WampError.NO_SUCH_REGISTRATION,
+                    WampError.NO_SUCH_SUBSCRIPTION);
+
+    private final RouterSession caller;
+    private final @Nullable MergeStrategy strategy; // null for a query
+    private final Consumer<ScatterGather> onComplete;
+    private final List<String> pendingNodes = new ArrayList<>();
+    private final List<String> failedNodes = new ArrayList<>();
+    private final List<Payload> results = new ArrayList<>();
+
+    /** The decoded results of a {@link #query}. */
+    private final List<List<?>> lists = new ArrayList<>();
+
+    private Message.@Nullable Error errorResponse;
+
+    /** The timeout, which is {@code null} unless responses are awaited. */
+    private EventLoopExecutor.@Nullable Timer deadline;
+
+    /** The part of the call that runs on this node. */
+    interface LocalQuery {
+        void execute(Consumer<Message.ToClient> callback);
+    }
+
+    private ScatterGather(
+            RouterSession caller,
+            @Nullable MergeStrategy strategy,
+            Consumer<ScatterGather> onComplete) {
+        this.caller = caller;
+        this.strategy = strategy;
+        this.onComplete = onComplete;
+    }
+
+    /**
+     * Sends an internal query, to which each peer responds with a list. The stage completes
+     * immediately if there are no peers. Thread-safe.
+     */
+    static CompletionStage<ScatterGather> query(
+            RouterSession caller, Realm realm, Uri procedure, Payload arguments) {
+        var completion = new CompletableFuture<ScatterGather>();
+        var gather = new ScatterGather(caller, null, completion::complete);
+        RemoteRealm[] peers = realm.remoteRealms();
+        if (peers.length == 0) {
+            completion.complete(gather);
+        } else {
+            caller.loopState().loop().execute(() -> gather.scatter(peers, procedure, arguments));
+        }
+        return completion;
+    }
+
+    /**
+     * Runs a meta call on the peers and this node, and sends the merged result to the caller. Nodes
+     * that time out are listed in the response details.
+     */
+    static void call(
+            RouterSession caller,
+            Message.Call call,
+            MergeStrategy strategy,
+            Page page,
+            RemoteRealm[] peers,
+            LocalQuery localQuery) {
+        Runnable resume = caller.suspend();
+        var gather =
+                new ScatterGather(
+                        caller,
+                        strategy,
+                        completed -> {
+                            resume.run();
+                            completed.respond(call.request(), strategy, page);
+                        });
+        gather.scatter(peers, call.procedure(), call.payload().detach());
+        gather.pendingNodes.add(LOCAL_NODE);
+        localQuery.execute(response -> gather.onResponse(LOCAL_NODE, response));
+    }
+
+    private void scatter(RemoteRealm[] peers, Uri procedure, Payload arguments) {
+        EventLoopExecutor loop = caller.loopState().loop();
+        deadline = loop.schedule(this::complete, TIMEOUT);
+        var request = new Message.Call(0, Dict.EMPTY, procedure, arguments);
+        for (RemoteRealm peer : peers) {
+            pendingNodes.add(peer.node());
+            peer.query(
+                    caller,
+                    request,
+                    response -> loop.execute(() -> onResponse(peer.node(), response)));
+        }
+    }
+
+    /**
+     * @param response the response, or {@code null} if the node has disconnected
+     */
+    private void onResponse(String node, @Nullable Message response) {
+        if (deadline == null) {
+            return;
+        }
+        if (response instanceof Message.Result result) {
+            if (strategy == null) {
+                lists.add((List<?>) result.payload().args().get(0));
+            } else {
+                results.add(result.payload().detach());
+            }
+            if (strategy == MergeStrategy.ANY) {
+                pendingNodes.clear();
+            }
+        } else if (response instanceof Message.Error error) {
+            failedNodes.add(node);
+            if (errorResponse == null || NOT_FOUND_ERRORS.contains(errorResponse.error())) {
+                errorResponse = error;
+            }
+        }
+        pendingNodes.remove(node);
+        if (pendingNodes.isEmpty()) {
+            complete();
+        }
+    }
+
+    private void complete() {
+        if (deadline != null) {
+            deadline.cancel();
+            deadline = null;
+            caller.counters().queryTimeouts.add(pendingNodes.size());
+            onComplete.accept(this);
+        }
+    }
+
+    private void respond(long request, MergeStrategy strategy, Page page) {
+        Dict details =
+                pendingNodes.isEmpty()
+                        ? Dict.EMPTY
+                        : Dict.of(UNANSWERED_NODES, List.copyOf(pendingNodes));
+        if (!caller.send(merge(request, details, strategy, page))) {
+            caller.send(tooLarge(request, details, MetaCall.TOO_LARGE));
+        }
+    }
+
+    private Message.ToClient merge(long request, Dict details, MergeStrategy strategy, Page page) {
+        Message.Error failure = errorResponse;
+        if (failure != null && (results.isEmpty() || !NOT_FOUND_ERRORS.contains(failure.error()))) {
+            return new Message.Error(
+                    Message.CALL, request, details, failure.error(), failure.payload());
+        }
+        try {
+            return new Message.Result(request, details, strategy.merge(results, page));
+        } catch (DecodeLimitException e) {
+            return tooLarge(request, details, "the decoded result is too large");
+        }
+    }
+
+    private static Message.Error tooLarge(long request, Dict details, String text) {
+        return new Message.Error(
+                Message.CALL, request, details, WampError.PAYLOAD_SIZE_EXCEEDED, Payload.of(text));
+    }
+
+    private static List<Long> numbers(List<?> response) {
+        return response.stream().map(number -> ((Number) number).longValue()).toList();
+    }
+
+    /** Returns the concatenated results, in unspecified node order. */
+    Stream<?> values() {
+        return lists.stream().flatMap(List::stream);
+    }
+
+    /** Returns each node's result as a list of numbers, in unspecified node order. */
+    List<List<Long>> numericResults() {
+        return lists.stream().map(ScatterGather::numbers).toList();
+    }
+
+    /** Returns the local results followed by the remote ones. */
+    Stream<Long> mergeWith(List<Long> localResults) {
+        return Stream.concat(Stream.of(localResults), numericResults().stream())
+                .flatMap(List::stream);
+    }
+
+    /** Returns the sorted names of the nodes that timed out or responded with an error. */
+    Set<String> unansweredNodes() {
+        var nodes = new TreeSet<>(pendingNodes);
+        nodes.addAll(failedNodes);
+        return nodes;
+    }
+
+    /** Adds the names of any nodes without a result to the response's keyword arguments. */
+    Payload mergeWith(Payload response) {
+        return unansweredNodes().isEmpty()
+                ? response
+                : Payload.of(
+                        response.args(), Map.of(UNANSWERED_NODES, List.copyOf(unansweredNodes())));
+    }
+}
