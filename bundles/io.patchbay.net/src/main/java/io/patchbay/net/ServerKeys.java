@@ -1,6 +1,7 @@
 package io.patchbay.net;
 
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.support.crypto.Pem;
 import io.patchbay.support.reload.FileWatch;
 
 import org.jspecify.annotations.Nullable;
@@ -107,12 +108,12 @@ final class ServerKeys extends X509ExtendedKeyManager {
     private Entry read(KeyFiles keyFiles, String alias) {
         X509Certificate[] chain;
         try {
-            chain = keyFiles.readCertificates();
+            chain = Pem.readCertificates(keyFiles.certificate());
         } catch (IOException | GeneralSecurityException e) {
             throw invalid("tls.certificate.file", keyFiles.certificate(), e);
         }
         try {
-            PrivateKey key = keyFiles.readKey(chain[0].getPublicKey());
+            PrivateKey key = Pem.readPrivateKey(keyFiles.key(), chain[0]);
             return new Entry(alias, names(chain[0]), chain, key);
         } catch (IOException | GeneralSecurityException e) {
             throw invalid("tls.key.file", keyFiles.key(), e);

@@ -1,24 +1,17 @@
 package io.patchbay.bridge.mqtt;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.crypto.Pem;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
-import java.security.PrivateKey;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
-import java.util.Collection;
-import java.util.List;
+import java.security.cert.X509Certificate;
 import java.util.Optional;
 
 import javax.net.ssl.KeyManagerFactory;
@@ -64,7 +57,7 @@ record PemFiles(Optional<Path> caCertificates, Optional<Path> certificate, Optio
         }
         KeyStore store = emptyStore();
         int index = 0;
-        for (Certificate caCertificate : readCertificates(caCertificates.get())) {
+        for (Certificate caCertificate : Pem.readCertificates(caCertificates.get())) {
             store.setCertificateEntry("authority" + index++, caCertificate);
         }
         var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -78,11 +71,8 @@ record PemFiles(Optional<Path> caCertificates, Optional<Path> certificate, Optio
             return null;
         }
         KeyStore store = emptyStore();
-        store.setKeyEntry(
-                "router",
-                readPrivateKey(key.get()),
-                NO_PASSWORD,
-                readCertificates(certificate.get()).toArray(new Certificate[0]));
+        X509Certificate[] chain = Pem.readCertificates(certificate.get());
+        store.setKeyEntry("router", Pem.readPrivateKey(key.get(), chain[0]), NO_PASSWORD, chain);
         var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         factory.init(store, NO_PASSWORD);
         return factory;
@@ -92,26 +82,5 @@ record PemFiles(Optional<Path> caCertificates, Optional<Path> certificate, Optio
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         return store;
-    }
-
-    private static Collection<? extends Certificate> readCertificates(Path file)
-            throws GeneralSecurityException, IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return CertificateFactory.getInstance("X.509").generateCertificates(in);
-        }
-    }
-
-    private static PrivateKey readPrivateKey(Path file)
-            throws GeneralSecurityException, IOException {
-        String base64 = Files.readString(file).replaceAll("-----[^-]+-----", "");
-        var encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(base64));
-        for (String algorithm : List.of("EC", "RSA", "EdDSA")) {
-            try {
-                return KeyFactory.getInstance(algorithm).generatePrivate(encoded);
-            } catch (InvalidKeySpecException e) {
-                // Try the next algorithm.
-            }
-        }
-        throw new InvalidKeySpecException(file + " does not contain a PKCS#8 private key");
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.security.key;
 
+import io.patchbay.support.crypto.Pem;
+
 import org.bouncycastle.asn1.sec.SECNamedCurves;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.asn1.x9.X9ECParameters;
@@ -94,7 +96,7 @@ public final class SigningKey {
         try {
             var generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec(CURVE));
-            return Pem.write(generator.generateKeyPair().getPrivate().getEncoded());
+            return Pem.encode(generator.generateKeyPair().getPrivate());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e); // available in every JDK
         }
@@ -108,7 +110,7 @@ public final class SigningKey {
      */
     public static SigningKey of(String pem) throws InvalidKeyException {
         try {
-            return new SigningKey(Pem.read(pem));
+            return new SigningKey(P256KeyParser.read(pem));
         } catch (IOException | GeneralSecurityException e) {
             throw new InvalidKeyException("not a PEM-encoded P-256 private key");
         }

@@ -3,6 +3,8 @@ package io.patchbay.security.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.support.crypto.Pem;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -114,7 +116,7 @@ class SigningKeyTest {
         var curve = KeyPairGenerator.getInstance("EC");
         curve.initialize(new ECGenParameterSpec("secp384r1"));
         for (KeyPairGenerator other : List.of(curve, KeyPairGenerator.getInstance("Ed25519"))) {
-            String pem = Pem.write(other.generateKeyPair().getPrivate().getEncoded());
+            String pem = Pem.encode(other.generateKeyPair().getPrivate());
 
             assertThatThrownBy(() -> SigningKey.of(pem)).isInstanceOf(InvalidKeyException.class);
         }

@@ -11,19 +11,11 @@ import org.bouncycastle.util.io.pem.PemReader;
 import java.io.IOException;
 import java.io.StringReader;
 import java.math.BigInteger;
-import java.util.Base64;
 
-/** A PEM codec for P-256 private keys. Writes PKCS #8 and also reads SEC 1 (RFC 7468, RFC 5915). */
-final class Pem {
-    private static final Base64.Encoder BASE64_LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
+/** Parses PEM-encoded P-256 private keys in PKCS #8 or SEC 1 format (RFC 7468, RFC 5915). */
+final class P256KeyParser {
 
-    private Pem() {}
-
-    static String write(byte[] pkcs8) {
-        return "-----BEGIN PRIVATE KEY-----\n"
-                + BASE64_LINES.encodeToString(pkcs8)
-                + "\n-----END PRIVATE KEY-----\n";
-    }
+    private P256KeyParser() {}
 
     /**
      * Returns the private scalar of a key.

@@ -1,0 +1,106 @@
+package io.patchbay.support.crypto;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads and writes certificates and private keys in PEM format (RFC 7468). Reading blocks. */
+public final class Pem {
+    private static final Base64.Encoder BASE64_LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
+    private static final Pattern PKCS8 =
+            Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
+
+    private Pem() {}
+
+    /** Encodes a private key as unencrypted PKCS#8. */
+    public static String encode(PrivateKey key) {
+        return encode("PRIVATE KEY", key.getEncoded());
+    }
+
+    /** Encodes a certificate. */
+    public static String encode(X509Certificate certificate) throws GeneralSecurityException {
+        return encode("CERTIFICATE", certificate.getEncoded());
+    }
+
+    private static String encode(String label, byte[] der) {
+        String base64 = BASE64_LINES.encodeToString(der);
+        return "-----BEGIN " + label + "-----\n" + base64 + "\n-----END " + label + "-----\n";
+    }
+
+    /**
+     * Reads all certificates of a file, in order.
+     *
+     * @throws GeneralSecurityException if there is none or one is malformed
+     */
+    public static X509Certificate[] readCertificates(Path file)
+            throws IOException, GeneralSecurityException {
+        try (InputStream in = Files.newInputStream(file)) {
+            X509Certificate[] chain =
+                    CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
+                            .map(X509Certificate.class::cast)
+                            .toArray(X509Certificate[]::new);
+            if (chain.length == 0) {
+                throw new GeneralSecurityException("no certificate found");
+            }
+            return chain;
+        }
+    }
+
+    /**
+     * Reads the unencrypted PKCS#8 private key that belongs to a certificate.
+     *
+     * @throws GeneralSecurityException if the key is invalid or does not match the certificate
+     */
+    public static PrivateKey readPrivateKey(Path file, X509Certificate certificate)
+            throws IOException, GeneralSecurityException {
+        PublicKey publicKey = certificate.getPublicKey();
+        Matcher pem = PKCS8.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+        if (!pem.find()) {
+            throw new GeneralSecurityException("no BEGIN PRIVATE KEY block found");
+        }
+        try {
+            byte[] encoded = Base64.getMimeDecoder().decode(pem.group(1));
+            PrivateKey privateKey =
+                    KeyFactory.getInstance(publicKey.getAlgorithm())
+                            .generatePrivate(new PKCS8EncodedKeySpec(encoded));
+            if (!isKeyPair(publicKey, privateKey)) {
+                throw new GeneralSecurityException(
+                        "the private key does not match the certificate");
+            }
+            return privateKey;
+        } catch (IllegalArgumentException e) {
+            throw new GeneralSecurityException(e.getMessage(), e);
+        }
+    }
+
+    private static boolean isKeyPair(PublicKey publicKey, PrivateKey key)
+            throws GeneralSecurityException {
+        Signature signature =
+                Signature.getInstance(
+                        switch (publicKey.getAlgorithm()) {
+                            case "RSA" -> "SHA256withRSA";
+                            case "EC" -> "SHA256withECDSA";
+                            default -> publicKey.getAlgorithm();
+                        });
+        byte[] sample = {1};
+        signature.initSign(key);
+        signature.update(sample);
+        byte[] signed = signature.sign();
+        signature.initVerify(publicKey);
+        signature.update(sample);
+        return signature.verify(signed);
+    }
+}
