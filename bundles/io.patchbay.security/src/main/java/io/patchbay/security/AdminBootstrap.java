@@ -7,6 +7,7 @@ import io.patchbay.security.password.Kdf;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.PasswordOptions;
 import io.patchbay.security.password.PasswordRecord;
+import io.patchbay.support.crypto.RandomSecrets;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,8 +16,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -88,7 +87,7 @@ final class AdminBootstrap {
 
     private void createAdmin(Optional<String> configured, PasswordHashExecutor hashExecutor)
             throws BootstrapException {
-        String password = configured.orElseGet(AdminBootstrap::generatePassword);
+        String password = configured.orElseGet(() -> RandomSecrets.base64Url(RANDOM_BYTES));
         CompletionStage<Map<String, Object>> passwordHash =
                 configured.isPresent()
                         ? new RealmPasswordHasher(hashExecutor).hash(password, master.realm())
@@ -146,12 +145,6 @@ final class AdminBootstrap {
                                     PasswordHashExecutor.MAX_PASSWORD_LENGTH));
         }
         return password;
-    }
-
-    private static String generatePassword() {
-        byte[] bytes = new byte[RANDOM_BYTES];
-        new SecureRandom().nextBytes(bytes);
-        return Base64.getUrlEncoder().encodeToString(bytes);
     }
 
     /** Returns why bootstrapping is incomplete, or empty once it is complete. Thread-safe. */

@@ -42,6 +42,7 @@ import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.ticket.TicketIssuer;
+import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -62,7 +63,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -326,8 +326,7 @@ public final class SecurityComponent
         if (storedKey.isPresent()) {
             return storedKey.get();
         }
-        byte[] key = new byte[DUMMY_KEY_BYTES];
-        new SecureRandom().nextBytes(key);
+        byte[] key = RandomSecrets.bytes(DUMMY_KEY_BYTES);
         repository
                 .commit(List.of(DUMMY_KEY_ID.put(key)), WriteOrigin.GENERATED)
                 .whenComplete(

@@ -6,12 +6,12 @@ import io.patchbay.api.auth.AuthRequest;
 import io.patchbay.api.auth.ChannelBinding;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.WampAuthMethod;
+import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 
 import org.osgi.service.component.annotations.Component;
 
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -25,7 +25,6 @@ import java.util.regex.Pattern;
 public final class ScramAuth implements AuthMethod {
     static final String NAME = "wamp-scram";
     private static final int NONCE_BYTES = 16;
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     /** A Base64 client nonce, with a generous length limit. */
     private static final Pattern NONCE = Pattern.compile("[A-Za-z0-9+/]{4,256}={0,2}");
@@ -51,8 +50,6 @@ public final class ScramAuth implements AuthMethod {
     }
 
     private static String serverNonce() {
-        byte[] nonce = new byte[NONCE_BYTES];
-        RANDOM.nextBytes(nonce);
-        return Base64.getEncoder().encodeToString(nonce);
+        return Base64.getEncoder().encodeToString(RandomSecrets.bytes(NONCE_BYTES));
     }
 }

@@ -7,6 +7,7 @@ import io.patchbay.api.auth.ChannelBinding;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.ScramKey;
 import io.patchbay.api.session.Identity;
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 
@@ -58,7 +59,7 @@ record ScramExchange(AuthRequest request, String nonce, ChannelBinding binding)
                         valid,
                         request.principal(),
                         CredentialType.SCRAM,
-                        identity(ScramProof.hmac(key.serverKey(), authMessage))));
+                        identity(Hashes.hmacSha256(key.serverKey(), authMessage))));
     }
 
     private Identity identity(byte[] signature) {

@@ -7,6 +7,7 @@ import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.ChannelBinding;
 import io.patchbay.api.auth.ScramKey;
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.testkit.AuthMethodContract;
 import io.patchbay.testkit.TestPrincipal;
 import io.patchbay.wamp.Dict;
@@ -33,9 +34,9 @@ class ScramAuthTest extends AuthMethodContract {
             HexFormat.of()
                     .parseHex("c4a49510323ab4f952cac1fa99441939e78ea74d6be81ddf7096e87513dc615d");
 
-    private static final byte[] CLIENT_KEY = ScramProof.hmac(SALTED_PASSWORD, "Client Key");
+    private static final byte[] CLIENT_KEY = Hashes.hmacSha256(SALTED_PASSWORD, "Client Key");
     private static final byte[] STORED_KEY = sha256(CLIENT_KEY);
-    private static final byte[] SERVER_KEY = ScramProof.hmac(SALTED_PASSWORD, "Server Key");
+    private static final byte[] SERVER_KEY = Hashes.hmacSha256(SALTED_PASSWORD, "Server Key");
 
     private static byte[] sha256(byte[] bytes) {
         try {
@@ -77,7 +78,7 @@ class ScramAuthTest extends AuthMethodContract {
 
     private static AuthResponse answer(
             Dict challenge, String flag, @Nullable String binding, byte @Nullable [] data) {
-        byte[] signature = ScramProof.hmac(STORED_KEY, authMessage(challenge, flag, data));
+        byte[] signature = Hashes.hmacSha256(STORED_KEY, authMessage(challenge, flag, data));
         for (int i = 0; i < signature.length; i++) {
             signature[i] ^= CLIENT_KEY[i];
         }
@@ -112,7 +113,7 @@ class ScramAuthTest extends AuthMethodContract {
         byte[] proof = Base64.getDecoder().decode("dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=");
 
         assertThat(ScramProof.verify(STORED_KEY, authMessage, proof)).isTrue();
-        assertThat(BASE64.encodeToString(ScramProof.hmac(SERVER_KEY, authMessage)))
+        assertThat(BASE64.encodeToString(Hashes.hmacSha256(SERVER_KEY, authMessage)))
                 .isEqualTo("6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=");
         assertThat(
                         BASE64.encodeToString(
@@ -128,7 +129,7 @@ class ScramAuthTest extends AuthMethodContract {
 
         var accepted = (AuthOutcome.Accepted) outcome(authExchange, respond(challenge));
 
-        byte[] signature = ScramProof.hmac(SERVER_KEY, authMessage(challenge, "n,,", null));
+        byte[] signature = Hashes.hmacSha256(SERVER_KEY, authMessage(challenge, "n,,", null));
         assertThat(accepted.identity().authextra().asMap())
                 .isEqualTo(Map.of("verifier", "v=" + BASE64.encodeToString(signature)));
     }

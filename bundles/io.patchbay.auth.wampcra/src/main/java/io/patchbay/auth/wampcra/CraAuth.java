@@ -8,6 +8,7 @@ import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.auth.WampAuthMethod;
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Dict;
 
 import org.osgi.service.component.annotations.Component;
@@ -53,7 +54,7 @@ public final class CraAuth implements AuthMethod {
 
         @Override
         public CompletionStage<AuthOutcome> authenticate(String signature, Dict extra) {
-            byte[] expected = CraChallenge.sign(request.principal().cra().secret(), challenge);
+            byte[] expected = Hashes.hmacSha256(request.principal().cra().secret(), challenge);
             byte[] actual = signature.getBytes(StandardCharsets.UTF_8);
             boolean valid = MessageDigest.isEqual(Base64.getEncoder().encode(expected), actual);
             Principal user = request.principal();

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.auth.CraKey;
 import io.patchbay.api.session.Identity;
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.testkit.AuthMethodContract;
 import io.patchbay.testkit.TestPrincipal;
 import io.patchbay.wamp.Dict;
@@ -42,7 +43,7 @@ class CraAuthTest extends AuthMethodContract {
 
     @Override
     protected AuthResponse respond(Dict challenge) {
-        byte[] signature = CraChallenge.sign(SECRET, challenge.string("challenge", ""));
+        byte[] signature = Hashes.hmacSha256(SECRET, challenge.string("challenge", ""));
         return new AuthResponse(Base64.getEncoder().encodeToString(signature), Dict.EMPTY);
     }
 
@@ -51,7 +52,7 @@ class CraAuthTest extends AuthMethodContract {
     void signsWithHmacSha256() {
         byte[] secret = "Jefe".getBytes(StandardCharsets.UTF_8);
 
-        assertThat(CraChallenge.sign(secret, "what do ya want for nothing?"))
+        assertThat(Hashes.hmacSha256(secret, "what do ya want for nothing?"))
                 .asHexString()
                 .isEqualToIgnoringCase(
                         "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843");

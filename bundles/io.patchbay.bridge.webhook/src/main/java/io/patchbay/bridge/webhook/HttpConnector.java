@@ -8,6 +8,7 @@ import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.SendResult;
 import io.patchbay.api.bridge.Sink;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Uri;
@@ -18,7 +19,6 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -28,7 +28,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Webhook connector that sends events as HTTP POST requests.
@@ -107,14 +106,9 @@ public final class HttpConnector implements BridgeConnector {
         }
 
         private String sign(String timestamp, byte[] body) {
-            try {
-                Mac mac = Mac.getInstance("HmacSHA256");
-                mac.init(new SecretKeySpec(secret.getBytes(UTF_8), "HmacSHA256"));
-                mac.update((timestamp + ".").getBytes(UTF_8));
-                return HexFormat.of().formatHex(mac.doFinal(body));
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException(e); // every JVM supports HmacSHA256
-            }
+            Mac mac = Hashes.newHmacSha256(secret.getBytes(UTF_8));
+            mac.update((timestamp + ".").getBytes(UTF_8));
+            return HexFormat.of().formatHex(mac.doFinal(body));
         }
 
         @Override

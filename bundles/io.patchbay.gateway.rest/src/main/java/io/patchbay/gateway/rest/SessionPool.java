@@ -6,13 +6,14 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.http.spi.Credentials;
+import io.patchbay.support.crypto.Hashes;
+import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Collections;
@@ -26,7 +27,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * A pool of authenticated sessions that avoids a login per request. Requests with the same realm,
@@ -38,7 +38,6 @@ import javax.crypto.spec.SecretKeySpec;
  * after one second. Thread-safe.
  */
 final class SessionPool implements AutoCloseable {
-    private static final String HMAC = "HmacSHA256";
     private static final int MAX_SESSIONS = 10_000;
 
     /** Authentication methods whose credentials can expire or be revoked. */
@@ -49,7 +48,7 @@ final class SessionPool implements AutoCloseable {
     private final LocalSessions sessions;
     private final long ttlNanos;
     private final LongSupplier clock;
-    private final SecretKeySpec key = new SecretKeySpec(randomKey(), HMAC);
+    private final byte[] key = RandomSecrets.bytes(32);
     private final Map<PoolKey, PooledSession> pool = new ConcurrentHashMap<>();
 
     /** Identifies a pooled session. Holds an HMAC of the credentials instead of the secret. */
@@ -60,12 +59,6 @@ final class SessionPool implements AutoCloseable {
         this.sessions = sessions;
         this.ttlNanos = ttl.toNanos();
         this.clock = clock;
-    }
-
-    private static byte[] randomKey() {
-        byte[] bytes = new byte[32];
-        new SecureRandom().nextBytes(bytes);
-        return bytes;
     }
 
     /**
@@ -116,8 +109,7 @@ final class SessionPool implements AutoCloseable {
             return "";
         }
         try {
-            Mac mac = Mac.getInstance(HMAC);
-            mac.init(key);
+            Mac mac = Hashes.newHmacSha256(key);
             mac.update(String.valueOf(credentials.hello()).getBytes(StandardCharsets.UTF_8));
             mac.update((byte) 0);
             mac.update(credentials.secret().getBytes(StandardCharsets.UTF_8));

@@ -15,12 +15,11 @@ import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.TransportCounters;
+import io.patchbay.support.crypto.RandomSecrets;
 
 import org.jspecify.annotations.Nullable;
 
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +47,6 @@ final class HttpWampEndpoint implements HttpRoute {
     private final ConnectionAcceptor acceptor;
     private final String path;
     private final TransportCounters counters;
-    private final SecureRandom random = new SecureRandom();
     private final Map<String, HttpWampConnection> connections = new ConcurrentHashMap<>();
     private final CompletableFuture<Boolean> allClosed = new CompletableFuture<>();
     private volatile EndpointSettings settings;
@@ -259,7 +257,7 @@ final class HttpWampEndpoint implements HttpRoute {
 
     private CompletionStage<HttpResponse> open(
             String name, Subprotocol subprotocol, ConnectionInfo info) {
-        String id = newId();
+        String id = RandomSecrets.base64Url(ID_BYTES);
         EventLoop eventLoop = loops.workers().next();
         var connection =
                 new HttpWampConnection(
@@ -312,12 +310,6 @@ final class HttpWampEndpoint implements HttpRoute {
         if (closing && connections.isEmpty()) {
             allClosed.complete(true);
         }
-    }
-
-    private String newId() {
-        byte[] id = new byte[ID_BYTES];
-        random.nextBytes(id);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(id);
     }
 
     /**

@@ -3,11 +3,10 @@ package io.patchbay.identity.oidcclient;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.crypto.Hashes;
+import io.patchbay.support.crypto.RandomSecrets;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +21,6 @@ import java.util.Optional;
  * @param target the path to redirect to after login
  */
 record PendingLogin(String provider, String state, String nonce, String verifier, String target) {
-    private static final SecureRandom RANDOM = new SecureRandom();
     private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
 
     static PendingLogin begin(String provider, String target) {
@@ -30,19 +28,13 @@ record PendingLogin(String provider, String state, String nonce, String verifier
     }
 
     static String randomToken() {
-        byte[] bytes = new byte[32];
-        RANDOM.nextBytes(bytes);
-        return ENCODER.encodeToString(bytes);
+        return RandomSecrets.base64Url(32);
     }
 
     /** Returns the S256 PKCE code challenge. */
     String challenge() {
-        try {
-            byte[] ascii = verifier.getBytes(StandardCharsets.US_ASCII);
-            return ENCODER.encodeToString(MessageDigest.getInstance("SHA-256").digest(ascii));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // available in every JDK
-        }
+        byte[] ascii = verifier.getBytes(StandardCharsets.US_ASCII);
+        return ENCODER.encodeToString(Hashes.sha256(ascii));
     }
 
     String encode() {

@@ -4,13 +4,12 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.security.operation.GroupOperations;
 import io.patchbay.security.operation.OperationRejectedException;
 import io.patchbay.security.operation.UserOperations;
+import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
-import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +37,6 @@ public record OAuthAccountOperations(
     static final String OWNERS_GROUP = "resource_owners";
 
     private static final int SECRET_BYTES = 32;
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     /** Returns the operations for OAuth 2 clients. */
     public static OAuthAccountOperations clients(UserOperations users, GroupOperations groups) {
@@ -61,7 +59,7 @@ public record OAuthAccountOperations(
             fields.computeIfAbsent(
                     secretField,
                     key -> {
-                        generated.put(secretField, generateSecret());
+                        generated.put(secretField, RandomSecrets.base64Url(SECRET_BYTES));
                         return generated.get(secretField);
                     });
         }
@@ -75,12 +73,6 @@ public record OAuthAccountOperations(
                             result.putAll(generated);
                             return result;
                         });
-    }
-
-    private static String generateSecret() {
-        byte[] bytes = new byte[SECRET_BYTES];
-        RANDOM.nextBytes(bytes);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 
     /** Renames the ID and secret fields to the names that the user operations expect. */

@@ -18,11 +18,10 @@ import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.security.token.Jws;
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Uri;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -350,14 +349,8 @@ public final class OAuthTokenIssuer implements AccessTokens {
 
     /** Computes the S256 code challenge (RFC 7636, section 4.6). */
     private static String pkceChallenge(String verifier) {
-        try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-256")
-                            .digest(verifier.getBytes(StandardCharsets.US_ASCII));
-            return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // available in every JDK
-        }
+        byte[] hash = Hashes.sha256(verifier.getBytes(StandardCharsets.US_ASCII));
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
     }
 
     private CompletionStage<Optional<TokenResponse>> reissueTokens(Uri realm, StoredGrant stored) {

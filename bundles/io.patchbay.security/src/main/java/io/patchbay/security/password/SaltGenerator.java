@@ -1,5 +1,7 @@
 package io.patchbay.security.password;
 
+import io.patchbay.support.crypto.Hashes;
+
 import java.security.SecureRandom;
 import java.util.Arrays;
 
@@ -27,6 +29,6 @@ interface SaltGenerator {
      */
     static SaltGenerator derived(byte[] key, String purpose) {
         int[] counter = {0};
-        return () -> Arrays.copyOf(Scram.hmac(key, purpose + '\0' + counter[0]++), LENGTH);
+        return () -> Arrays.copyOf(Hashes.hmacSha256(key, purpose + '\0' + counter[0]++), LENGTH);
     }
 }

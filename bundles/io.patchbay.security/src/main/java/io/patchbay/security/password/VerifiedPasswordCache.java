@@ -1,19 +1,17 @@
 package io.patchbay.security.password;
 
 import io.patchbay.json.Json;
+import io.patchbay.support.crypto.Hashes;
+import io.patchbay.support.crypto.RandomSecrets;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.InvalidKeyException;
-import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * A short-lived cache of successful password verifications, which avoids hashing on repeated
@@ -21,12 +19,11 @@ import javax.crypto.spec.SecretKeySpec;
  * changed record never matches. Thread-safe.
  */
 public final class VerifiedPasswordCache {
-    private static final String ALGORITHM = "HmacSHA256";
     private static final int KEY_BYTES = 32;
 
     private final Limits limits;
     private final LongSupplier nanoTime;
-    private final SecretKeySpec key;
+    private final byte[] key = RandomSecrets.bytes(KEY_BYTES);
     private final Map<ByteBuffer, Long> expiryByMac = new LinkedHashMap<>();
 
     /**
@@ -42,9 +39,6 @@ public final class VerifiedPasswordCache {
     public VerifiedPasswordCache(Limits limits, LongSupplier nanoTime) {
         this.limits = limits;
         this.nanoTime = nanoTime;
-        byte[] random = new byte[KEY_BYTES];
-        new SecureRandom().nextBytes(random);
-        this.key = new SecretKeySpec(random, ALGORITHM);
     }
 
     /** Returns whether the password was recently verified against the record. */
@@ -84,14 +78,9 @@ public final class VerifiedPasswordCache {
     }
 
     private ByteBuffer mac(PasswordRecord record, String password) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
-            mac.update(Json.canonical(record.toMap()));
-            mac.update((byte) 0); // separator; never occurs in JSON
-            return ByteBuffer.wrap(mac.doFinal(password.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException | InvalidKeyException e) {
-            throw new IllegalStateException(e); // available in every JDK
-        }
+        Mac mac = Hashes.newHmacSha256(key);
+        mac.update(Json.canonical(record.toMap()));
+        mac.update((byte) 0); // separator; never occurs in JSON
+        return ByteBuffer.wrap(mac.doFinal(password.getBytes(StandardCharsets.UTF_8)));
     }
 }

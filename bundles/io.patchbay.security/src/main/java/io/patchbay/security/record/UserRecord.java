@@ -1,12 +1,11 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -186,12 +185,8 @@ public record UserRecord(
         if (!revision.id().isEmpty()) {
             json.put("id", revision.id());
         }
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(JsonTree.write(json));
-            return HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // available in every JDK
-        }
+        byte[] digest = Hashes.sha256(JsonTree.write(json));
+        return HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);
     }
 
     public UserRecord withPassword(Map<String, Object> newHash) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.patchbay.api.auth.ScramKey;
+import io.patchbay.support.crypto.Hashes;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,15 +33,15 @@ class PasswordRecordTest {
         String authMessage =
                 "n=user,r=rOprNGfwEbeRWgbNEkqO,r=%s,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096,c=biws,r=%s"
                         .formatted(nonce, nonce);
-        assertThat(Scram.hmac(key.serverKey(), authMessage))
+        assertThat(Hashes.hmacSha256(key.serverKey(), authMessage))
                 .isEqualTo(
                         Base64.getDecoder().decode("6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="));
         byte[] proof = Base64.getDecoder().decode("dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=");
-        byte[] signature = Scram.hmac(key.storedKey(), authMessage);
+        byte[] signature = Hashes.hmacSha256(key.storedKey(), authMessage);
         for (int i = 0; i < proof.length; i++) {
             proof[i] ^= signature[i];
         }
-        assertThat(Scram.sha256(proof)).isEqualTo(key.storedKey());
+        assertThat(Hashes.sha256(proof)).isEqualTo(key.storedKey());
     }
 
     @Test

@@ -1,9 +1,10 @@
 package io.patchbay.store.backup;
 
+import io.patchbay.support.crypto.RandomSecrets;
+
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
@@ -25,8 +26,7 @@ record BackupHeader(int format, boolean encrypted, byte[] salt, Instant created,
     private static final int BYTES = 3 * Long.BYTES + Integer.BYTES + 1 + SALT_BYTES;
 
     static BackupHeader of(boolean encrypted, Instant created, long incarnation) {
-        byte[] salt = new byte[SALT_BYTES];
-        new SecureRandom().nextBytes(salt);
+        byte[] salt = RandomSecrets.bytes(SALT_BYTES);
         Instant truncated = created.truncatedTo(ChronoUnit.MILLIS);
         return new BackupHeader(FORMAT, encrypted, salt, truncated, incarnation);
     }

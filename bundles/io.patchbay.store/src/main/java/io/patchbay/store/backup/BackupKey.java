@@ -1,12 +1,13 @@
 package io.patchbay.store.backup;
 
+import io.patchbay.support.crypto.Hashes;
+
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.HexFormat;
 
 import javax.crypto.Mac;
@@ -16,12 +17,11 @@ import javax.crypto.spec.SecretKeySpec;
 /** A 256-bit master key, from which a separate key is derived for each backup with HMAC-SHA256. */
 public final class BackupKey {
     private static final int BYTES = 32;
-    private static final String MAC = "HmacSHA256";
 
-    private final SecretKey secret;
+    private final byte[] secret;
 
     private BackupKey(byte[] secret) {
-        this.secret = new SecretKeySpec(secret, MAC);
+        this.secret = secret;
     }
 
     /**
@@ -44,9 +44,8 @@ public final class BackupKey {
                         + " with: openssl rand -hex 32");
     }
 
-    SecretKey derive(byte[] salt) throws GeneralSecurityException {
-        Mac mac = Mac.getInstance(MAC);
-        mac.init(secret);
+    SecretKey derive(byte[] salt) {
+        Mac mac = Hashes.newHmacSha256(secret);
         mac.update("patchbay backup".getBytes(StandardCharsets.UTF_8));
         return new SecretKeySpec(mac.doFinal(salt), "AES");
     }

@@ -36,11 +36,7 @@ final class FrameCipher {
         if (key.isEmpty()) {
             throw new IOException("the backup is encrypted, but no key was provided");
         }
-        try {
-            return new FrameCipher(header, Optional.of(key.get().derive(header.salt())));
-        } catch (GeneralSecurityException e) {
-            throw new IOException("failed to derive the backup encryption key", e);
-        }
+        return new FrameCipher(header, Optional.of(key.get().derive(header.salt())));
     }
 
     byte[] seal(byte[] plain, boolean last) throws IOException {

@@ -2,13 +2,12 @@ package io.patchbay.gateway.rest.traffic;
 
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.support.crypto.Hashes;
 
 import org.jspecify.annotations.Nullable;
 
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -121,11 +120,7 @@ public final class ResponseCache {
     }
 
     private static String digest(byte[] body) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(body);
-            return HexFormat.of().formatHex(hash, 0, 12);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK provides SHA-256
-        }
+        byte[] hash = Hashes.sha256(body);
+        return HexFormat.of().formatHex(hash, 0, 12);
     }
 }

@@ -1,0 +1,39 @@
+package io.patchbay.support.crypto;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/** SHA-256 and HMAC-SHA256, which every JDK provides. Results are 32 bytes long. Thread-safe. */
+public final class Hashes {
+    private static final String HMAC = "HmacSHA256";
+
+    private Hashes() {}
+
+    public static byte[] sha256(byte[] data) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(data);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns the HMAC of the UTF-8 encoding of a text. The key must not be empty. */
+    public static byte[] hmacSha256(byte[] key, String text) {
+        return newHmacSha256(key).doFinal(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Creates an initialized MAC for input in several parts. The key must not be empty. */
+    public static Mac newHmacSha256(byte[] key) {
+        try {
+            Mac mac = Mac.getInstance(HMAC);
+            mac.init(new SecretKeySpec(key, HMAC));
+            return mac;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.patchbay.support.crypto;
+
+import java.security.SecureRandom;
+import java.util.Base64;
+
+/** Generates keys, nonces and tokens with a {@link SecureRandom}. Thread-safe. */
+public final class RandomSecrets {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private RandomSecrets() {}
+
+    public static byte[] bytes(int length) {
+        byte[] bytes = new byte[length];
+        RANDOM.nextBytes(bytes);
+        return bytes;
+    }
+
+    /** Returns the given number of random bytes, encoded as base64url without padding. */
+    public static String base64Url(int bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes(bytes));
+    }
+}
