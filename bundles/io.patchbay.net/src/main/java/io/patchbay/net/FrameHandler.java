@@ -20,9 +20,9 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     /** An authenticated peer that sends this much per frame timeout may continue its message. */
     private static final int PROGRESS_BYTES_MIN = 16 * 1024;
 
-    private final NettyConnection connection;
-    private final TrafficCounters.PerLoop traffic;
-    private final Duration frameTimeout;
+    final NettyConnection connection;
+    private final @Nullable Duration frameTimeout;
+    private TrafficCounters.@Nullable PerLoop traffic;
     private int completedFrames;
     private long bytesSinceCheck;
     private @Nullable Timer frameTimer;
@@ -48,11 +48,29 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         this.frameTimeout = frameTimeout;
     }
 
+    FrameHandler(NettyConnection connection) {
+        this.connection = connection;
+        this.frameTimeout = null;
+    }
+
+    /** Counts all further input in the given counters. */
+    public final void countTrafficIn(TrafficCounters.PerLoop counters) {
+        traffic = counters;
+    }
+
+    final void countDelivered(int frames) {
+        if (traffic != null) {
+            traffic.delivered(frames);
+        }
+    }
+
     /** Decodes or buffers all bytes of one read. The caller releases {@code in}. */
     protected abstract void read(ByteBuf in);
 
     /** Called when the peer does not complete a frame or message in time. */
-    protected abstract void onFrameTimeout();
+    protected void onFrameTimeout() {
+        connection.abort();
+    }
 
     /** Discards the buffered input and returns the buffer to the pool. */
     protected void discardBuffer() {
@@ -69,7 +87,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
      *
      * @see Heartbeat
      */
-    protected final void startHeartbeat(
+    public final void startHeartbeat(
             Duration interval, Duration timeout, Runnable ping, Runnable onTimeout) {
         if (interval.isPositive()) {
             heartbeat = new Heartbeat(connection, interval, timeout, ping, onTimeout);
@@ -80,7 +98,9 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         var in = (ByteBuf) message;
         try {
-            traffic.received(in.readableBytes());
+            if (traffic != null) {
+                traffic.received(in.readableBytes());
+            }
             bytesSinceCheck += in.readableBytes();
             if (heartbeat != null) {
                 heartbeat.onDataReceived();
@@ -145,11 +165,11 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Sees to it that what has begun is finished in time. One timer per time-out, not per frame: it
-     * is given up after one to two of them in which all was read, unless the peer makes progress.
+     * Starts the frame timer if input is incomplete. One timer covers many frames, so a stalled
+     * peer is detected after one to two timeouts of uninterrupted reading.
      */
     protected final void scheduleFrameTimeout() {
-        if (frameTimer == null && hasPartialInput()) {
+        if (frameTimer == null && frameTimeout != null && hasPartialInput()) {
             bytesSinceCheck = 0;
             int completedAtStart = completedFrames;
             int changesAtStart = connection.readStateChanges();

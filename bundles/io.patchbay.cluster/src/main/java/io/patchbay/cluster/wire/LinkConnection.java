@@ -5,7 +5,6 @@ import io.netty.channel.Channel;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.cluster.config.LinkSettings;
-import io.patchbay.net.Heartbeat;
 import io.patchbay.net.NettyConnection;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
@@ -36,7 +35,6 @@ public final class LinkConnection extends NettyConnection {
     private final LinkReader reader;
     private int receiveLimit = MAX_HANDSHAKE_BYTES;
     private TrafficCounters.@Nullable PerLoop traffic;
-    private @Nullable Heartbeat heartbeat;
     private @Nullable Timer keepAlive;
 
     public LinkConnection(
@@ -59,13 +57,9 @@ public final class LinkConnection extends NettyConnection {
         markAuthenticated();
         receiveLimit = settings.messageLimitBytes();
         traffic = counters.forLoop(loop());
-        heartbeat =
-                new Heartbeat(
-                        this,
-                        interval,
-                        timeout,
-                        () -> sendHeartbeat(PING),
-                        this::onHeartbeatTimeout);
+        reader.countTrafficIn(traffic);
+        reader.startHeartbeat(
+                interval, timeout, () -> sendHeartbeat(PING), this::onHeartbeatTimeout);
         scheduleKeepAlive(interval);
     }
 
@@ -136,33 +130,15 @@ public final class LinkConnection extends NettyConnection {
         return receiveLimit;
     }
 
-    void onBytesReceived(int bytes) {
-        if (traffic != null) {
-            traffic.received(bytes);
-        }
-        if (heartbeat != null) {
-            heartbeat.onDataReceived();
-        }
-    }
-
-    void onMessagesDelivered(int messages) {
-        if (traffic != null) {
-            traffic.delivered(messages);
-        }
-    }
-
     void onChannelInactive() {
         if (keepAlive != null) {
             keepAlive.cancel();
-        }
-        if (heartbeat != null) {
-            heartbeat.stop();
         }
         onDisconnected();
     }
 
     @Override
     protected boolean drainBacklog() {
-        return reader.drainBuffer();
+        return reader.drainBacklog();
     }
 }
