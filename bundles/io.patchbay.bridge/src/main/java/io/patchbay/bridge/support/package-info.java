@@ -1,4 +1,4 @@
-/** Retry policies, statistics and I/O helpers shared by the bridge packages. */
+/** Retry policies, statistics and error messages shared by the bridge packages. */
 @NullMarked
 package io.patchbay.bridge.support;
 
