@@ -111,8 +111,9 @@ class SessionPoolTest {
     @Test
     void openSessionIsNotReusedAfterItsUserChanges() {
         var isCurrent = new AtomicBoolean(true);
-        SessionPermissions rights = fake(SessionPermissions.class, method -> isCurrent.get());
-        joined.complete(fake(LocalSession.class, Map.of("rights", rights, "isOpen", true)::get));
+        SessionPermissions permissions = fake(SessionPermissions.class, method -> isCurrent.get());
+        joined.complete(
+                fake(LocalSession.class, Map.of("permissions", permissions, "isOpen", true)::get));
         SessionPool.PooledSession first = acquire("password");
         assertThat(acquire("password")).isSameAs(first);
 
