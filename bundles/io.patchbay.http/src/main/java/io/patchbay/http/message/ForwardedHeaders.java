@@ -132,23 +132,27 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
         return hops;
     }
 
-    /** Splits the values at unquoted separators. */
+    /**
+     * Splits the values at unquoted separators. Scans from right to left, so that an unmatched
+     * quote from the client cannot affect the elements that proxies append.
+     */
     private static List<String> elements(List<String> values, char separator) {
         var elements = new ArrayList<String>();
-        for (String value : values) {
+        for (String value : values.reversed()) {
             boolean isQuoted = false;
-            int begin = 0;
-            for (int i = 0; i <= value.length(); i++) {
-                if (i == value.length() || (value.charAt(i) == separator && !isQuoted)) {
-                    elements.add(value.substring(begin, i).strip());
-                    begin = i + 1;
+            int end = value.length();
+            for (int i = end - 1; i >= -1; i--) {
+                if (i < 0 || (value.charAt(i) == separator && !isQuoted)) {
+                    elements.add(value.substring(i + 1, end).strip());
+                    end = i;
                 } else if (value.charAt(i) == '"') {
-                    isQuoted = !isQuoted;
+                    // Within a quoted string, a quote is either escaped or the opening one.
+                    isQuoted = !isQuoted || value.startsWith("\\", i - 1);
                 }
             }
         }
         elements.removeIf(String::isEmpty);
-        return elements;
+        return elements.reversed();
     }
 
     private static String unquote(String value) {

@@ -60,6 +60,7 @@ class ProxyTest {
             value = {
                 "x-forwarded-for: 1.2.3.4 | 1.2.3.4 | http://inner:1/x",
                 "x-forwarded-for: 6.6.6.6, 1.2.3.4, 10.9.9.9 | 1.2.3.4 | http://inner:1/x",
+                "x-forwarded-for: 6.6.6.6\", 1.2.3.4 | 1.2.3.4 | http://inner:1/x",
                 "x-forwarded-for: unknown, 10.9.9.9 | 10.9.9.9 | http://inner:1/x",
                 "x-forwarded-for: 1.2.3.4:99 | 1.2.3.4 | http://inner:1/x",
                 "x-forwarded-proto: https | 127.0.0.1 | https://inner:1/x",
@@ -84,6 +85,10 @@ class ProxyTest {
             value = {
                 "for=1.2.3.4;proto=https;host=a.b:444 | 1.2.3.4 | https://a.b:444/x",
                 "For=\"[2001:db8::1]:47\", for=10.1.1.1 | 2001:db8:0:0:0:0:0:1 | http://inner:1/x",
+                "for=6.6.6.6;x=\", for=1.2.3.4 | 1.2.3.4 | http://inner:1/x",
+                "for=6.6.6.6;x=\", for=\"1.2.3.4:5\" | 1.2.3.4 | http://inner:1/x",
+                "for=1.2.3.4;x=\"a,for=6.6.6.6;b\" | 1.2.3.4 | http://inner:1/x",
+                "for=1.2.3.4;x=\"\\\",for=6.6.6.6;\\\"\" | 1.2.3.4 | http://inner:1/x",
                 "for=6.6.6.6;host=evil, for=1.2.3.4;host=good | 1.2.3.4 | http://good/x",
             })
     void usesForwardedHeaderWhenConfigured(String value, String client, String target)
