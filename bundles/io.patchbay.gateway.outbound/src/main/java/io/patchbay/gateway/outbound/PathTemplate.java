@@ -5,6 +5,7 @@ import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,11 +30,12 @@ record PathTemplate(String text) {
      * @throws WampException if an argument is missing, empty or a dot segment
      */
     String expand(Map<String, Object> arguments) {
+        var values = new HashMap<String, Object>();
         Matcher variable = VARIABLE.matcher(text);
         var path = new StringBuilder();
         while (variable.find()) {
             String name = variable.group(1);
-            Object value = arguments.remove(name);
+            Object value = values.computeIfAbsent(name, arguments::remove);
             String segment = value == null ? "" : value.toString();
             if (segment.isEmpty() || segment.equals(".") || segment.equals("..")) {
                 throw new WampException(
