@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Caching for GET responses. Adds {@code Cache-Control} (RFC 9111) and {@code ETag} (RFC 9110
@@ -24,6 +26,8 @@ import java.util.function.LongSupplier;
 public final class ResponseCache {
     private static final int MAX_ENTRIES = 1000;
     private static final int MAX_BODY_BYTES = 65_536;
+    private static final Predicate<String> PRIVATE_DIRECTIVE =
+            Pattern.compile("(?i)private|no-store").asPredicate();
 
     private final Duration maxAge;
     private final boolean isShared;
@@ -82,6 +86,7 @@ public final class ResponseCache {
         if (response.status() != 200 || response.stream().isPresent()) {
             return response;
         }
+        boolean isPublic = isShared && !isPrivate(response);
         HttpResponse tagged =
                 response.withHeader("etag", "\"" + digest(response.body()) + "\"")
                         .withHeader("vary", "accept, accept-language");
@@ -89,9 +94,9 @@ public final class ResponseCache {
             tagged =
                     tagged.withHeader(
                             "cache-control",
-                            (isShared ? "public" : "private") + ", max-age=" + maxAge.toSeconds());
+                            (isPublic ? "public" : "private") + ", max-age=" + maxAge.toSeconds());
         }
-        if (isShared && !maxAge.isZero() && response.body().length <= MAX_BODY_BYTES) {
+        if (isPublic && !maxAge.isZero() && response.body().length <= MAX_BODY_BYTES) {
             synchronized (entries) {
                 entries.put(
                         key(request),
@@ -100,6 +105,17 @@ public final class ResponseCache {
             }
         }
         return tagged;
+    }
+
+    /** Returns whether the response sets a cookie or forbids shared caching. */
+    private static boolean isPrivate(HttpResponse response) {
+        return response.headers().entrySet().stream()
+                .anyMatch(
+                        header ->
+                                header.getKey().equalsIgnoreCase("set-cookie")
+                                        || (header.getKey().equalsIgnoreCase("cache-control")
+                                                && header.getValue().stream()
+                                                        .anyMatch(PRIVATE_DIRECTIVE)));
     }
 
     /**
