@@ -367,7 +367,7 @@ class AuthenticationRecordTest {
                 Map.of("username", "carol", "sso_realm_uri", "sso", "password", PASSWORD);
 
         assertThatThrownBy(() -> done(users.forCaller(SESSION, A).add(A, carol)))
-                .hasMessageContaining("kept by sso");
+                .hasMessageContaining("stored in SSO realm sso");
     }
 
     @Test

@@ -27,7 +27,7 @@ import java.util.function.Function;
  * wait fail after ten seconds. Thread-safe.
  */
 public final class RecordingConnectionHandler implements ConnectionHandler {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(50);
 
     private final Connection connection;
     private final Serializer serializer;

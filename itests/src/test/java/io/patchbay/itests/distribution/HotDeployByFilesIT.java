@@ -221,7 +221,12 @@ class HotDeployByFilesIT {
                 jar,
                 PluginJar.withHeader(unresolvable, "Bundle-SymbolicName", "com.example.lacking"));
 
-        router.awaitLog("ERROR", "com.example.lacking.jar", "com.example.missing", "1.2", "nobody");
+        router.awaitLog(
+                "ERROR",
+                "com.example.lacking.jar",
+                "com.example.missing",
+                "1.2",
+                "no bundle provides");
         Files.delete(jar);
     }
 

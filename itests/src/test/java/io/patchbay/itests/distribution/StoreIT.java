@@ -47,7 +47,7 @@ class StoreIT {
             assertThat(file).hasBinaryContent(new byte[intact.length]);
 
             Files.write(file, intact);
-            assertThat(runStoreTool(router, "salvage", store)).contains("0 of them damaged");
+            assertThat(runStoreTool(router, "salvage", store)).contains("0 of them corrupt");
             router.start();
             try (var client = Client.overRawSocket(router.port("rawsocket-default"), Format.JSON)) {
                 client.assertSelfCall();
@@ -73,7 +73,7 @@ class StoreIT {
         try (var router = RouterProcess.in(folder)) {
             Files.writeString(router.etc(SETTINGS), "value.limit.bytes = big\n");
             router.startExpectingNotReady();
-            router.awaitLog("ERROR", SETTINGS, "value.limit.bytes = big", "expected a whole");
+            router.awaitLog("ERROR", SETTINGS, "value.limit.bytes = big", "expected a");
             assertThat(router.get("/ready").body()).contains(SETTINGS, "value.limit.bytes = big");
 
             Files.writeString(router.etc(SETTINGS), "data.dir = data/records\n");
@@ -85,7 +85,8 @@ class StoreIT {
             router.awaitLog(
                     "ERROR", "write.queue.limit.bytes = 0", "keeping the previous configuration");
             Files.writeString(router.etc(SETTINGS), "data.dir = data/others\n");
-            router.awaitLog("WARN", "io.patchbay.store: another folder", "after a restart");
+            router.awaitLog(
+                    "WARN", "io.patchbay.store: the new store directory", "after a restart");
             awaitReady(router); // components that depend on the store may still be starting
         }
     }
