@@ -4,30 +4,13 @@ import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.cluster.Cluster;
 import io.patchbay.api.cluster.ClusterProtocol;
-import io.patchbay.api.cluster.Node;
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
-import io.patchbay.api.management.ManagementProcedure;
-import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.api.session.EventTaps;
-import io.patchbay.api.session.Identity;
-import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.session.LocalSessions.RealmListener;
-import io.patchbay.api.session.RawSession;
-import io.patchbay.api.session.RawSessionHandler;
-import io.patchbay.api.session.Session;
-import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.api.store.Store;
-import io.patchbay.api.transport.Connection;
-import io.patchbay.api.transport.ConnectionAcceptor;
-import io.patchbay.api.transport.ConnectionHandler;
-import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.core.broker.EventHistoryStore;
 import io.patchbay.core.cluster.InitialSyncCheck;
@@ -35,25 +18,16 @@ import io.patchbay.core.cluster.PeerNodes;
 import io.patchbay.core.cluster.RoutingProtocol;
 import io.patchbay.core.connection.Handshake;
 import io.patchbay.core.connection.HandshakeService;
-import io.patchbay.core.connection.WampConnectionHandler;
 import io.patchbay.core.local.LocalRealmSessions;
 import io.patchbay.core.meta.MetaApi;
 import io.patchbay.core.meta.MetaEvents;
-import io.patchbay.core.meta.RoutingProcedures;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.Realms;
-import io.patchbay.core.runtime.Limits;
-import io.patchbay.core.runtime.LoopRegistry;
 import io.patchbay.core.runtime.LoopState;
-import io.patchbay.core.runtime.RouterCounters;
-import io.patchbay.core.session.RouterHost;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.wamp.Dict;
-import io.patchbay.wamp.MatchPolicy;
-import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 
-import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -69,51 +43,19 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.time.Duration;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 
 /**
- * The OSGi component of the router. Accepts connections from transports and dynamically binds
- * serializers, authentication methods and authorizers.
+ * Assembles the router, applies its configuration and dynamically binds the services that it uses.
+ * {@link RouterServices} publishes the services that it provides.
  */
-@Component(
-        name = Router.PID,
-        immediate = true,
-        service = {
-            ConnectionAcceptor.class,
-            LocalSessions.class,
-            EventTaps.class,
-            ManagementProcedures.class,
-            SessionTerminator.class,
-            ClusterProtocol.class,
-            MetricSource.class,
-            ReadyCheck.class,
-            Runnable.class
-        },
-        property = {"patchbay.shutdown=drain", ReadyCheck.ROUTING})
+@Component(name = Router.PID, immediate = true, service = Router.class)
 @Designate(ocd = Router.Config.class)
-public final class Router
-        implements ConnectionAcceptor,
-                LocalSessions,
-                EventTaps,
-                ManagementProcedures,
-                SessionTerminator,
-                MetricSource,
-                ReadyCheck,
-                Runnable,
-                ClusterProtocol,
-                RouterHost {
+public final class Router {
 
     static final String PID = "io.patchbay.core";
 
@@ -178,36 +120,19 @@ public final class Router
 
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
-    /**
-     * Commonly deployed serializers. The first serializer in the resulting order encodes payloads
-     * that have no format of their own.
-     */
-    private static final List<String> PREFERRED_SERIALIZERS = List.of("json", "cbor", "msgpack");
-
-    private static final Comparator<Serializer> SERIALIZER_ORDER =
-            Comparator.comparing(serializer -> -PREFERRED_SERIALIZERS.indexOf(serializer.name()));
-
-    private final Map<String, Serializer> serializers = new ConcurrentHashMap<>();
-    private final List<Authorizer> authorizers = new CopyOnWriteArrayList<>();
     private final List<Transport> transports = new CopyOnWriteArrayList<>();
-    private final Set<WampConnectionHandler> handlers = ConcurrentHashMap.newKeySet();
-    private final LoopRegistry loops = new LoopRegistry();
-    private final RouterCounters counters = new RouterCounters();
-    private final EventHistoryStore historyStore = new EventHistoryStore(this::serializers);
+    private final RouterContext context = new RouterContext();
+    private final EventHistoryStore historyStore = new EventHistoryStore(context::serializers);
     private final PeerNodes peerNodes = new PeerNodes(this::realms);
     private final Realms realms =
             new Realms(historyStore, peerNodes, MetaEvents::new, MetaApi::new);
-    private final RoutingProcedures routingProcedures = new RoutingProcedures(realms);
-    private final RoutingProtocol routingProtocol = new RoutingProtocol(this, realms, peerNodes);
     private final InitialSyncCheck initialSyncCheck = new InitialSyncCheck(peerNodes);
     private final HandshakeService handshakeService;
+    private final ClientConnections connections;
     private final DedicatedEventLoop localLoop = new DedicatedEventLoop("patchbay-local");
-    private final LocalSessions localSessions;
-    private volatile CoreSettings settings = CoreSettings.DEFAULT;
     private final Map<RealmDirectory, ListenerRegistration> directoryListeners =
             new ConcurrentHashMap<>();
     private final Map<Cluster, ListenerRegistration> clusters = new ConcurrentHashMap<>();
-    private volatile boolean draining;
 
     /**
      * Creates the router, falling back to the defaults if the configuration is invalid. An
@@ -217,7 +142,7 @@ public final class Router
     public Router(BundleContext bundle, Map<String, Object> properties) {
         this.handshakeService =
                 new HandshakeService(realms, "Patchbay-" + bundle.getBundle().getVersion());
-        this.localSessions = new LocalRealmSessions(realms, handshakeService, this, localLoop);
+        this.connections = new ClientConnections(context, handshakeService);
         configure(properties, "using the default configuration");
     }
 
@@ -234,7 +159,7 @@ public final class Router
 
     private boolean configure(Map<String, Object> properties, String fallback) {
         try {
-            settings = CoreSettings.of(properties);
+            context.setSettings(CoreSettings.of(properties));
             return true;
         } catch (ConfigException e) {
             LOG.error("{}; {}", e.getMessage(), fallback);
@@ -244,26 +169,22 @@ public final class Router
 
     @Deactivate
     void deactivate() {
-        endSessions(List.copyOf(handlers), WampError.SYSTEM_SHUTDOWN);
+        connections.close(handler -> true);
         realms.close();
         localLoop.stop();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addSerializer(Serializer serializer) {
-        serializers.put(serializer.name(), serializer);
+        context.addSerializer(serializer);
         realms.restoreEvents();
     }
 
     /** Unbinds a serializer and closes only the sessions that use it. */
     void removeSerializer(Serializer serializer) {
-        synchronized (handlers) {
-            serializers.remove(serializer.name(), serializer);
-        }
-        endSessions(
-                handlers.stream().filter(handler -> handler.format() == serializer).toList(),
-                WampError.SYSTEM_SHUTDOWN);
-        for (LoopState state : loops.all()) {
+        context.removeSerializer(serializer);
+        connections.close(handler -> handler.format() == serializer);
+        for (LoopState state : context.loops().all()) {
             state.loop().execute(() -> state.codecs().evict(serializer));
         }
     }
@@ -321,11 +242,11 @@ public final class Router
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addAuthorizer(Authorizer authorizer) {
-        authorizers.add(authorizer);
+        context.authorizers().add(authorizer);
     }
 
     void removeAuthorizer(Authorizer authorizer) {
-        authorizers.remove(authorizer);
+        context.authorizers().remove(authorizer);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -335,86 +256,6 @@ public final class Router
 
     void removeTransport(Transport transport) {
         transports.remove(transport);
-    }
-
-    @Override
-    public Collection<Serializer> serializers() {
-        return serializers.values().stream().sorted(SERIALIZER_ORDER).toList();
-    }
-
-    @Override
-    public Optional<ConnectionHandler> open(Connection connection, Serializer serializer) {
-        // Prevents shutdown or serializer removal from missing a connection that is being
-        // accepted.
-        synchronized (handlers) {
-            if (draining
-                    || handlers.size() >= settings.limits().maxConnections()
-                    || serializers.get(serializer.name()) != serializer) {
-                return Optional.empty();
-            }
-            LoopState state = loops.acquire(connection.loop());
-            var handler =
-                    new WampConnectionHandler(
-                            connection,
-                            serializer,
-                            state,
-                            this,
-                            handshakeService,
-                            this::onConnectionClosed);
-            handlers.add(handler);
-            return Optional.of(handler);
-        }
-    }
-
-    private void onConnectionClosed(WampConnectionHandler handler) {
-        handlers.remove(handler);
-        loops.release(handler.loop());
-    }
-
-    @Override
-    public Optional<LocalSession> open(Uri realm, Identity identity) {
-        return localSessions.open(realm, identity);
-    }
-
-    @Override
-    public Optional<RawSession> open(
-            Uri realm,
-            Identity identity,
-            Dict roles,
-            EventLoopExecutor loop,
-            RawSessionHandler client) {
-        return localSessions.open(realm, identity, roles, loop, client);
-    }
-
-    @Override
-    public String name() {
-        return routingProtocol.name();
-    }
-
-    @Override
-    public int channels() {
-        return routingProtocol.channels();
-    }
-
-    /** Opens a routing channel to another node. */
-    @Override
-    public ConnectionHandler open(Connection channel, Node node, int index) {
-        return routingProtocol.open(channel, node, index);
-    }
-
-    @Override
-    public @Nullable Serializer serializer(String name) {
-        return serializers.get(name);
-    }
-
-    @Override
-    public LoopState acquireLoop(EventLoopExecutor loop) {
-        return loops.acquire(loop);
-    }
-
-    @Override
-    public void releaseLoop(EventLoopExecutor loop) {
-        loops.release(loop);
     }
 
     /** Binds the cluster service, which is absent on a standalone router. */
@@ -450,150 +291,30 @@ public final class Router
         }
     }
 
-    @Override
-    public CompletionStage<LocalSession> join(
-            Uri realm,
-            Dict hello,
-            String signature,
-            ConnectionInfo connection,
-            Optional<EventLoopExecutor> loop) {
-        return localSessions.join(realm, hello, signature, connection, loop);
-    }
-
-    @Override
-    public Optional<Session> find(Uri realm, long id) {
-        return localSessions.find(realm, id);
-    }
-
-    @Override
-    public ListenerRegistration watch(RealmListener listener) {
-        return localSessions.watch(listener);
-    }
-
-    @Override
-    public Tap openTap(
-            Identity owner, Uri realm, MatchPolicy match, Uri topic, EventTaps.TapHandler sink) {
-        return realms.taps().openTap(owner, realm, match, topic, sink);
-    }
-
-    @Override
-    public void closeSuspendedTaps(Identity owner) {
-        realms.taps().closeSuspendedTaps(owner);
-    }
-
-    @Override
-    public Collection<ManagementProcedure> procedures() {
-        return routingProcedures.procedures();
-    }
-
-    @Override
-    public int terminate(Uri realm, Predicate<Session> filter, Uri reason, String message) {
-        return realms.find(realm)
-                .map(found -> found.killSessions(filter, reason, Dict.of("message", message)))
-                .orElse(0);
-    }
-
     /**
      * Drains the router: rejects new connections and calls, waits for in-flight calls, then sends
      * GOODBYE to all clients.
      */
-    @Override
-    public void run() {
-        synchronized (handlers) {
-            draining = true;
-        }
+    void drain() {
+        context.startDraining();
         transports.forEach(Transport::stopAccepting);
         LOG.info(
                 "Stopping: {} sessions, {} calls in flight",
-                counters.openSessions(),
-                counters.openCalls());
-        await(() -> counters.openCalls() == 0, settings.shutdownGrace());
-        endSessions(List.copyOf(handlers), WampError.SYSTEM_SHUTDOWN);
+                context.counters().openSessions(),
+                context.counters().openCalls());
+        connections.awaitCalls();
+        connections.close(handler -> true);
     }
 
-    /**
-     * Sends GOODBYE and blocks until the connections close, for at most the GOODBYE timeout plus
-     * one second.
-     */
-    private void endSessions(Collection<WampConnectionHandler> closing, Uri reason) {
-        closing.forEach(handler -> handler.loop().execute(() -> handler.shutDown(reason)));
-        await(
-                () -> closing.stream().noneMatch(handlers::contains),
-                settings.limits().goodbyeTimeout().plusSeconds(1));
-    }
-
-    private static void await(BooleanSupplier condition, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(2_000_000);
-        }
-    }
-
-    @Override
-    public void collect(Sink sink) {
-        counters.collect(sink);
-        loops.collect(sink);
-        sink.counter(
-                "patchbay_tap_rejected_total",
-                "Events rejected because their sink was stopped",
-                realms.taps().rejectedEvents());
-        sink.gauge("patchbay_connections_active", "Open WAMP client connections", handlers.size());
-        for (Realm realm : realms.all()) {
-            String name = realm.uri().toString();
-            sink.gauge(
-                    "patchbay_realm_sessions",
-                    "Open sessions in the realm",
-                    realm.sessionCount(),
-                    "realm",
-                    name);
-            sink.gauge(
-                    "patchbay_realm_subscriptions",
-                    "Subscriptions in the realm",
-                    realm.broker().subscriptionCount(),
-                    "realm",
-                    name);
-            sink.gauge(
-                    "patchbay_realm_retained_events",
-                    "Retained events in the realm",
-                    realm.broker().retainedCount(),
-                    "realm",
-                    name);
-            sink.gauge(
-                    "patchbay_realm_retained_bytes",
-                    "Estimated size of the realm's retained events in bytes",
-                    realm.broker().retainedBytes(),
-                    "realm",
-                    name);
-            sink.gauge(
-                    "patchbay_realm_history_events",
-                    "Events in the realm's event history on this node",
-                    realm.broker().history().count(),
-                    "realm",
-                    name);
-            sink.gauge(
-                    "patchbay_realm_history_bytes",
-                    "Estimated size of the realm's event history on this node in bytes",
-                    realm.broker().history().bytes(),
-                    "realm",
-                    name);
-            sink.gauge(
-                    "patchbay_realm_registrations",
-                    "Registrations in the realm",
-                    realm.dealer().registrationCount(),
-                    "realm",
-                    name);
-        }
-    }
-
-    @Override
-    public Optional<String> waitingFor() {
-        if (draining) {
+    /** Returns why the router is not ready, or empty if it is. */
+    Optional<String> waitingFor() {
+        if (context.isDraining()) {
             return Optional.of("the router is shutting down");
         }
         if (!realms.areLoaded()) {
             return Optional.of("the realms are not loaded yet");
         }
-        if (serializers.isEmpty()) {
+        if (context.serializers().isEmpty()) {
             return Optional.of("no serializer is deployed");
         }
         Optional<String> pendingSync =
@@ -607,37 +328,27 @@ public final class Router
                                 : Optional.empty());
     }
 
-    @Override
-    public Limits limits() {
-        return settings.limits();
+    RouterContext context() {
+        return context;
     }
 
-    @Override
-    public Limits channelLimits() {
-        return settings.channelLimits();
-    }
-
-    @Override
-    public boolean prefersLocalCallees() {
-        return settings.prefersLocalCallees();
-    }
-
-    @Override
-    public RouterCounters counters() {
-        return counters;
-    }
-
-    @Override
-    public List<Authorizer> authorizers() {
-        return authorizers;
-    }
-
-    @Override
-    public boolean isDraining() {
-        return draining;
-    }
-
-    private Realms realms() {
+    Realms realms() {
         return realms;
+    }
+
+    ClientConnections connections() {
+        return connections;
+    }
+
+    LocalSessions newLocalSessions() {
+        return new LocalRealmSessions(realms, handshakeService, context, localLoop);
+    }
+
+    ClusterProtocol newRoutingProtocol() {
+        return new RoutingProtocol(context, realms, peerNodes);
+    }
+
+    MetricSource newMetrics() {
+        return new RouterMetrics(context, connections, realms);
     }
 }

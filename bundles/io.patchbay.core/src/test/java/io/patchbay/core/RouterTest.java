@@ -215,7 +215,7 @@ class RouterTest {
     void appliesHelloTimeoutWhileWaitingForRealms() {
         TestClient client = hello(unloadedRouter, loop, RouterKit.REALM);
 
-        loop.advance(unloadedRouter.limits().helloTimeout().plusMillis(1));
+        loop.advance(unloadedRouter.context().limits().helloTimeout().plusMillis(1));
 
         assertThat(client.next(Message.Abort.class).reason()).isEqualTo(WampError.UNAVAILABLE);
         unloadedRouter.addDirectory(directory);
@@ -242,14 +242,14 @@ class RouterTest {
     }
 
     private static TestClient hello(Router router, ManualLoop loop, String realm) {
-        TestClient client = TestClient.connect(router, loop, RouterKit.JSON);
+        TestClient client = TestClient.connect(router.connections(), loop, RouterKit.JSON);
         client.send(new Message.Hello(Uri.of(realm), TestClient.ALL_ROLES));
         return client;
     }
 
     @Test
     void keepsPreviousLimitsOnInvalidUpdate() {
-        Limits before = router.limits();
+        Limits before = router.context().limits();
 
         for (Map<String, Object> bad :
                 List.<Map<String, Object>>of(
@@ -263,7 +263,7 @@ class RouterTest {
                         Map.of("request.ids", "lax"))) {
             router.modified(bad);
 
-            assertThat(router.limits()).isSameAs(before);
+            assertThat(router.context().limits()).isSameAs(before);
         }
     }
 
@@ -271,16 +271,16 @@ class RouterTest {
     void appliesValidUpdateImmediately() {
         router.modified(Map.of("hello.timeout.ms", "77", "request.ids", "strict"));
 
-        assertThat(router.limits().helloTimeout()).isEqualTo(Duration.ofMillis(77));
-        assertThat(router.limits().sequentialIds()).isTrue();
+        assertThat(router.context().limits().helloTimeout()).isEqualTo(Duration.ofMillis(77));
+        assertThat(router.context().limits().sequentialIds()).isTrue();
     }
 
     @Test
     void closesOnlySessionsOfRemovedSerializer() {
         Serializer removed = new MsgPackSerializer();
         router.addSerializer(removed);
-        TestClient msgPack = TestClient.connect(router, loop, removed);
-        TestClient json = TestClient.connect(router, loop, RouterKit.JSON);
+        TestClient msgPack = TestClient.connect(router.connections(), loop, removed);
+        TestClient json = TestClient.connect(router.connections(), loop, RouterKit.JSON);
         msgPack.join(RouterKit.REALM);
         json.join(RouterKit.REALM);
 
@@ -301,7 +301,7 @@ class RouterTest {
 
         assertThat(msgPack.connection().isClosed()).isTrue();
         assertThat(json.subscribe("com.example.topic")).isPositive();
-        assertThat(router.serializers()).containsExactly(RouterKit.JSON);
+        assertThat(router.connections().serializers()).containsExactly(RouterKit.JSON);
     }
 
     @Test
@@ -319,10 +319,10 @@ class RouterTest {
     private Serializer useAndRemoveSerializer() {
         Serializer removed = new MsgPackSerializer();
         router.addSerializer(removed);
-        TestClient json = TestClient.connect(router, loop, RouterKit.JSON);
+        TestClient json = TestClient.connect(router.connections(), loop, RouterKit.JSON);
         json.join(RouterKit.REALM);
         json.subscribe("com.example.topic");
-        TestClient msgPack = TestClient.connect(router, loop, removed);
+        TestClient msgPack = TestClient.connect(router.connections(), loop, removed);
         msgPack.join(RouterKit.REALM);
         msgPack.publish("com.example.topic", "hello");
         json.next(Message.Event.class);
@@ -354,7 +354,7 @@ class RouterTest {
     /** Returns the client's dedicated event loop. */
     private ManualLoop joinAndLeave() {
         ManualLoop dedicatedLoop = ManualLoop.group(1).get(0);
-        TestClient client = TestClient.connect(router, dedicatedLoop, RouterKit.JSON);
+        TestClient client = TestClient.connect(router.connections(), dedicatedLoop, RouterKit.JSON);
         client.join(RouterKit.REALM);
         client.disconnect();
         return dedicatedLoop;
@@ -362,32 +362,36 @@ class RouterTest {
 
     private double metricValue(String metric, String label) {
         var values = new ArrayList<Double>();
-        router.collect(
-                new MetricSource.Sink() {
-                    @Override
-                    public void counter(String name, String help, double value, String... labels) {
-                        if (name.equals(metric) && List.of(labels).contains(label)) {
-                            values.add(value);
-                        }
-                    }
+        router.newMetrics()
+                .collect(
+                        new MetricSource.Sink() {
+                            @Override
+                            public void counter(
+                                    String name, String help, double value, String... labels) {
+                                if (name.equals(metric) && List.of(labels).contains(label)) {
+                                    values.add(value);
+                                }
+                            }
 
-                    @Override
-                    public void gauge(String name, String help, double value, String... labels) {}
-                });
+                            @Override
+                            public void gauge(
+                                    String name, String help, double value, String... labels) {}
+                        });
         return values.stream().mapToDouble(Double::doubleValue).sum();
     }
 
     @Test
     void rejectsConnectionWithUnregisteredSerializer() {
-        assertThat(router.open(connectionOf(RouterKit.JSON), new MsgPackSerializer())).isEmpty();
+        assertThat(router.connections().open(connectionOf(RouterKit.JSON), new MsgPackSerializer()))
+                .isEmpty();
     }
 
     @Test
     void sendsGoodbyeAndRejectsConnectionsOnShutdown() {
-        TestClient client = TestClient.connect(router, loop, RouterKit.JSON);
+        TestClient client = TestClient.connect(router.connections(), loop, RouterKit.JSON);
         client.join(RouterKit.REALM);
 
-        CompletableFuture<Void> stopping = CompletableFuture.runAsync(router);
+        CompletableFuture<Void> stopping = CompletableFuture.runAsync(router::drain);
         await().until(
                         () -> {
                             loop.runUntilIdle();
@@ -401,19 +405,26 @@ class RouterTest {
                             return stopping.isDone();
                         });
 
-        assertThat(router.open(connectionOf(RouterKit.JSON), RouterKit.JSON)).isEmpty();
+        assertThat(router.connections().open(connectionOf(RouterKit.JSON), RouterKit.JSON))
+                .isEmpty();
         assertThat(router.waitingFor()).contains("the router is shutting down");
     }
 
     @Test
     void killsOnlyMatchingSessions() {
-        TestClient client = TestClient.connect(router, loop, RouterKit.JSON);
+        TestClient client = TestClient.connect(router.connections(), loop, RouterKit.JSON);
         client.join(RouterKit.REALM);
-        TestClient other = TestClient.connect(router, loop, RouterKit.JSON);
+        TestClient other = TestClient.connect(router.connections(), loop, RouterKit.JSON);
         long id = other.join(RouterKit.REALM).session();
         Uri realm = Uri.of(RouterKit.REALM);
 
-        assertThat(router.terminate(realm, session -> session.id() != id, WampError.KILLED, "go"))
+        assertThat(
+                        router.realms()
+                                .terminate(
+                                        realm,
+                                        session -> session.id() != id,
+                                        WampError.KILLED,
+                                        "go"))
                 .isOne();
         loop.runUntilIdle();
 
@@ -421,18 +432,25 @@ class RouterTest {
         assertThat(goodbye.reason()).isEqualTo(WampError.KILLED);
         assertThat(goodbye.details().string("message")).isEqualTo("go");
         assertThat(other.received()).isEmpty();
-        assertThat(router.terminate(Uri.of("com.none"), session -> true, WampError.KILLED, "go"))
+        assertThat(
+                        router.realms()
+                                .terminate(
+                                        Uri.of("com.none"),
+                                        session -> true,
+                                        WampError.KILLED,
+                                        "go"))
                 .isZero();
     }
 
     @Test
     void closesLocalSessionsOnDeactivation() {
         LocalSession local =
-                router.open(
+                router.newLocalSessions()
+                        .open(
                                 Uri.of(RouterKit.REALM),
                                 new Identity("joe", "anonymous", "local", "test", Dict.EMPTY))
                         .orElseThrow();
-        TestClient callee = TestClient.connect(router, loop, RouterKit.JSON);
+        TestClient callee = TestClient.connect(router.connections(), loop, RouterKit.JSON);
         callee.join(RouterKit.REALM);
         callee.register("com.example.procedure");
         var pending =

@@ -4,7 +4,10 @@ import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.LocalSessions.RealmListener;
+import io.patchbay.api.session.Session;
+import io.patchbay.api.session.SessionTerminator;
 import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
 import java.util.Collection;
@@ -16,10 +19,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The realms of this router. Thread-safe. */
-public final class Realms {
+public final class Realms implements SessionTerminator {
     private final Map<Uri, Realm> realms = new ConcurrentHashMap<>();
     private final Peers peers;
     private final Set<Runnable> loadCallbacks = ConcurrentHashMap.newKeySet();
@@ -164,5 +168,12 @@ public final class Realms {
                 task.run();
             }
         }
+    }
+
+    @Override
+    public int terminate(Uri realm, Predicate<Session> filter, Uri reason, String message) {
+        return find(realm)
+                .map(found -> found.killSessions(filter, reason, Dict.of("message", message)))
+                .orElse(0);
     }
 }

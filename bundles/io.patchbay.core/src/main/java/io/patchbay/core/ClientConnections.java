@@ -1,0 +1,91 @@
+package io.patchbay.core;
+
+import io.patchbay.api.serializer.Serializer;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionAcceptor;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.core.connection.HandshakeService;
+import io.patchbay.core.connection.WampConnectionHandler;
+import io.patchbay.core.runtime.LoopState;
+import io.patchbay.wamp.WampError;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** Accepts client connections from the transports and closes them on shutdown. Thread-safe. */
+final class ClientConnections implements ConnectionAcceptor {
+    private final RouterContext context;
+    private final HandshakeService handshakeService;
+    private final Set<WampConnectionHandler> handlers = ConcurrentHashMap.newKeySet();
+
+    ClientConnections(RouterContext context, HandshakeService handshakeService) {
+        this.context = context;
+        this.handshakeService = handshakeService;
+    }
+
+    @Override
+    public Collection<Serializer> serializers() {
+        return context.serializers();
+    }
+
+    @Override
+    public synchronized Optional<ConnectionHandler> open(
+            Connection connection, Serializer serializer) {
+        if (context.isDraining()
+                || handlers.size() >= context.limits().maxConnections()
+                || context.serializer(serializer.name()) != serializer) {
+            return Optional.empty();
+        }
+        LoopState state = context.acquireLoop(connection.loop());
+        var handler =
+                new WampConnectionHandler(
+                        connection, serializer, state, context, handshakeService, this::onClosed);
+        handlers.add(handler);
+        return Optional.of(handler);
+    }
+
+    private void onClosed(WampConnectionHandler handler) {
+        handlers.remove(handler);
+        context.releaseLoop(handler.loop());
+    }
+
+    int count() {
+        return handlers.size();
+    }
+
+    /** Blocks until no call is in flight, for at most the shutdown grace period. */
+    void awaitCalls() {
+        await(() -> context.counters().openCalls() == 0, context.settings().shutdownGrace());
+    }
+
+    /**
+     * Sends GOODBYE and blocks until the matching connections close, for at most the GOODBYE
+     * timeout plus one second.
+     */
+    void close(Predicate<WampConnectionHandler> filter) {
+        List<WampConnectionHandler> closing;
+        synchronized (this) { // includes a connection that is being accepted
+            closing = handlers.stream().filter(filter).toList();
+        }
+        for (WampConnectionHandler handler : closing) {
+            handler.loop().execute(() -> handler.shutDown(WampError.SYSTEM_SHUTDOWN));
+        }
+        await(
+                () -> closing.stream().noneMatch(handlers::contains),
+                context.limits().goodbyeTimeout().plusSeconds(1));
+    }
+
+    private static void await(BooleanSupplier condition, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(2_000_000);
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.patchbay.core;
+
+import io.patchbay.api.access.Authorizer;
+import io.patchbay.api.serializer.Serializer;
+import io.patchbay.api.transport.EventLoopExecutor;
+import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.runtime.LoopRegistry;
+import io.patchbay.core.runtime.LoopState;
+import io.patchbay.core.runtime.RouterCounters;
+import io.patchbay.core.session.RouterHost;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The settings, serializers, authorizers and counters shared by all sessions. Thread-safe. */
+final class RouterContext implements RouterHost {
+    /**
+     * Commonly deployed serializers. The first serializer in the resulting order encodes payloads
+     * that have no format of their own.
+     */
+    private static final List<String> PREFERRED_SERIALIZERS = List.of("json", "cbor", "msgpack");
+
+    private static final Comparator<Serializer> SERIALIZER_ORDER =
+            Comparator.comparing(serializer -> -PREFERRED_SERIALIZERS.indexOf(serializer.name()));
+
+    private final Map<String, Serializer> serializers = new ConcurrentHashMap<>();
+    private final List<Authorizer> authorizers = new CopyOnWriteArrayList<>();
+    private final LoopRegistry loops = new LoopRegistry();
+    private final RouterCounters counters = new RouterCounters();
+    private volatile CoreSettings settings = CoreSettings.DEFAULT;
+    private volatile boolean draining;
+
+    CoreSettings settings() {
+        return settings;
+    }
+
+    void setSettings(CoreSettings newSettings) {
+        settings = newSettings;
+    }
+
+    void startDraining() {
+        draining = true;
+    }
+
+    LoopRegistry loops() {
+        return loops;
+    }
+
+    void addSerializer(Serializer serializer) {
+        serializers.put(serializer.name(), serializer);
+    }
+
+    void removeSerializer(Serializer serializer) {
+        serializers.remove(serializer.name(), serializer);
+    }
+
+    @Override
+    public Collection<Serializer> serializers() {
+        return serializers.values().stream().sorted(SERIALIZER_ORDER).toList();
+    }
+
+    @Override
+    public @Nullable Serializer serializer(String name) {
+        return serializers.get(name);
+    }
+
+    @Override
+    public LoopState acquireLoop(EventLoopExecutor loop) {
+        return loops.acquire(loop);
+    }
+
+    @Override
+    public void releaseLoop(EventLoopExecutor loop) {
+        loops.release(loop);
+    }
+
+    @Override
+    public Limits limits() {
+        return settings.limits();
+    }
+
+    @Override
+    public Limits channelLimits() {
+        return settings.channelLimits();
+    }
+
+    @Override
+    public boolean prefersLocalCallees() {
+        return settings.prefersLocalCallees();
+    }
+
+    @Override
+    public RouterCounters counters() {
+        return counters;
+    }
+
+    @Override
+    public List<Authorizer> authorizers() {
+        return authorizers;
+    }
+
+    @Override
+    public boolean isDraining() {
+        return draining;
+    }
+}
