@@ -1,4 +1,4 @@
-/** The session lifecycle, from HELLO to GOODBYE. Internal to the core bundle. */
+/** Established sessions: permissions, output and flow control. Internal to the core bundle. */
 @NullMarked
 package io.patchbay.core.session;
 
