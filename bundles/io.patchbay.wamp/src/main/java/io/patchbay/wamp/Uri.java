@@ -1,8 +1,6 @@
 package io.patchbay.wamp;
 
-import org.jspecify.annotations.Nullable;
-
-import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 
 /**
  * A WAMP URI, which identifies a topic, procedure, error or realm. Immutable.
@@ -11,6 +9,9 @@ import java.nio.charset.StandardCharsets;
  * use {@link #isValid} to validate it. Specification: Basic Profile, "URIs".
  */
 public final class Uri implements Comparable<Uri> {
+    /** The maximum number of characters in a topic or procedure that the router accepts. */
+    public static final int MAX_LENGTH = 1024;
+
     private static final int LOOSE = 1;
     private static final int STRICT = 2;
     private static final int NO_EMPTY_COMPONENT = 4;
@@ -20,11 +21,14 @@ public final class Uri implements Comparable<Uri> {
         "wamp", "bondy", "com.bondy", "com.leapsight.bondy"
     };
 
+    private static final int HASH_PRIME = Integer.MAX_VALUE;
+    private static final long HASH_KEY = new SecureRandom().nextInt(2, HASH_PRIME);
+
     private final String text;
     private final byte flags;
 
-    /** Computed lazily. */
-    private @Nullable Fingerprint fingerprint;
+    /** Computed lazily; zero until then. */
+    private int hash;
 
     private Uri(String text) {
         this.text = text;
@@ -147,25 +151,21 @@ public final class Uri implements Comparable<Uri> {
         return this == other || (other instanceof Uri that && text.equals(that.text));
     }
 
-    /** Returns a hash derived from the fingerprint, which differs between processes. */
+    /**
+     * Returns a polynomial hash with a random key, which differs between processes. Clients cannot
+     * precompute collisions, so a URI is safe in a composite map key that is not {@link
+     * Comparable}.
+     */
     @Override
     public int hashCode() {
-        return Long.hashCode(fingerprint().first());
-    }
-
-    /** Returns the fingerprint of this URI, used as its key in lookup tables. */
-    public Fingerprint fingerprint() {
-        Fingerprint cached = fingerprint;
-        if (cached == null) {
-            cached = Fingerprint.of(toBytes());
-            fingerprint = cached;
+        int result = hash;
+        if (result == 0) {
+            for (int i = 0; i < text.length(); i++) {
+                result = (int) ((result + 1L + text.charAt(i)) * HASH_KEY % HASH_PRIME);
+            }
+            hash = result;
         }
-        return cached;
-    }
-
-    /** Returns the URI encoded as UTF-8. */
-    public byte[] toBytes() {
-        return text.getBytes(StandardCharsets.UTF_8);
+        return result;
     }
 
     /** Returns the URI string. */

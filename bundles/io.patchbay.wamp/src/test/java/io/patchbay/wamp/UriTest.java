@@ -10,6 +10,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UriTest {
+    @Test
+    void hashCodeResistsStringHashCollisions() {
+        assertThat("com.an").hasSameHashCodeAs("com.c0");
+
+        assertThat(Uri.of("com.an"))
+                .hasSameHashCodeAs(Uri.of("com.an"))
+                .doesNotHaveSameHashCodeAs(Uri.of("com.c0"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"com", "com.example.topic_1", "0", "_", "com.example.9"})
     void strictUrisAreValidUnderBothRules(String text) {

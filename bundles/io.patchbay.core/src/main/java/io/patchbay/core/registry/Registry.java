@@ -13,7 +13,7 @@ import java.util.function.LongFunction;
 
 /**
  * The subscriptions or registrations of a realm, indexed by URI and pattern. Without patterns,
- * matching is a single hash lookup. Thread-safe; matching is lock-free and updates are serialized
+ * matching is a single hash lookup. Thread-safe; matching does not block and updates are serialized
  * per match policy.
  */
 public final class Registry<E> {
@@ -22,7 +22,7 @@ public final class Registry<E> {
                     + " distinct wildcard layouts per component count in a realm";
 
     private final Uri realm;
-    private final FingerprintTable<E> exact = new FingerprintTable<>();
+    private final UriTable<E> exact = new UriTable<>();
     private final PrefixIndex<E> prefixes = new PrefixIndex<>();
     private final WildcardIndex<E> wildcards = new WildcardIndex<>();
     private final IdTable<E> ids = new IdTable<>();
@@ -34,7 +34,7 @@ public final class Registry<E> {
     /** Returns the entry with exactly this match policy and URI, or {@code null}. */
     public @Nullable E find(MatchPolicy match, Uri uri) {
         return switch (match) {
-            case EXACT -> exact.get(uri.fingerprint());
+            case EXACT -> exact.get(uri.toString());
             case PREFIX -> prefixes.find(uri);
             case WILDCARD -> wildcards.find(uri);
         };
@@ -52,13 +52,12 @@ public final class Registry<E> {
      * <p>Specification: Advanced Profile, "Pattern-based Registrations".
      */
     public @Nullable E bestMatch(Uri uri) {
-        E found = exact.get(uri.fingerprint());
-        if (found == null && hasPatterns()) {
-            byte[] text = uri.toBytes();
+        String text = uri.toString();
+        E found = exact.get(text);
+        if (found == null) {
             found = prefixes.longest(text);
-            found = found == null ? wildcards.bestMatch(text) : found;
         }
-        return found;
+        return found == null ? wildcards.bestMatch(text) : found;
     }
 
     /**
@@ -66,19 +65,13 @@ public final class Registry<E> {
      * wildcards.
      */
     public void forEachMatch(Uri uri, Consumer<? super E> consumer) {
-        E found = exact.get(uri.fingerprint());
+        String text = uri.toString();
+        E found = exact.get(text);
         if (found != null) {
             consumer.accept(found);
         }
-        if (hasPatterns()) {
-            byte[] text = uri.toBytes();
-            prefixes.forEachMatch(text, consumer);
-            wildcards.forEachMatch(text, consumer);
-        }
-    }
-
-    private boolean hasPatterns() {
-        return prefixes.size() + wildcards.size() > 0;
+        prefixes.forEachMatch(text, consumer);
+        wildcards.forEachMatch(text, consumer);
     }
 
     /**
@@ -112,7 +105,7 @@ public final class Registry<E> {
             MatchPolicy match, Uri uri, BiFunction<@Nullable E, IdSource, @Nullable E> remapping) {
         var source = new IdSource(match, uri);
         return switch (match) {
-            case EXACT -> exact.compute(uri.fingerprint(), entry -> remapping.apply(entry, source));
+            case EXACT -> exact.compute(uri.toString(), entry -> remapping.apply(entry, source));
             case PREFIX -> prefixes.compute(uri, entry -> remapping.apply(entry, source));
             case WILDCARD -> wildcards.compute(uri, entry -> remapping.apply(entry, source));
         };

@@ -1,10 +1,6 @@
 package io.patchbay.core.registry;
 
-import io.patchbay.wamp.Fingerprint;
-
 import org.jspecify.annotations.Nullable;
-
-import java.util.stream.IntStream;
 
 /**
  * A URI or wildcard pattern split into components.
@@ -16,50 +12,34 @@ import java.util.stream.IntStream;
 final class UriComponents {
     private static final int MAX_COMPONENTS = 57;
 
-    /** Separate hash points per position, which make the combined fingerprint order-sensitive. */
-    private static final Fingerprint[] POINTS =
-            IntStream.range(0, MAX_COMPONENTS)
-                    .mapToObj(i -> Fingerprint.randomPoints())
-                    .toArray(Fingerprint[]::new);
+    private final String text;
 
-    private static final Fingerprint[] WILDCARDS =
-            IntStream.range(0, MAX_COMPONENTS)
-                    .mapToObj(i -> fingerprint(new byte[0], 0, 0, i))
-                    .toArray(Fingerprint[]::new);
+    /** The exclusive end index of each component. */
+    private final int[] ends;
 
-    private final Fingerprint[] fingerprints;
     private final long shape;
 
-    private UriComponents(byte[] text, int count) {
-        fingerprints = new Fingerprint[count];
+    private UriComponents(String text, int count) {
+        this.text = text;
+        ends = new int[count];
         long wildcards = 0;
         int start = 0;
         for (int i = 0; i < count; i++) {
-            int end = start;
-            while (end < text.length && text[end] != '.') {
-                end++;
-            }
-            fingerprints[i] = fingerprint(text, start, end, i);
-            wildcards |= start == end ? bit(i) : 0;
-            start = end + 1;
+            ends[i] = i == count - 1 ? text.length() : text.indexOf('.', start);
+            wildcards |= start == ends[i] ? bit(i) : 0;
+            start = ends[i] + 1;
         }
         shape = minShape() | wildcards;
-    }
-
-    private static Fingerprint fingerprint(byte[] text, int start, int end, int index) {
-        return new Fingerprint.Hasher(text, start, POINTS[index]).upTo(end);
     }
 
     /**
      * Splits a URI. Returns {@code null} if it has too many components to be, or to match, a
      * wildcard pattern.
-     *
-     * @param text the URI in UTF-8
      */
-    static @Nullable UriComponents of(byte[] text) {
+    static @Nullable UriComponents of(String text) {
         int count = 1;
-        for (byte character : text) {
-            count += character == '.' ? 1 : 0;
+        for (int i = 0; i < text.length(); i++) {
+            count += text.charAt(i) == '.' ? 1 : 0;
         }
         return count > MAX_COMPONENTS ? null : new UriComponents(text, count);
     }
@@ -71,33 +51,28 @@ final class UriComponents {
 
     /** Returns the shape with this component count and no wildcards. */
     long minShape() {
-        return (long) fingerprints.length << MAX_COMPONENTS;
+        return (long) ends.length << MAX_COMPONENTS;
     }
 
     /** Returns the shape with this component count and only wildcards. */
     long maxShape() {
-        return minShape()
-                | ((1L << MAX_COMPONENTS) - (1L << (MAX_COMPONENTS - fingerprints.length)));
+        return minShape() | ((1L << MAX_COMPONENTS) - (1L << (MAX_COMPONENTS - ends.length)));
     }
 
     private static long bit(int index) {
         return 1L << (MAX_COMPONENTS - 1 - index);
     }
 
-    /** Returns the fingerprint of this pattern. */
-    Fingerprint fingerprint() {
-        return fingerprint(shape);
-    }
-
-    /** Returns the fingerprint of the pattern with the given shape that matches this URI. */
-    Fingerprint fingerprint(long shape) {
-        long first = 0;
-        long second = 0;
-        for (int i = 0; i < fingerprints.length; i++) {
-            Fingerprint next = (shape & bit(i)) == 0 ? fingerprints[i] : WILDCARDS[i];
-            first = Fingerprint.sum(first, next.first());
-            second = Fingerprint.sum(second, next.second());
+    /** Returns the pattern with the given shape that matches this URI. */
+    String pattern(long shape) {
+        var pattern = new StringBuilder(text.length());
+        int from = 0;
+        for (int i = 0; i < ends.length; i++) {
+            if ((shape & bit(i)) != 0) {
+                pattern.append(text, from, i == 0 ? 0 : ends[i - 1] + 1);
+                from = ends[i];
+            }
         }
-        return new Fingerprint(first, second);
+        return pattern.append(text, from, text.length()).toString();
     }
 }

@@ -19,24 +19,20 @@ final class WildcardIndex<E> {
      */
     private static final int MAX_SHAPES = 256;
 
-    private final FingerprintTable<E> entries = new FingerprintTable<>();
+    private final UriTable<E> entries = new UriTable<>();
     private final PatternShapeSet shapes = new PatternShapeSet();
 
     @Nullable E find(Uri pattern) {
-        if (shapes.snapshot().length == 0) {
-            return null;
-        }
-        var components = UriComponents.of(pattern.toBytes());
-        return components == null ? null : entries.get(components.fingerprint());
+        return entries.get(pattern.toString());
     }
 
     /** Returns the matching entry with the highest precedence, or {@code null}. */
-    @Nullable E bestMatch(byte[] text) {
+    @Nullable E bestMatch(String text) {
         MatchCursor cursor = cursor(text);
         return cursor == null ? null : cursor.next();
     }
 
-    void forEachMatch(byte[] text, Consumer<? super E> consumer) {
+    void forEachMatch(String text, Consumer<? super E> consumer) {
         MatchCursor cursor = cursor(text);
         if (cursor != null) {
             for (E entry = cursor.next(); entry != null; entry = cursor.next()) {
@@ -45,9 +41,10 @@ final class WildcardIndex<E> {
         }
     }
 
-    private @Nullable MatchCursor cursor(byte[] text) {
+    private @Nullable MatchCursor cursor(String text) {
         long[] activeShapes = shapes.snapshot();
-        if (activeShapes.length == 0) {
+        // Each lookup copies the text, and meta procedures pass URIs that are too long to route.
+        if (activeShapes.length == 0 || text.length() > Uri.MAX_LENGTH) {
             return null;
         }
         var components = UriComponents.of(text);
@@ -55,7 +52,7 @@ final class WildcardIndex<E> {
     }
 
     boolean accepts(Uri pattern) {
-        var components = UriComponents.of(pattern.toBytes());
+        var components = UriComponents.of(pattern.toString());
         if (components == null) {
             return false;
         }
@@ -65,13 +62,13 @@ final class WildcardIndex<E> {
     }
 
     @Nullable E compute(Uri pattern, UnaryOperator<@Nullable E> remapping) {
-        var components = UriComponents.of(pattern.toBytes());
+        var components = UriComponents.of(pattern.toString());
         if (components == null) {
             throw new IllegalArgumentException(
                     "wildcard pattern '" + pattern + "' has too many components");
         }
         return entries.compute(
-                components.fingerprint(),
+                pattern.toString(),
                 before -> {
                     E after = remapping.apply(before);
                     shapes.update(components.shape(), before != null, after != null);
@@ -114,7 +111,7 @@ final class WildcardIndex<E> {
         /** Returns the next match, or {@code null} if there are no more. */
         @Nullable E next() {
             while (next < end) {
-                E entry = entries.get(components.fingerprint(activeShapes[next++]));
+                E entry = entries.get(components.pattern(activeShapes[next++]));
                 if (entry != null) {
                     return entry;
                 }

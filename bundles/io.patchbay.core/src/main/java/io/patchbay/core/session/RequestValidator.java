@@ -14,8 +14,6 @@ import io.patchbay.wamp.WampError;
  * {@code false}.
  */
 public final class RequestValidator {
-    private static final int MAX_URI_LENGTH = 1024;
-
     private final RouterSession session;
     private final int type;
     private final long id;
@@ -49,13 +47,13 @@ public final class RequestValidator {
     /** Limits the URI length so that a client cannot exhaust memory. */
     private boolean checkLengthOrReject(Uri uri) {
         int length = uri.toString().length();
-        return length <= MAX_URI_LENGTH
+        return length <= Uri.MAX_LENGTH
                 || reject(
                         WampError.INVALID_URI,
                         "URI length "
                                 + length
                                 + " exceeds the limit of "
-                                + MAX_URI_LENGTH
+                                + Uri.MAX_LENGTH
                                 + " characters");
     }
 

@@ -75,6 +75,29 @@ class RegistryTest {
     }
 
     @Example
+    void distinguishesUrisWithEqualStringHashCodes() {
+        // "an" and "c0" have the same String.hashCode().
+        List<String> uris =
+                IntStream.range(1024, 2048)
+                        .mapToObj(
+                                i ->
+                                        Integer.toBinaryString(i)
+                                                .replace("0", "an")
+                                                .replace("1", "c0"))
+                        .toList();
+
+        for (MatchPolicy match : MatchPolicy.values()) {
+            uris.forEach(uri -> add(registry, match, uri));
+
+            for (String uri : uris) {
+                assertThat(best(uri)).isEqualTo(match.wireName() + " " + uri);
+                remove(match, uri);
+                assertThat(best(uri)).isEqualTo("nothing");
+            }
+        }
+    }
+
+    @Example
     void usesNextIdOnCollision() {
         long first = add(registry, EXACT, "com.example.topic");
         // Adding the same URI twice simulates a hash collision.
@@ -148,6 +171,15 @@ class RegistryTest {
         assertThat(best("com.example")).isEqualTo("nothing");
         assertThat(best("com.example.topic.more")).isEqualTo("nothing");
         assertThat(best("com.example2.topic")).isEqualTo("nothing");
+    }
+
+    @Example
+    void skipsWildcardsForUriOverLengthLimit() {
+        add(registry, WILDCARD, "a.");
+        String longest = "a." + "b".repeat(Uri.MAX_LENGTH - 2);
+
+        assertThat(best(longest)).isEqualTo("wildcard a.");
+        assertThat(best(longest + "b")).isEqualTo("nothing");
     }
 
     @Example

@@ -114,7 +114,8 @@ final class CompiledPermissions {
      * number and length.
      */
     private int allowedActions(Uri uri) {
-        int hash = uri.hashCode();
+        // Routing needs the string hash anyway, and a collision only causes a cache miss.
+        int hash = uri.toString().hashCode();
         int slot = (hash ^ hash >>> 16) & cache.length - 1;
         CacheEntry recent = cache[slot];
         if (recent != null && recent.uri.equals(uri)) {
