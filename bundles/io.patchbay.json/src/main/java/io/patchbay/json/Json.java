@@ -24,10 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/**
- * Reads and writes complete JSON documents. Uses Jackson's streaming API, because data binding
- * would cost a tenth of the router's startup time. Thread-safe.
- */
+/** Reads and writes complete JSON documents. Thread-safe. */
 public final class Json {
     private static final JsonFactory JSON =
             JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();

@@ -1,6 +1,7 @@
 package io.patchbay.relay;
 
 import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
@@ -11,7 +12,9 @@ import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.ClientTransport;
 import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.link.RelayCounters;
+import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
+import io.patchbay.support.spec.SpecRepository;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -43,8 +46,8 @@ import java.util.concurrent.RejectedExecutionException;
         name = RelayComponent.PID,
         configurationPid = RelayComponent.PID,
         immediate = true,
-        service = {ManagementProcedures.class, MetricSource.class})
-public final class RelayComponent implements ManagementProcedures, MetricSource {
+        service = {ManagementProcedures.class, MetricSource.class, ReadyCheck.class})
+public final class RelayComponent implements ManagementProcedures, MetricSource, ReadyCheck {
     static final String PID = "io.patchbay.relay";
     static final String FILE = PID + ".cfg";
 
@@ -57,7 +60,8 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
             Executors.newSingleThreadExecutor(
                     task -> Thread.ofPlatform().name("patchbay-relay").daemon().unstarted(task));
     private final Map<String, Serializer> serializers = new ConcurrentHashMap<>();
-    private final RelaySpecRepository specs;
+    private final SpecRepository<RelaySpec> specs;
+    private final Store store;
     private final RelayRegistry relays;
     private final RelayProcedures procedures;
     private final ListenerRegistration storeRegistration;
@@ -71,7 +75,8 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
             @Reference ClientTransport transport,
             @Reference Store store) {
         Path base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
-        this.specs = new RelaySpecRepository(new RelaySpecReader(base), store);
+        this.specs = new SpecRepository<>("relay", "relays", new RelaySpecReader(base)::read);
+        this.store = store;
         this.relays =
                 new RelayRegistry(
                         new RealmLink.Context(
@@ -80,21 +85,15 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
                                 this::preferredSerializer,
                                 "Patchbay-relay-" + bundle.getBundle().getVersion(),
                                 Thread::startVirtualThread));
-        this.procedures = new RelayProcedures(specs, relays, this::reconcile);
-        this.storeRegistration =
-                store.listen(
-                        changes -> {
-                            if (changes.stream()
-                                    .anyMatch(it -> it.map().equals(RelaySpecRepository.MAP))) {
-                                reconcile();
-                            }
-                        });
+        this.procedures = new RelayProcedures(specs, store, relays, this::reconcile);
+        this.storeRegistration = specs.listen(store, this::reconcile);
+        specs.refresh(store);
         modified(properties);
     }
 
     @Modified
     void modified(Map<String, Object> properties) {
-        specs.configure(RelayConfigParser.parse(properties));
+        specs.configure(FILE, () -> RelayConfigParser.parse(properties));
         reconcile();
     }
 
@@ -108,6 +107,7 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
 
     private void applySpecs() {
         try {
+            specs.refresh(store);
             relays.apply(specs.all());
         } catch (RuntimeException e) {
             LOG.error("Failed to apply the relay specifications", e);
@@ -154,6 +154,11 @@ public final class RelayComponent implements ManagementProcedures, MetricSource 
         }
         relays.setCluster(null);
         reconcile();
+    }
+
+    @Override
+    public Optional<String> waitingFor() {
+        return specs.waitingFor();
     }
 
     @Override

@@ -1,122 +1,101 @@
 package io.patchbay.relay;
 
-import java.util.ArrayList;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.spec.DottedKeys;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.Function;
 
-/**
- * Converts the {@code bridge.*} keys, which follow {@code bondy.conf}, to relay specifications.
- * Each instance is a node in the tree of key segments.
- */
+/** Converts the {@code bridge.*} keys, which follow {@code bondy.conf}, to relay specifications. */
 final class RelayConfigParser {
-    private static final String PREFIX = "bridge.";
-
-    /** The value of the key that ends at this node. */
-    private String value = "";
-
-    private final Map<String, RelayConfigParser> children = new TreeMap<>();
+    private static final List<String> ROUTE_FIELDS = List.of("uri", "match", "direction");
 
     private RelayConfigParser() {}
 
-    static List<Map<String, Object>> parse(Map<String, Object> properties) {
-        var root = new RelayConfigParser();
-        properties.forEach(
-                (key, value) -> {
-                    if (key.startsWith(PREFIX)) {
-                        root.put(key.substring(PREFIX.length()), value.toString().strip());
-                    }
-                });
-        var relays = new ArrayList<Map<String, Object>>();
-        root.children.forEach(
-                (name, relayConfigParser) -> relays.add(relayConfigParser.toRelay(name)));
+    /** Returns the specifications by name. */
+    static Map<String, Object> parse(Map<String, Object> properties) {
+        Map<String, Object> relays = DottedKeys.toTree(properties, "bridge.");
+        relays.replaceAll(RelayConfigParser::toRelay);
         return relays;
     }
 
-    private void put(String key, String propertyValue) {
-        int dot = key.indexOf('.');
-        RelayConfigParser relayConfigParser =
-                children.computeIfAbsent(
-                        dot < 0 ? key : key.substring(0, dot), name -> new RelayConfigParser());
-        if (dot < 0) {
-            relayConfigParser.value = propertyValue;
-        } else {
-            relayConfigParser.put(key.substring(dot + 1), propertyValue);
-        }
-    }
-
-    private Map<String, Object> toRelay(String name) {
-        var relay = new LinkedHashMap<String, Object>();
+    private static Map<String, Object> toRelay(String name, Object tree) {
+        var source =
+                ConfigReader.of(
+                        RelayComponent.FILE + ", relay " + name,
+                        tree instanceof Map ? tree : Map.of(DottedKeys.ENABLED, tree));
+        Map<String, Object> relay = source.asMap();
         relay.put("name", name);
-        relay.put("enabled", value.isEmpty() ? "off" : value);
-        children.forEach(
-                (key, relayConfigParser) -> {
-                    switch (key) {
-                        case "realm" ->
-                                relay.put(
-                                        "realms",
-                                        relayConfigParser.children.values().stream()
-                                                .map(RelayConfigParser::toRealm)
-                                                .toList());
-                        case "tls" -> relay.put("tls_opts", relayConfigParser.toMap());
-                        case "reconnect", "ping", "outage" ->
-                                relay.put(key, relayConfigParser.toMap());
-                        default -> relay.put(key, relayConfigParser.value);
-                    }
-                });
+        relay.putIfAbsent(DottedKeys.ENABLED, "off");
+        for (String key : List.of("reconnect", "ping", "outage", "tls")) {
+            if (relay.remove(key) != null) {
+                put(relay, key.equals("tls") ? "tls_opts" : key, flatten(source.get(key)), source);
+            }
+        }
+        toList(source, relay, "realm", RelayConfigParser::toRealm);
         return relay;
     }
 
-    /**
-     * Converts this section to a map. {@code reconnect = on} is equivalent to {@code
-     * reconnect.enabled = on}.
-     */
-    private Map<String, Object> toMap() {
-        var object = new LinkedHashMap<String, Object>();
-        if (!value.isEmpty()) {
-            object.put("enabled", value);
+    /** Joins nested keys, so that {@code backoff.min} becomes {@code backoff_min}. */
+    private static Map<String, Object> flatten(ConfigReader section) {
+        if (section.value() instanceof String value) {
+            return Map.of(DottedKeys.ENABLED, value);
         }
-        children.forEach(
-                (key, relayConfigParser) -> {
-                    if (relayConfigParser.children.isEmpty()) {
-                        object.put(key, relayConfigParser.value);
-                    } else {
-                        relayConfigParser.children.forEach(
-                                (leafKey, leaf) -> object.put(key + "_" + leafKey, leaf.value));
-                    }
-                });
-        return object;
+        var flat = new LinkedHashMap<String, Object>();
+        section.asMap()
+                .forEach(
+                        (key, value) -> {
+                            if (value instanceof Map<?, ?> nested) {
+                                nested.forEach(
+                                        (leaf, item) -> put(flat, key + "_" + leaf, item, section));
+                            } else {
+                                put(flat, key, value, section);
+                            }
+                        });
+        return flat;
     }
 
-    private Map<String, Object> toRealm() {
-        var realm = new LinkedHashMap<String, Object>();
-        children.forEach(
-                (key, relayConfigParser) -> {
-                    switch (key) {
-                        case "cryptosign" -> realm.put(key, relayConfigParser.toMap());
-                        case "procedure", "topic" ->
-                                realm.put(
-                                        key + "s",
-                                        relayConfigParser.children.values().stream()
-                                                .map(RelayConfigParser::toRoute)
-                                                .toList());
-                        default -> realm.put(key, relayConfigParser.value);
-                    }
-                });
+    /** Replaces the named entries under a singular key by a list under the plural key. */
+    private static void toList(
+            ConfigReader source,
+            Map<String, Object> target,
+            String key,
+            Function<ConfigReader, Object> converter) {
+        if (target.remove(key) != null) {
+            ConfigReader entries = source.getSection(key);
+            put(
+                    target,
+                    key + "s",
+                    entries.asMap().keySet().stream().map(entries::get).map(converter).toList(),
+                    source);
+        }
+    }
+
+    private static void put(
+            Map<String, Object> target, String key, Object value, ConfigReader source) {
+        if (target.put(key, value) != null) {
+            throw source.get(key).error("is set under two names");
+        }
+    }
+
+    private static Object toRealm(ConfigReader source) {
+        Map<String, Object> realm = source.asMap();
+        realm.computeIfPresent("cryptosign", (key, ignored) -> flatten(source.get(key)));
+        toList(source, realm, "procedure", RelayConfigParser::toRoute);
+        toList(source, realm, "topic", RelayConfigParser::toRoute);
         return realm;
     }
 
-    /** Parses {@code <uri> <match> <direction>}. */
-    private Map<String, Object> toRoute() {
-        String[] tokens = value.split("\\s+");
-        var route = new LinkedHashMap<String, Object>();
-        route.put("uri", tokens[0]);
-        if (tokens.length > 1) {
-            route.put("match", tokens[1]);
+    private static Object toRoute(ConfigReader source) {
+        String[] tokens = source.asString().split("\\s+", -1);
+        if (tokens.length > ROUTE_FIELDS.size()) {
+            throw source.invalid("<uri> [<match> [<direction>]]");
         }
-        if (tokens.length > 2) {
-            route.put("direction", tokens[2]);
+        var route = new LinkedHashMap<String, Object>();
+        for (int i = 0; i < tokens.length; i++) {
+            route.put(ROUTE_FIELDS.get(i), tokens[i]);
         }
         return route;
     }

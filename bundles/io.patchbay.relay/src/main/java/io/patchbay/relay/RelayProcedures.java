@@ -2,12 +2,12 @@ package io.patchbay.relay;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
 
-import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.management.ManagementCall;
-import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.store.Store;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
 
 import java.util.Collection;
@@ -23,7 +23,8 @@ final class RelayProcedures {
     private static final String SPEC = "spec";
     private static final String ENABLED = "enabled";
 
-    private final RelaySpecRepository specs;
+    private final SpecRepository<RelaySpec> specs;
+    private final Store store;
     private final RelayRegistry relays;
     private final Control control;
 
@@ -34,8 +35,10 @@ final class RelayProcedures {
         CompletionStage<Void> reconcile();
     }
 
-    RelayProcedures(RelaySpecRepository specs, RelayRegistry relays, Control control) {
+    RelayProcedures(
+            SpecRepository<RelaySpec> specs, Store store, RelayRegistry relays, Control control) {
         this.specs = specs;
+        this.store = store;
         this.relays = relays;
         this.control = control;
     }
@@ -62,80 +65,43 @@ final class RelayProcedures {
     }
 
     private RelaySpec read(Map<String, Object> json) {
-        try {
-            return specs.read(json);
-        } catch (ConfigException e) {
-            throw ManagementError.exception(
-                    ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), SPEC);
-        }
+        return specs.parse(json, SPEC, ignored -> {});
     }
 
     private RelaySpec requireSpec(ManagementCall call) {
-        String name = call.stringArg(NAME);
-        return specs.find(name)
-                .orElseThrow(
-                        () ->
-                                ManagementError.exception(
-                                        ManagementError.NOT_FOUND,
-                                        "relay '" + name + "' does not exist",
-                                        NAME));
+        return specs.require(call.stringArg(NAME));
     }
 
     private CompletionStage<Payload> add(ManagementCall call) {
-        RelaySpec spec = read(call.dictArg(SPEC));
-        if (specs.find(spec.name()).isPresent()) {
-            throw ManagementError.exception(
-                    ManagementError.ALREADY_EXISTS,
-                    "relay '" + spec.name() + "' already exists",
-                    NAME);
+        Map<String, Object> json = call.dictArg(SPEC);
+        if (call.booleanKwarg("autostart")) {
+            json.put(ENABLED, true);
         }
-        return put(call.booleanKwarg("autostart") ? withEnabled(spec, true) : spec);
+        RelaySpec spec = read(json);
+        return apply(specs.add(store, spec.name(), json), Payload.of(redact(spec)));
     }
 
     private CompletionStage<Payload> update(ManagementCall call) {
-        RelaySpec previous = requireModifiable(call);
-        Map<String, Object> json = call.dictArg(SPEC);
+        RelaySpec previous = requireSpec(call);
+        Map<String, Object> json = Secrets.restoreRedacted(call.dictArg(SPEC), previous.json());
         json.put(NAME, previous.name());
         json.putIfAbsent(ENABLED, previous.isEnabled());
-        return put(read(Secrets.restoreRedacted(json, previous.json())));
+        RelaySpec spec = read(json);
+        return apply(specs.put(store, spec.name(), json), Payload.of(redact(spec)));
     }
 
     private CompletionStage<Payload> setEnabled(ManagementCall call, boolean isEnabled) {
-        return put(withEnabled(requireModifiable(call), isEnabled))
-                .thenApply(done -> Payload.EMPTY);
-    }
-
-    private RelaySpec withEnabled(RelaySpec spec, boolean isEnabled) {
-        var json = new LinkedHashMap<>(spec.json());
+        var json = new LinkedHashMap<>(requireSpec(call).json());
         json.put(ENABLED, isEnabled);
-        return read(json);
-    }
-
-    private RelaySpec requireModifiable(ManagementCall call) {
-        RelaySpec spec = requireSpec(call);
-        if (specs.isConfigured(spec.name())) {
-            throw ManagementError.exception(
-                    ManagementError.INVALID_VALUE,
-                    "'"
-                            + spec.name()
-                            + "' is defined in etc/"
-                            + RelayComponent.FILE
-                            + " and can be changed only there",
-                    NAME);
-        }
-        return spec;
-    }
-
-    private CompletionStage<Payload> put(RelaySpec spec) {
-        return specs.put(spec)
-                .thenCompose(done -> control.reconcile())
-                .thenApply(done -> Payload.of(redact(spec)));
+        return apply(specs.put(store, call.stringArg(NAME), json), Payload.EMPTY);
     }
 
     private CompletionStage<Payload> remove(ManagementCall call) {
-        return specs.remove(requireModifiable(call).name())
-                .thenCompose(done -> control.reconcile())
-                .thenApply(done -> Payload.EMPTY);
+        return apply(specs.remove(store, call.stringArg(NAME)), Payload.EMPTY);
+    }
+
+    private CompletionStage<Payload> apply(CompletionStage<Void> commit, Payload result) {
+        return commit.thenCompose(ignored -> control.reconcile()).thenApply(ignored -> result);
     }
 
     private CompletionStage<Payload> list(ManagementCall call) {

@@ -1,7 +1,10 @@
 package io.patchbay.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.relay.spec.KeySpec;
 import io.patchbay.relay.spec.RelayRoute;
 import io.patchbay.relay.spec.RelaySpec;
@@ -10,15 +13,31 @@ import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 
 /** Tests parsing of the {@code bondy.conf} relay keys. */
 class RelayConfigParserTest {
     private static final String KEY = "ab".repeat(32);
+
+    @ParameterizedTest
+    @CsvSource({
+        "bridge.a.ping.enabled, on",
+        "bridge.a.reconnect.backoff_min, 2s",
+        "bridge.a.realm.r.topic.t, com.a exact out retain",
+        "bridge.a.realm.r.topic.t.direction, in"
+    })
+    void rejectsAmbiguousOrSurplusValues(String key, String value) {
+        Map<String, Object> properties =
+                Map.of("bridge.a.ping", "off", "bridge.a.reconnect.backoff.min", "1s", key, value);
+
+        assertThatThrownBy(() -> RelayConfigParser.parse(properties))
+                .isInstanceOf(ConfigException.class);
+    }
 
     @Test
     void parsesBondyKeys() {
@@ -35,10 +54,11 @@ class RelayConfigParserTest {
                         "bridge.core.realm.shop.cryptosign.privkey_env_var", "EDGE_KEY",
                         "bridge.core.realm.shop.procedure.p1", "com.example. prefix both");
 
-        List<Map<String, Object>> relays = RelayConfigParser.parse(properties);
+        Map<String, Object> relays = RelayConfigParser.parse(properties);
 
         assertThat(relays).hasSize(1);
-        RelaySpec spec = new RelaySpecReader(Path.of("")).read(relays.getFirst());
+        RelaySpec spec =
+                new RelaySpecReader(Path.of("")).read(ConfigReader.of(relays).get("core").asMap());
         assertThat(spec.name()).isEqualTo("core");
         assertThat(spec.isEnabled()).isTrue();
         assertThat(spec.connectOptions()).hasToString("core.example.com:18092");

@@ -1,9 +1,15 @@
 package io.patchbay.relay.spec;
 
+import static io.patchbay.support.spec.RecordBinder.require;
+
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.transport.ConnectOptions;
 import io.patchbay.relay.spec.KeySpec.Source;
+import io.patchbay.support.spec.Default;
+import io.patchbay.support.spec.IgnoredKeys;
+import io.patchbay.support.spec.RecordBinder;
+import io.patchbay.support.spec.UnknownKeys;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
@@ -11,43 +17,210 @@ import io.patchbay.wamp.UriRule;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Parses and validates relay specifications in Bondy's format. */
+/** Parses and validates relay specifications. The nested records describe Bondy's format. */
 public final class RelaySpecReader {
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final int MAX_MESSAGE_BYTES = 1 << 24;
-    private static final int MAX_PORT = 65_535;
-
-    /** Bondy options that are accepted but have no effect. */
-    private static final List<String> IGNORED_BONDY_OPTIONS =
-            List.of(
-                    "restart",
-                    "network_timeout",
-                    "idle_timeout",
-                    "hibernate",
-                    "socket_opts",
-                    "parallelism",
-                    "type",
-                    "version",
-                    "nodestring");
 
     private final Path base;
 
-    /**
-     * Creates a reader.
-     *
-     * @param base the directory against which relative file paths are resolved
-     */
+    enum Transport {
+        TCP,
+        TLS
+    }
+
+    enum BackoffType {
+        JITTER,
+        NORMAL
+    }
+
+    enum Verify {
+        VERIFY_PEER,
+        VERIFY_NONE
+    }
+
+    enum Direction {
+        OUT,
+        IN,
+        BOTH
+    }
+
+    enum Mode {
+        STATIC,
+        DYNAMIC
+    }
+
+    @IgnoredKeys({
+        "restart",
+        "network_timeout",
+        "idle_timeout",
+        "hibernate",
+        "socket_opts",
+        "parallelism",
+        "type",
+        "version",
+        "nodestring"
+    })
+    record Document(
+            String name,
+            @Default("false") boolean enabled,
+            String endpoint,
+            @Default("tcp") Transport transport,
+            Tls tlsOpts,
+            Optional<Duration> connectTimeout,
+            @Default("5s") Duration timeout,
+            @Default("infinity") String maxFrameSize,
+            Ping ping,
+            Reconnect reconnect,
+            Outage outage,
+            List<Realm> realms) {
+        static final RecordBinder<Document> BINDER = new RecordBinder<>(Document.class);
+
+        Document {
+            require(name.matches("[A-Za-z0-9_-]{1,64}"), "name", "1 to 64 letters, digits, _ or -");
+            require(
+                    endpoint.matches(".+:[0-9]{1,5}")
+                            && port(endpoint) > 0
+                            && port(endpoint) <= 65_535,
+                    "endpoint",
+                    "host:port");
+            require(
+                    !realms.isEmpty()
+                            && realms.stream().map(Realm::uri).distinct().count() == realms.size(),
+                    "realms",
+                    "a non-empty list of distinct realms");
+        }
+    }
+
+    record Tls(
+            Optional<String> cacertfile,
+            Optional<String> certfile,
+            Optional<String> keyfile,
+            @Default("verify_peer") Verify verify,
+            Optional<Object> versions) {
+        Tls {
+            require(
+                    certfile.isPresent() == keyfile.isPresent(),
+                    certfile.isPresent() ? "keyfile" : "certfile",
+                    "both certfile and keyfile, or neither");
+        }
+    }
+
+    record Ping(
+            @Default("true") boolean enabled,
+            Optional<Duration> idleTimeout,
+            @Default("20s") Duration interval,
+            @Default("10s") Duration timeout,
+            @Default(value = "2", min = 1, max = 100) Optional<Integer> maxAttempts,
+            @Default(value = "2", min = 1, max = 100) int maxRetries) {}
+
+    record Reconnect(
+            @Default("true") boolean enabled,
+            @Default("100") int maxRetries,
+            @Default("5s") Duration backoffMin,
+            @Default("60s") Duration backoffMax,
+            @Default("jitter") BackoffType backoffType) {
+        Reconnect {
+            require(backoffMin.isPositive(), "backoff_min", "a positive duration");
+            require(backoffMax.compareTo(backoffMin) >= 0, "backoff_max", "at least backoff_min");
+        }
+    }
+
+    record Outage(
+            @Default("30s") Duration maxTime,
+            @Default(value = "8MiB", max = 1 << 30) int maxBytes) {}
+
+    record Realm(
+            Uri uri,
+            Optional<String> authid,
+            Optional<Cryptosign> cryptosign,
+            List<Procedure> procedures,
+            List<Topic> topics) {
+        Realm {
+            require(uri.isValid(UriRule.LOOSE), "uri", "a valid realm URI");
+            require(
+                    authid.isPresent() == cryptosign.isPresent(),
+                    authid.isPresent() ? "cryptosign" : "authid",
+                    "both authid and cryptosign, or neither for anonymous authentication");
+        }
+    }
+
+    record Cryptosign(
+            String pubkey,
+            Optional<String> privkeyEnvVar,
+            Optional<String> privkeyFile,
+            Optional<String> privkey) {
+        Cryptosign {
+            require(KeySpec.isKey(pubkey), "pubkey", "32 bytes in hexadecimal");
+            require(privkey.map(KeySpec::isKey).orElse(true), "privkey", "32 bytes in hexadecimal");
+            require(
+                    Stream.of(privkeyEnvVar, privkeyFile, privkey)
+                                    .filter(Optional::isPresent)
+                                    .count()
+                            == 1,
+                    "privkey",
+                    "exactly one of privkey_env_var, privkey_file and privkey");
+        }
+
+        KeySpec toSpec(Path base) {
+            if (privkeyFile.isPresent()) {
+                return new KeySpec(
+                        pubkey, Source.PRIVKEY_FILE, base.resolve(privkeyFile.get()).toString());
+            }
+            return privkey.isPresent()
+                    ? new KeySpec(pubkey, Source.PRIVKEY, privkey.get())
+                    : new KeySpec(pubkey, Source.PRIVKEY_ENV_VAR, privkeyEnvVar.orElseThrow());
+        }
+    }
+
+    record Procedure(
+            Uri uri,
+            @Default("exact") MatchPolicy match,
+            @Default("out") Direction direction,
+            @Default("dynamic") Mode registration) {
+        Procedure {
+            requirePattern(uri);
+        }
+
+        RelayRoute toRoute() {
+            return new Topic(uri, match, direction, registration, false).toRoute();
+        }
+    }
+
+    record Topic(
+            Uri uri,
+            @Default("exact") MatchPolicy match,
+            @Default("out") Direction direction,
+            @Default("static") Mode subscription,
+            @Default("false") boolean retain) {
+        Topic {
+            requirePattern(uri);
+        }
+
+        RelayRoute toRoute() {
+            return new RelayRoute(
+                    uri,
+                    match,
+                    direction != Direction.IN,
+                    direction != Direction.OUT,
+                    subscription == Mode.STATIC,
+                    retain);
+        }
+    }
+
+    /** Creates a reader that resolves relative file paths against the given directory. */
     public RelaySpecReader(Path base) {
         this.base = base;
+    }
+
+    /** Parses a specification and rejects unknown keys. */
+    public RelaySpec read(Map<String, Object> json) {
+        return read(ConfigReader.of(json), UnknownKeys.REJECT);
     }
 
     /**
@@ -55,100 +228,59 @@ public final class RelaySpecReader {
      *
      * @throws ConfigException for the first invalid field
      */
-    public RelaySpec read(Map<String, Object> json) {
-        ConfigReader options = ConfigReader.of(json);
-        IGNORED_BONDY_OPTIONS.forEach(options::value);
-        String name = options.getString("name");
-        if (!NAME.matcher(name).matches()) {
-            throw options.invalid("name", "1 to 64 letters, digits, _ or -");
+    public RelaySpec read(ConfigReader source, UnknownKeys unknownKeys) {
+        Document relay = Document.BINDER.bind(source, unknownKeys);
+        if (unknownKeys == UnknownKeys.REJECT) {
+            // Reject settings that are given under both of their names.
+            source.get("connect_timeout", "timeout");
+            source.getSection("ping").get("idle_timeout", "interval");
+            source.getSection("ping").get("max_attempts", "max_retries");
         }
-        ConfigReader reconnect = options.getSection("reconnect");
-        ConfigReader outage = options.getSection("outage");
-        Duration backoffMin = reconnect.getDuration("backoff_min", Duration.ofSeconds(5));
-        Duration backoffMax = reconnect.getDuration("backoff_max", Duration.ofSeconds(60));
-        if (!backoffMin.isPositive() || backoffMax.compareTo(backoffMin) < 0) {
-            throw reconnect.invalid(
-                    "backoff_max", "a duration of at least backoff_min, which must be positive");
-        }
-        var spec =
-                new RelaySpec(
-                        name,
-                        options.getBoolean("enabled", false),
-                        readConnectOptions(options),
-                        reconnect.getBoolean("enabled", true),
-                        reconnect.getInt("max_retries", 100, 0, Integer.MAX_VALUE),
-                        backoffMin,
-                        backoffMax,
-                        reconnect.getChoice("backoff_type", "jitter", "normal").equals("jitter"),
-                        outage.getDuration("max_time", Duration.ofSeconds(30)),
-                        outage.getInt("max_bytes", 8 << 20, 0, 1 << 30),
-                        readRealms(options),
-                        json);
-        options.rejectUnknownKeys();
-        return spec;
+        Reconnect reconnect = relay.reconnect;
+        return new RelaySpec(
+                relay.name,
+                relay.enabled,
+                connectOptions(relay, source),
+                reconnect.enabled,
+                reconnect.maxRetries,
+                reconnect.backoffMin,
+                reconnect.backoffMax,
+                reconnect.backoffType == BackoffType.JITTER,
+                relay.outage.maxTime,
+                relay.outage.maxBytes,
+                relay.realms.stream().map(this::toSpec).toList(),
+                source.asMap());
     }
 
-    private ConnectOptions readConnectOptions(ConfigReader options) {
-        String endpoint = options.getString("endpoint");
-        int colon = endpoint.lastIndexOf(':');
-        int port = parsePort(endpoint.substring(colon + 1));
-        if (colon < 1 || port == 0) {
-            throw options.invalid("endpoint", "host:port");
-        }
-        ConfigReader ping = options.getSection("ping");
-        Duration pingInterval =
-                ping.getDuration(
-                        "idle_timeout", ping.getDuration("interval", Duration.ofSeconds(20)));
-        Duration pingTimeout = ping.getDuration("timeout", Duration.ofSeconds(10));
-        int attempts = ping.getInt("max_attempts", ping.getInt("max_retries", 2, 1, 100), 1, 100);
-        boolean isSecure = options.getChoice("transport", "tcp", "tls").equals("tls");
-        ConnectOptions.Tls tls = readTls(options.getSection("tls_opts"));
+    private ConnectOptions connectOptions(Document relay, ConfigReader source) {
+        Ping ping = relay.ping;
+        var tls =
+                new ConnectOptions.Tls(
+                        relay.tlsOpts.cacertfile.map(base::resolve),
+                        relay.tlsOpts.certfile.map(base::resolve),
+                        relay.tlsOpts.keyfile.map(base::resolve),
+                        relay.tlsOpts.verify == Verify.VERIFY_PEER,
+                        readTlsVersions(source.getSection("tls_opts")));
         return new ConnectOptions(
-                endpoint.substring(0, colon).replaceAll("^\\[|]$", ""),
-                port,
-                isSecure ? Optional.of(tls) : Optional.empty(),
-                options.getDuration(
-                        "connect_timeout", options.getDuration("timeout", Duration.ofSeconds(5))),
-                messageLimit(options),
-                ping.getBoolean("enabled", true) ? pingInterval : Duration.ZERO,
-                pingTimeout.multipliedBy(attempts));
+                relay.endpoint.replaceAll("^\\[|]?:[0-9]+$", ""),
+                port(relay.endpoint),
+                relay.transport == Transport.TLS ? Optional.of(tls) : Optional.empty(),
+                relay.connectTimeout.orElse(relay.timeout),
+                relay.maxFrameSize.equals("infinity") ? MAX_MESSAGE_BYTES : messageLimit(source),
+                ping.enabled ? ping.idleTimeout.orElse(ping.interval) : Duration.ZERO,
+                ping.timeout.multipliedBy(ping.maxAttempts.orElse(ping.maxRetries)));
     }
 
-    private static int parsePort(String text) {
-        try {
-            int port = Integer.parseInt(text);
-            return port > 0 && port <= MAX_PORT ? port : 0;
-        } catch (NumberFormatException e) {
-            return 0;
-        }
+    private static int port(String endpoint) {
+        return Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
     }
 
     /** Returns the message size limit, rounded up to a power of two as RawSocket requires. */
-    private static int messageLimit(ConfigReader options) {
-        String key = "max_frame_size";
-        if (options.getString(key, "infinity").equals("infinity")) {
-            return MAX_MESSAGE_BYTES;
-        }
-        int bytes = options.getInt(key, MAX_MESSAGE_BYTES, 0, Integer.MAX_VALUE);
+    private static int messageLimit(ConfigReader source) {
+        int bytes = (int) source.getSize("max_frame_size", 0, 0, Integer.MAX_VALUE);
         return bytes == 0 || bytes >= MAX_MESSAGE_BYTES
                 ? MAX_MESSAGE_BYTES
                 : Math.max(512, Integer.highestOneBit(2 * bytes - 1));
-    }
-
-    private ConnectOptions.Tls readTls(ConfigReader options) {
-        Optional<Path> certificate = options.findString("certfile").map(base::resolve);
-        Optional<Path> key = options.findString("keyfile").map(base::resolve);
-        if (certificate.isPresent() != key.isPresent()) {
-            throw options.invalid(
-                    certificate.isPresent() ? "keyfile" : "certfile",
-                    "both certfile and keyfile, or neither");
-        }
-        return new ConnectOptions.Tls(
-                options.findString("cacertfile").map(base::resolve),
-                certificate,
-                key,
-                options.getChoice("verify", "verify_peer", "verify_none").equals("verify_peer"),
-                readTlsVersions(options));
     }
 
     private static List<String> readTlsVersions(ConfigReader options) {
@@ -163,120 +295,19 @@ public final class RelaySpecReader {
         return versions.isEmpty() ? List.of("TLSv1.3") : List.copyOf(versions);
     }
 
-    private List<RealmSpec> readRealms(ConfigReader options) {
-        var realms = new ArrayList<RealmSpec>();
-        var names = new HashSet<Uri>();
-        List<ConfigReader> entries = readObjectList(options, "realms");
-        for (ConfigReader entry : entries) {
-            RealmSpec realm = readRealm(entry);
-            if (!names.add(realm.uri())) {
-                throw entry.invalid("uri", "a realm that is not already listed");
-            }
-            realms.add(realm);
-        }
-        if (realms.isEmpty()) {
-            throw options.invalid("realms", "a non-empty list of realms");
-        }
-        return List.copyOf(realms);
+    private RealmSpec toSpec(Realm realm) {
+        return new RealmSpec(
+                realm.uri,
+                realm.authid,
+                realm.cryptosign.map(key -> key.toSpec(base)),
+                realm.procedures.stream().map(Procedure::toRoute).toList(),
+                realm.topics.stream().map(Topic::toRoute).toList());
     }
 
-    private RealmSpec readRealm(ConfigReader options) {
-        Uri uri = Uri.of(options.getString("uri"));
-        if (!uri.isValid(UriRule.LOOSE)) {
-            throw options.invalid("uri", "a valid realm URI");
-        }
-        Optional<String> authid = options.findString("authid");
-        Optional<KeySpec> key =
-                options.has("cryptosign")
-                        ? Optional.of(key(options.getSection("cryptosign")))
-                        : Optional.empty();
-        if (authid.isPresent() != key.isPresent()) {
-            throw options.invalid(
-                    key.isPresent() ? "authid" : "cryptosign",
-                    "both authid and cryptosign, or neither for anonymous authentication");
-        }
-        var realm =
-                new RealmSpec(
-                        uri,
-                        authid,
-                        key,
-                        readRoutes(options, "procedures"),
-                        readRoutes(options, "topics"));
-        options.rejectUnknownKeys();
-        return realm;
-    }
-
-    private KeySpec key(ConfigReader options) {
-        String publicKey = options.getString("pubkey");
-        if (!KeySpec.isKey(publicKey)) {
-            throw options.invalid("pubkey", "32 bytes in hexadecimal");
-        }
-        List<Source> sources =
-                Arrays.stream(Source.values()).filter(source -> options.has(key(source))).toList();
-        if (sources.size() != 1) {
-            throw options.invalid("exactly one of privkey_env_var, privkey_file and privkey");
-        }
-        Source source = sources.getFirst();
-        String value = options.getString(key(source));
-        if (source == Source.PRIVKEY && !KeySpec.isKey(value)) {
-            throw options.get("privkey").invalidSecret("32 bytes in hexadecimal");
-        }
-        return new KeySpec(
-                publicKey,
-                source,
-                source == Source.PRIVKEY_FILE ? base.resolve(value).toString() : value);
-    }
-
-    private static String key(Source source) {
-        return source.name().toLowerCase(Locale.ROOT);
-    }
-
-    private static List<RelayRoute> readRoutes(ConfigReader options, String key) {
-        boolean isTopic = key.equals("topics");
-        var routes = new ArrayList<RelayRoute>();
-        for (ConfigReader entry : readObjectList(options, key)) {
-            routes.add(readRoute(entry, isTopic));
-        }
-        return List.copyOf(routes);
-    }
-
-    private static RelayRoute readRoute(ConfigReader options, boolean isTopic) {
-        Uri uri = Uri.of(options.getString("uri"));
-        if (!uri.isValidPattern(UriRule.LOOSE) || uri.isReserved()) {
-            throw options.invalid("uri", "a valid, non-reserved URI or pattern");
-        }
-        String direction = options.getChoice("direction", "out", "in", "both");
-        boolean isStatic =
-                isTopic
-                        ? options.getChoice("subscription", "static", "dynamic").equals("static")
-                        : options.getChoice("registration", "dynamic", "static").equals("static");
-        var route =
-                new RelayRoute(
-                        uri,
-                        MatchPolicy.valueOf(
-                                options.getChoice("match", "exact", "prefix", "wildcard")
-                                        .toUpperCase(Locale.ROOT)),
-                        !direction.equals("in"),
-                        !direction.equals("out"),
-                        isStatic,
-                        isTopic && options.getBoolean("retain", false));
-        options.rejectUnknownKeys();
-        return route;
-    }
-
-    private static List<ConfigReader> readObjectList(ConfigReader options, String key) {
-        Object value = options.value(key);
-        if (value == null) {
-            return List.of();
-        }
-        if (!(value instanceof List<?> list)) {
-            throw options.invalid(key, "a list of objects");
-        }
-        var objects = new LinkedHashMap<String, Object>();
-        for (int i = 0; i < list.size(); i++) {
-            objects.put(key + "[" + i + "]", list.get(i));
-        }
-        ConfigReader entries = ConfigReader.of(objects);
-        return objects.keySet().stream().map(entries::getSection).toList();
+    private static void requirePattern(Uri uri) {
+        require(
+                uri.isValidPattern(UriRule.LOOSE) && !uri.isReserved(),
+                "uri",
+                "a valid, non-reserved URI or pattern");
     }
 }

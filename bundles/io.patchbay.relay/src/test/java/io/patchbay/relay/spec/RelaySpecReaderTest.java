@@ -62,7 +62,7 @@ class RelaySpecReaderTest {
                 "[::1]:18085 | somewhere | /endpoint is \"somewhere\", expected host:port",
                 "\"tls\" | \"quic\" | /transport is \"quic\", expected one of tcp, tls",
                 "1.2, 1.3 | 1.0 | 'tls_opts/versions'",
-                "\"wildcard\" | \"regex\" | 'topics[0]/match'",
+                "\"wildcard\" | \"regex\" | '/realms/0/topics/0/match'",
                 "com.acme..on | wamp.session. | expected a valid, non-reserved URI or pattern",
                 "\"topics\" | \"topix\" | 'topix'",
                 "\"parallelism\" | \"paralelism\" | 'paralelism'",

@@ -63,6 +63,11 @@ public final class Secrets {
         return Optional.of(reference.appendTail(resolved).toString());
     }
 
+    /** Returns whether the name of a key suggests that its value is a secret. */
+    public static boolean isSensitive(String key) {
+        return SENSITIVE_KEY.matcher(key).find();
+    }
+
     /** Returns whether the string consists of exactly one secret reference. */
     public static boolean isReference(String text) {
         return REFERENCE.matcher(text).matches();
@@ -81,7 +86,7 @@ public final class Secrets {
         settings.forEach(
                 (name, value) -> {
                     String key = String.valueOf(name);
-                    redacted.put(key, redact(value, isSecret || SENSITIVE_KEY.matcher(key).find()));
+                    redacted.put(key, redact(value, isSecret || isSensitive(key)));
                 });
         return redacted;
     }

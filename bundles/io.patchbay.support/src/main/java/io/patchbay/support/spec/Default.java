@@ -1,0 +1,18 @@
+package io.patchbay.support.spec;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** The default value of a scalar record component and, for an integer, its inclusive range. */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.PARAMETER)
+public @interface Default {
+    /** The value as an operator would write it, such as {@code 30s}. */
+    String value();
+
+    long min() default 0;
+
+    long max() default Integer.MAX_VALUE;
+}

@@ -1,0 +1,51 @@
+package io.patchbay.support.spec;
+
+import io.patchbay.api.config.ConfigException;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Converts the dotted keys of a {@code .cfg} file to a tree of maps. */
+public final class DottedKeys {
+    /** The key for a section's own value: {@code ping = on} means {@code ping.enabled = on}. */
+    public static final String ENABLED = "enabled";
+
+    private DottedKeys() {}
+
+    /**
+     * Returns the properties below a prefix as sorted, nested maps of strings.
+     *
+     * @param prefix the prefix, including its trailing dot
+     * @param flatSections the names of the sections whose keys may contain dots
+     * @throws ConfigException if a section has both its own value and an {@code enabled} key
+     */
+    public static Map<String, Object> toTree(
+            Map<String, ?> properties, String prefix, String... flatSections) {
+        boolean isFlat =
+                Arrays.stream(flatSections).anyMatch(name -> prefix.endsWith("." + name + "."));
+        var tree = new TreeMap<String, Object>();
+        var sections = new TreeSet<String>();
+        properties.forEach(
+                (key, value) -> {
+                    if (key.startsWith(prefix)) {
+                        int dot = isFlat ? -1 : key.indexOf('.', prefix.length());
+                        if (dot < 0) {
+                            tree.put(key.substring(prefix.length()), value.toString().strip());
+                        } else {
+                            sections.add(key.substring(prefix.length(), dot));
+                        }
+                    }
+                });
+        for (String name : sections) {
+            Map<String, Object> section = toTree(properties, prefix + name + ".", flatSections);
+            Object value = tree.put(name, section);
+            if (value != null && section.put(ENABLED, value) != null) {
+                throw new ConfigException(
+                        prefix + name + " conflicts with " + prefix + name + "." + ENABLED);
+            }
+        }
+        return tree;
+    }
+}
