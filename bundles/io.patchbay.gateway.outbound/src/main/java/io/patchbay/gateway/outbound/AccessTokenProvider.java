@@ -5,6 +5,7 @@ import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.http.PercentEncoding;
+import io.patchbay.support.secret.Secrets;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 
@@ -17,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,49 +35,47 @@ final class AccessTokenProvider {
     private record CachedToken(CompletableFuture<String> token, long[] expiryNanos) {}
 
     private final BoundedHttpClient client;
-    private final ServiceSpecReader fetchConfig;
-    private final Map<String, String> variables;
-    private final String placement;
-    private final String name;
-    private final String format;
-    private final Duration defaultTtl;
-    private final Duration refreshMargin;
+    private final ServiceSpec.Auth auth;
+    private final Secrets secrets;
+    private final Map<String, String> variables = new LinkedHashMap<>();
     private @Nullable CachedToken current;
 
     /**
-     * Reads the authentication settings.
+     * Resolves the variables and validates the token request.
      *
-     * @throws IllegalArgumentException if a setting is invalid
+     * @throws IllegalArgumentException if a secret is missing or the request is invalid
      */
-    AccessTokenProvider(BoundedHttpClient client, ServiceSpecReader auth) {
+    AccessTokenProvider(BoundedHttpClient client, ServiceSpec.Auth auth, Secrets secrets) {
         this.client = client;
-        this.fetchConfig = auth.getSection("fetch");
-        this.variables = new LinkedHashMap<>(auth.getSection("vars").getStringMap());
-        this.variables.putAll(auth.getSection("secrets").getSection("vars").getStringMap());
-        ServiceSpecReader apply = auth.getSection("apply");
-        this.placement = apply.getChoice("placement", "header", "header", "query_param");
-        this.name = apply.getString("name", "Authorization");
-        this.format = apply.getString("format", "Bearer {{token}}");
-        this.defaultTtl = auth.getSection("cache").getDuration("default_ttl", Duration.ofHours(1));
-        this.refreshMargin =
-                auth.getSection("cache").getDuration("refresh_margin", Duration.ofMinutes(1));
-        if (!fetchConfig.isEmpty()) {
-            buildTokenRequest(); // validate the settings early
-        }
+        this.auth = auth;
+        this.secrets = secrets;
+        auth.vars().forEach((key, text) -> variables.put(key, resolve(key, text)));
+        auth.secrets().vars().forEach((key, text) -> variables.put(key, resolve(key, text)));
+        auth.fetch().ifPresent(this::buildTokenRequest);
     }
 
     /** A credential sent as a header or query parameter. */
-    record RequestCredential(boolean isHeader, String name, String value) {}
+    record RequestCredential(boolean isHeader, String name, String value) {
+        static final RequestCredential NONE = new RequestCredential(false, "", "");
+    }
 
     CompletionStage<RequestCredential> credential() {
         CompletionStage<String> token =
-                fetchConfig.isEmpty() ? CompletableFuture.completedStage("") : token();
+                auth.fetch().map(this::token).orElse(CompletableFuture.completedStage(""));
         return token.thenApply(
                 text ->
                         new RequestCredential(
-                                placement.equals("header"),
-                                name,
-                                expandVariables(format).replace("{{token}}", text)));
+                                auth.apply().placement() == ServiceSpec.Placement.HEADER,
+                                auth.apply().name(),
+                                expandVariables(auth.apply().format()).replace("{{token}}", text)));
+    }
+
+    private String resolve(String key, @Nullable String text) {
+        return secrets.resolve(String.valueOf(text))
+                .orElseThrow(
+                        () ->
+                                new IllegalArgumentException(
+                                        "the secret referenced by '" + key + "' was not found"));
     }
 
     private String expandVariables(String text) {
@@ -88,21 +86,21 @@ final class AccessTokenProvider {
         return expanded;
     }
 
-    private synchronized CompletionStage<String> token() {
+    private synchronized CompletionStage<String> token(ServiceSpec.Fetch fetch) {
         CachedToken cached = current;
         boolean isUsable =
                 cached != null
                         && !cached.token.isCompletedExceptionally()
                         && (!cached.token.isDone()
                                 || cached.expiryNanos[0] - System.nanoTime()
-                                        > refreshMargin.toNanos());
+                                        > auth.cache().refreshMargin().toNanos());
         if (isUsable && cached != null) {
             return cached.token;
         }
         var next = new CachedToken(new CompletableFuture<>(), new long[1]);
         current = next;
-        client.send(buildTokenRequest(), FETCH_TIMEOUT, MAX_RESPONSE_BYTES)
-                .whenComplete((response, failure) -> handleTokenResponse(next, response));
+        client.send(buildTokenRequest(fetch), FETCH_TIMEOUT, MAX_RESPONSE_BYTES)
+                .whenComplete((response, failure) -> handleTokenResponse(fetch, next, response));
         return next.token;
     }
 
@@ -111,7 +109,8 @@ final class AccessTokenProvider {
         current = null;
     }
 
-    private void handleTokenResponse(CachedToken next, @Nullable HttpResponse<byte[]> response) {
+    private void handleTokenResponse(
+            ServiceSpec.Fetch fetch, CachedToken next, @Nullable HttpResponse<byte[]> response) {
         try {
             if (response == null || response.statusCode() / 100 != 2) {
                 throw new IllegalStateException(
@@ -121,16 +120,15 @@ final class AccessTokenProvider {
                                         + response.statusCode());
             }
             Object json = Json.readUntrusted(response.body());
-            Object token = valueAtPath(json, fetchConfig.getString("token_path", "access_token"));
+            Object token = valueAtPath(json, fetch.tokenPath());
             if (!(token instanceof String text)) {
                 throw new IllegalStateException("the response does not contain a token");
             }
-            Object seconds =
-                    valueAtPath(json, fetchConfig.getString("expires_in_path", "expires_in"));
+            Object seconds = valueAtPath(json, fetch.expiresInPath());
             long nanos =
                     seconds instanceof Number number
                             ? Duration.ofSeconds(number.longValue()).toNanos()
-                            : defaultTtl.toNanos();
+                            : auth.cache().defaultTtl().toNanos();
             next.expiryNanos[0] = System.nanoTime() + nanos;
             next.token.complete(text);
         } catch (InvalidJsonException | IllegalStateException e) {
@@ -151,42 +149,34 @@ final class AccessTokenProvider {
         return found;
     }
 
-    private HttpRequest buildTokenRequest() {
+    private HttpRequest buildTokenRequest(ServiceSpec.Fetch fetch) {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(
-                        URI.create(expandVariables(fetchConfig.requireString("url"))));
-        fetchConfig
-                .getSection("headers")
-                .getStringMap()
-                .forEach((key, text) -> request.header(key, expandVariables(text)));
-        Map<String, String> basicAuth = fetchConfig.getSection("basic_auth").getStringMap();
-        if (!basicAuth.isEmpty()) {
+                HttpRequest.newBuilder(URI.create(expandVariables(fetch.url().strip())));
+        fetch.headers()
+                .forEach((key, text) -> request.header(key, expandVariables(resolve(key, text))));
+        if (fetch.basicAuth().isPresent()) {
+            ServiceSpec.BasicAuth basic = fetch.basicAuth().get();
             String pair =
-                    expandVariables(basicAuth.getOrDefault("username", ""))
-                            + ":"
-                            + expandVariables(basicAuth.getOrDefault("password", ""));
+                    expandVariables(
+                            resolve("basic_auth", basic.username() + ":" + basic.password()));
             byte[] bytes = pair.getBytes(StandardCharsets.UTF_8);
             request.header("authorization", "Basic " + Base64.getEncoder().encodeToString(bytes));
         }
         var body = new LinkedHashMap<String, String>();
-        fetchConfig
-                .getSection("body")
-                .getStringMap()
-                .forEach((key, text) -> body.put(key, expandVariables(text)));
-        String method = fetchConfig.getChoice("method", "post", "get", "post", "put");
+        fetch.body().forEach((key, text) -> body.put(key, expandVariables(resolve(key, text))));
         HttpRequest.BodyPublisher content =
-                switch (fetchConfig.getChoice("body_encoding", "form", "form", "json", "none")) {
-                    case "form" -> {
+                switch (fetch.bodyEncoding()) {
+                    case FORM -> {
                         request.header("content-type", "application/x-www-form-urlencoded");
                         yield HttpRequest.BodyPublishers.ofString(encodeForm(body));
                     }
-                    case "json" -> {
+                    case JSON -> {
                         request.header("content-type", "application/json");
                         yield HttpRequest.BodyPublishers.ofByteArray(Json.write(body));
                     }
-                    default -> HttpRequest.BodyPublishers.noBody();
+                    case NONE -> HttpRequest.BodyPublishers.noBody();
                 };
-        return request.method(method.toUpperCase(Locale.ROOT), content).build();
+        return request.method(fetch.method().name(), content).build();
     }
 
     private static String encodeForm(Map<String, String> fields) {

@@ -11,6 +11,7 @@ import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.http.ResponseTooLargeException;
 import io.patchbay.support.retry.Backoff;
+import io.patchbay.support.secret.Secrets;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -28,6 +29,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -63,28 +65,34 @@ final class HttpServiceInvoker {
 
     private final BoundedHttpClient client;
     private final ServiceSpec service;
-    private final AccessTokenProvider tokenProvider;
+    private final String baseUrl;
+    private final Optional<AccessTokenProvider> tokenProvider;
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    HttpServiceInvoker(BoundedHttpClient client, ServiceSpec service) {
+    HttpServiceInvoker(BoundedHttpClient client, ServiceSpec service, Secrets secrets) {
         this.client = client;
         this.service = service;
-        this.tokenProvider = new AccessTokenProvider(client, service.auth());
+        this.tokenProvider =
+                service.auth().map(auth -> new AccessTokenProvider(client, auth, secrets));
+        this.baseUrl = service.url();
     }
 
     LocalSession.CallHandler handler(Procedure procedure) {
-        return (details, payload) -> invoke(procedure, payload);
+        PathTemplate path = PathTemplate.parse(procedure.path());
+        return (details, payload) -> invoke(procedure, path, payload);
     }
 
-    private CompletionStage<Payload> invoke(Procedure procedure, Payload payload) {
-        if (inFlight.incrementAndGet() > service.maxConcurrentRequests()) {
+    private CompletionStage<Payload> invoke(
+            Procedure procedure, PathTemplate path, Payload payload) {
+        if (inFlight.incrementAndGet() > service.pool().size()) {
             inFlight.decrementAndGet();
             throw new WampException(
                     ManagementError.TOO_MANY_REQUESTS,
                     Payload.of("too many concurrent requests to the service"));
         }
         try {
-            var request = new PendingRequest(procedure, new LinkedHashMap<>(payload.kwargs()));
+            var request =
+                    new PendingRequest(procedure, path, new LinkedHashMap<>(payload.kwargs()));
             CompletableFuture<Payload> future = send(request, 0, true).toCompletableFuture();
             future.whenComplete(
                     (done, failure) -> {
@@ -109,10 +117,10 @@ final class HttpServiceInvoker {
         private final byte[] body;
         private final CompletableFuture<?> finished = new CompletableFuture<>();
 
-        PendingRequest(Procedure procedure, Map<String, Object> arguments) {
+        PendingRequest(Procedure procedure, PathTemplate template, Map<String, Object> arguments) {
             headers = parseHeaders(arguments.remove(HEADERS));
-            method = procedure.method();
-            String path = service.baseUrl() + procedure.path().expand(arguments);
+            method = procedure.method().name();
+            String path = baseUrl + template.expand(arguments);
             boolean hasBody = !METHODS_WITHOUT_BODY.contains(method);
             uri = hasBody ? path : withQuery(path, arguments);
             body = hasBody ? Json.write(arguments) : new byte[0];
@@ -140,7 +148,7 @@ final class HttpServiceInvoker {
                             : withQuery(uri, Map.of(credential.name(), credential.value()));
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(target));
             headers.forEach(request::setHeader);
-            if (credential.isHeader() && !service.auth().isEmpty()) {
+            if (credential.isHeader()) {
                 request.setHeader(credential.name(), credential.value());
             }
             if (body.length > 0) {
@@ -191,7 +199,8 @@ final class HttpServiceInvoker {
     private CompletionStage<Payload> send(
             PendingRequest pending, int retryCount, boolean mayRefreshToken) {
         return tokenProvider
-                .credential()
+                .map(AccessTokenProvider::credential)
+                .orElseGet(() -> CompletableFuture.completedStage(RequestCredential.NONE))
                 .thenCompose(pending::send)
                 .handle(
                         (response, failure) ->
@@ -215,8 +224,8 @@ final class HttpServiceInvoker {
             @Nullable HttpResponse<byte[]> response,
             @Nullable Throwable failure) {
         int status = response == null ? 0 : response.statusCode();
-        if (mayRefreshToken && (status == 401 || status == 403) && !service.auth().isEmpty()) {
-            tokenProvider.invalidate();
+        if (mayRefreshToken && (status == 401 || status == 403) && tokenProvider.isPresent()) {
+            tokenProvider.get().invalidate();
             return send(pending, retryCount, false);
         }
         Throwable cause = WampException.unwrap(failure);
@@ -224,7 +233,7 @@ final class HttpServiceInvoker {
                 TRANSIENT_STATUSES.contains(status)
                         || (response == null && isConnectionFailure(cause));
         if (isTransient
-                && retryCount < service.maxRetries()
+                && retryCount < service.retries()
                 && IDEMPOTENT_METHODS.contains(pending.method)) {
             return CompletableFuture.supplyAsync(
                             () -> send(pending, retryCount + 1, mayRefreshToken),

@@ -1,21 +1,21 @@
 package io.patchbay.gateway.outbound;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.SecretProvider;
+import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.LocalSessions;
-import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
-import io.patchbay.json.InvalidJsonException;
-import io.patchbay.json.Json;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.spec.DottedKeys;
+import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
 
-import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -27,15 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -50,13 +47,12 @@ import java.util.concurrent.TimeUnit;
         name = RpcGateway.PID,
         configurationPid = RpcGateway.PID,
         immediate = true,
-        service = ManagementProcedures.class)
-public final class RpcGateway implements ManagementProcedures {
+        service = {ManagementProcedures.class, ReadyCheck.class})
+public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     static final String PID = "io.patchbay.gateway.outbound";
 
     private static final Logger LOG = LoggerFactory.getLogger(RpcGateway.class);
     private static final String PREFIX = "rpc_gateway.services.";
-    private static final String MAP = "rpc_services";
     private static final String NAME = "name";
     private static final String DATA = "data";
     private static final Executor RETRY_EXECUTOR =
@@ -69,12 +65,13 @@ public final class RpcGateway implements ManagementProcedures {
     private final Map<String, RunningService> running = new HashMap<>();
     private final Map<String, String> errors = new HashMap<>();
     private final ListenerRegistration storeRegistration;
-    private Map<String, Map<String, Object>> configured;
+    private final SpecRepository<ServiceSpec> specs =
+            new SpecRepository<>("HTTP service", "rpc_services", ServiceSpec::read);
     private boolean isRetryScheduled;
     private boolean isClosed;
 
-    /** A running service and its JSON specification. */
-    private record RunningService(byte[] source, ServiceRegistrations registrations) {}
+    /** A running service and its specification. */
+    private record RunningService(ServiceSpec spec, ServiceRegistrations registrations) {}
 
     @Activate
     public RpcGateway(
@@ -83,14 +80,9 @@ public final class RpcGateway implements ManagementProcedures {
             @Reference Store store) {
         this.sessions = sessions;
         this.store = store;
-        this.configured = parseConfiguration(properties);
+        configure(properties);
         this.storeRegistration =
-                store.listen(
-                        changes -> {
-                            if (changes.stream().anyMatch(change -> change.map().equals(MAP))) {
-                                Thread.startVirtualThread(this::reconcile);
-                            }
-                        });
+                specs.listen(store, () -> Thread.startVirtualThread(this::reconcile));
     }
 
     /** Starts the services. Runs after the available secret providers have been bound. */
@@ -110,9 +102,7 @@ public final class RpcGateway implements ManagementProcedures {
 
     @Modified
     void modified(Map<String, Object> properties) {
-        synchronized (this) {
-            configured = parseConfiguration(properties);
-        }
+        configure(properties);
         reconcile();
     }
 
@@ -125,36 +115,13 @@ public final class RpcGateway implements ManagementProcedures {
         http.close();
     }
 
-    /** Converts dotted configuration keys to nested maps, by service name. */
-    private static Map<String, Map<String, Object>> parseConfiguration(
-            Map<String, Object> properties) {
-        var services = new TreeMap<String, Map<String, Object>>();
-        new TreeMap<>(properties)
-                .forEach(
-                        (key, value) -> {
-                            if (key.startsWith(PREFIX)) {
-                                List<String> path =
-                                        Arrays.asList(key.substring(PREFIX.length()).split("\\."));
-                                putNested(
-                                        services.computeIfAbsent(
-                                                path.get(0), segment -> new LinkedHashMap<>()),
-                                        path.subList(1, path.size()),
-                                        value);
-                            }
-                        });
-        return services;
+    private void configure(Map<String, Object> properties) {
+        specs.configure(PID + ".cfg", () -> DottedKeys.toTree(properties, PREFIX));
     }
 
-    @SuppressWarnings("unchecked")
-    private static void putNested(Map<String, Object> target, List<String> path, Object value) {
-        if (path.size() == 1) {
-            target.put(path.get(0), value);
-        } else if (!path.isEmpty()) {
-            Object nested = target.computeIfAbsent(path.get(0), segment -> new LinkedHashMap<>());
-            if (nested instanceof Map<?, ?>) {
-                putNested((Map<String, Object>) nested, path.subList(1, path.size()), value);
-            }
-        }
+    @Override
+    public Optional<String> waitingFor() {
+        return specs.waitingFor();
     }
 
     /** Starts and stops services to match their specifications. Unchanged services keep running. */
@@ -162,15 +129,13 @@ public final class RpcGateway implements ManagementProcedures {
         if (isClosed) {
             return;
         }
-        var desired = new TreeMap<String, byte[]>();
-        store.map(MAP).forEach("", desired::put);
-        configured.forEach((name, spec) -> desired.put(name, Json.write(spec)));
+        specs.refresh(store);
+        Map<String, ServiceSpec> desired = specs.all();
         running.entrySet()
                 .removeIf(
                         entry -> {
-                            byte[] desiredSource = desired.get(entry.getKey());
                             boolean isObsolete =
-                                    !Arrays.equals(desiredSource, entry.getValue().source);
+                                    !entry.getValue().spec.equals(desired.get(entry.getKey()));
                             if (isObsolete) {
                                 entry.getValue().registrations.close();
                             }
@@ -190,28 +155,29 @@ public final class RpcGateway implements ManagementProcedures {
         reconcile();
     }
 
-    private void startService(String name, byte[] source) {
+    private void startService(String name, ServiceSpec service) {
         if (running.containsKey(name)) {
             return;
         }
         try {
-            ServiceSpec service = ServiceSpec.read(name, specReader(name, Json.read(source)));
             var registrations =
-                    new ServiceRegistrations(
-                            sessions, service, new HttpServiceInvoker(http, service));
-            running.put(name, new RunningService(source, registrations));
+                    new ServiceRegistrations(sessions, name, service, createInvoker(service));
+            running.put(name, new RunningService(service, registrations));
             errors.remove(name);
-        } catch (InvalidJsonException | IllegalArgumentException e) {
+        } catch (ConfigException e) {
             String error = String.valueOf(e.getMessage());
             if (!error.equals(errors.put(name, error))) {
-                LOG.error("{}: failed to start HTTP service: {}; retrying", PID, error);
+                LOG.error("Failed to start HTTP service {}: {}; retrying", name, error);
             }
         }
     }
 
-    private ServiceSpecReader specReader(String name, @Nullable Object spec) {
-        return new ServiceSpecReader(
-                PREFIX + name, spec instanceof Map<?, ?> map ? map : Map.of(), secrets);
+    private HttpServiceInvoker createInvoker(ServiceSpec service) {
+        try {
+            return new HttpServiceInvoker(http, service, secrets);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("/auth is invalid: " + e.getMessage());
+        }
     }
 
     @Override
@@ -237,60 +203,37 @@ public final class RpcGateway implements ManagementProcedures {
         }
         Map<String, Object> data =
                 Secrets.restoreRedacted(call.dictArg(DATA), findStored(name).orElseGet(Map::of));
-        try {
-            new HttpServiceInvoker(http, ServiceSpec.read(name, specReader(name, data)));
-        } catch (IllegalArgumentException e) {
-            throw ManagementError.exception(
-                    ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), DATA);
-        }
-        return store.commit(List.of(Change.put(MAP, name, Json.write(data))))
-                .thenApply(done -> Payload.EMPTY);
+        specs.parse(data, DATA, this::createInvoker);
+        return apply(specs.put(store, name, data));
     }
 
     private CompletionStage<Payload> get(ManagementCall call) {
-        Map<?, ?> found = findStored(call.stringArg(NAME)).orElseThrow(RpcGateway::notFound);
+        String name = call.stringArg(NAME);
+        Map<?, ?> found = findStored(name).orElseThrow(() -> specs.notFound(name));
         return CompletableFuture.completedStage(Payload.of(Secrets.redact(found)));
     }
 
     /** Returns the specification of a service created through the management API. */
     private Optional<Map<?, ?>> findStored(String name) {
-        return store.map(MAP).get(name).map(RpcGateway::read);
-    }
-
-    private static Map<?, ?> read(byte[] source) {
-        try {
-            return (Map<?, ?>) Objects.requireNonNull(Json.read(source));
-        } catch (InvalidJsonException e) {
-            throw new IllegalStateException(e); // only valid JSON is stored
-        }
+        return Optional.ofNullable((Map<?, ?>) specs.documents().get(name));
     }
 
     private synchronized CompletionStage<Payload> list(ManagementCall call) {
-        var names = new TreeMap<String, Boolean>();
-        store.map(MAP).forEach("", (name, value) -> names.put(name, running.containsKey(name)));
-        configured.keySet().forEach(name -> names.put(name, running.containsKey(name)));
-        List<Map<String, Object>> services =
-                names.entrySet().stream()
-                        .map(
-                                entry ->
-                                        Map.<String, Object>of(
-                                                NAME, entry.getKey(), "running", entry.getValue()))
+        var names = new TreeSet<>(specs.all().keySet());
+        names.addAll(specs.documents().keySet());
+        List<?> services =
+                names.stream()
+                        .map(name -> Map.of(NAME, name, "running", running.containsKey(name)))
                         .toList();
         return CompletableFuture.completedStage(Payload.of(services));
     }
 
     private CompletionStage<Payload> delete(ManagementCall call) {
-        String name = call.stringArg(NAME);
-        if (store.map(MAP).get(name).isEmpty()) {
-            throw notFound();
-        }
-        return store.commit(List.of(Change.remove(MAP, name))).thenApply(done -> Payload.EMPTY);
+        return apply(specs.remove(store, call.stringArg(NAME)));
     }
 
-    private static RuntimeException notFound() {
-        return ManagementError.exception(
-                ManagementError.NOT_FOUND,
-                "no service with that name was created through the management API",
-                NAME);
+    private CompletionStage<Payload> apply(CompletionStage<Void> commit) {
+        return commit.thenRunAsync(this::reconcile, Thread::startVirtualThread)
+                .thenApply(ignored -> Payload.EMPTY);
     }
 }

@@ -23,6 +23,7 @@ final class ServiceRegistrations implements LocalSessions.RealmListener, AutoClo
             new Identity("rpc-gateway", Identity.TRUSTED, "local", "patchbay", Dict.EMPTY);
 
     private final LocalSessions sessions;
+    private final String name;
     private final ServiceSpec service;
     private final HttpServiceInvoker invoker;
     private final Map<Uri, LocalSession> sessionsByRealm = new HashMap<>();
@@ -30,8 +31,10 @@ final class ServiceRegistrations implements LocalSessions.RealmListener, AutoClo
     private boolean isClosed;
 
     @SuppressWarnings("this-escape") // the listener is called immediately for existing realms
-    ServiceRegistrations(LocalSessions sessions, ServiceSpec service, HttpServiceInvoker invoker) {
+    ServiceRegistrations(
+            LocalSessions sessions, String name, ServiceSpec service, HttpServiceInvoker invoker) {
         this.sessions = sessions;
+        this.name = name;
         this.service = service;
         this.invoker = invoker;
         this.realmRegistration = sessions.watch(this);
@@ -40,14 +43,14 @@ final class ServiceRegistrations implements LocalSessions.RealmListener, AutoClo
     @Override
     public synchronized void opened(Uri realm) {
         boolean hasProcedures =
-                service.procedures().stream()
+                service.procedures().values().stream()
                         .anyMatch(procedure -> procedure.realm().equals(realm));
         if (hasProcedures && !isClosed && !sessionsByRealm.containsKey(realm)) {
             sessions.open(realm, GATEWAY_IDENTITY)
                     .ifPresent(
                             session -> {
                                 sessionsByRealm.put(realm, session);
-                                service.procedures().stream()
+                                service.procedures().values().stream()
                                         .filter(procedure -> procedure.realm().equals(realm))
                                         .forEach(procedure -> register(session, procedure));
                             });
@@ -66,7 +69,7 @@ final class ServiceRegistrations implements LocalSessions.RealmListener, AutoClo
                                         "Failed to register procedure {} of service {}"
                                                 + " in realm {}: {}",
                                         procedure.uri(),
-                                        service.name(),
+                                        name,
                                         procedure.realm(),
                                         failure.toString());
                             }

@@ -1,73 +1,132 @@
 package io.patchbay.gateway.outbound;
 
+import static io.patchbay.support.spec.RecordBinder.require;
+
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.spec.Default;
+import io.patchbay.support.spec.IgnoredKeys;
+import io.patchbay.support.spec.RecordBinder;
+import io.patchbay.support.spec.UnknownKeys;
 import io.patchbay.wamp.Uri;
 
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The specification of an HTTP service and the procedures that expose it.
  *
- * @param baseUrl the base URL including the prefix, without a trailing slash
  * @param timeout the timeout of a single request
- * @param maxRetries the maximum number of retries of an idempotent request
- * @param maxConcurrentRequests the concurrency limit, above which calls are rejected
- * @param auth the authentication settings; empty for none
+ * @param retries the maximum number of retries of an idempotent request
  */
+@IgnoredKeys("tls_verify")
 record ServiceSpec(
-        String name,
         String baseUrl,
-        Duration timeout,
-        int maxRetries,
-        int maxConcurrentRequests,
-        List<Procedure> procedures,
-        ServiceSpecReader auth) {
+        @Default("") String prefix,
+        @Default("30s") Duration timeout,
+        @Default(value = "3", max = 10) int retries,
+        Pool pool,
+        Map<String, Procedure> procedures,
+        Optional<Auth> auth) {
+    private static final RecordBinder<ServiceSpec> BINDER = new RecordBinder<>(ServiceSpec.class);
 
-    /**
-     * A WAMP procedure mapped to an HTTP endpoint.
-     *
-     * @param method the HTTP method in upper case
-     */
-    record Procedure(Uri realm, Uri uri, String method, PathTemplate path) {}
-
-    /**
-     * Parses a specification.
-     *
-     * @throws IllegalArgumentException if a field is invalid
-     */
-    static ServiceSpec read(String name, ServiceSpecReader reader) {
-        String base = reader.requireString("base_url") + reader.getString("prefix", "");
-        URI uri = URI.create(base);
-        if (uri.getHost() == null || !List.of("http", "https").contains(uri.getScheme())) {
-            throw reader.invalid("base_url", "an http or https URL");
-        }
-        var procedures = new ArrayList<Procedure>();
-        reader.getSection("procedures")
-                .getSections()
-                .values()
-                .forEach(section -> procedures.add(readProcedure(section)));
-        if (procedures.isEmpty()) {
-            throw reader.invalid("procedures", "at least one procedure");
-        }
-        return new ServiceSpec(
-                name,
-                base.endsWith("/") ? base.substring(0, base.length() - 1) : base,
-                reader.getDuration("timeout", Duration.ofSeconds(30)),
-                reader.getInt("retries", 3, 10),
-                reader.getSection("pool").getInt("size", 25, 100_000),
-                List.copyOf(procedures),
-                reader.getSection("auth"));
+    enum Method {
+        GET,
+        POST,
+        PUT,
+        PATCH,
+        DELETE,
+        HEAD
     }
 
-    private static Procedure readProcedure(ServiceSpecReader reader) {
-        return new Procedure(
-                Uri.of(reader.requireString("realm")),
-                Uri.of(reader.requireString("uri")),
-                reader.getChoice("method", "get", "get", "post", "put", "patch", "delete", "head")
-                        .toUpperCase(Locale.ROOT),
-                PathTemplate.parse(reader.getString("path", "/")));
+    enum BodyEncoding {
+        FORM,
+        JSON,
+        NONE
+    }
+
+    enum Placement {
+        HEADER,
+        QUERY_PARAM
+    }
+
+    /** The concurrency limit, above which calls are rejected. */
+    @IgnoredKeys({
+        "checkout_timeout",
+        "connect_timeout",
+        "idle_timeout",
+        "recv_timeout",
+        "follow_redirect",
+        "max_redirect"
+    })
+    record Pool(@Default(value = "25", max = 100_000) int size) {}
+
+    /** A WAMP procedure mapped to an HTTP endpoint. */
+    record Procedure(Uri realm, Uri uri, @Default("get") Method method, @Default("/") String path) {
+        Procedure {
+            require(!realm.toString().isBlank(), "realm", "a realm URI");
+            require(!uri.toString().isBlank(), "uri", "a procedure URI");
+            require(path.startsWith("/"), "path", "a path that begins with /");
+        }
+    }
+
+    record Auth(
+            Optional<Fetch> fetch,
+            Apply apply,
+            Map<String, String> vars,
+            SecretVars secrets,
+            Cache cache) {}
+
+    /** The token request and the location of the token in its response. */
+    @IgnoredKeys("error_path")
+    record Fetch(
+            String url,
+            @Default("post") Method method,
+            Map<String, String> headers,
+            Map<String, String> body,
+            @Default("form") BodyEncoding bodyEncoding,
+            Optional<BasicAuth> basicAuth,
+            @Default("access_token") String tokenPath,
+            @Default("expires_in") String expiresInPath) {
+        Fetch {
+            require(url.contains("{{") || isHttpUrl(url), "url", "an http or https URL");
+        }
+    }
+
+    record BasicAuth(@Default("") String username, @Default("") String password) {}
+
+    /** How the token is added to a request. */
+    record Apply(
+            @Default("header") Placement placement,
+            @Default("Authorization") String name,
+            @Default("Bearer {{token}}") String format) {}
+
+    @IgnoredKeys({"provider", "secret_id", "region"})
+    record SecretVars(Map<String, String> vars) {}
+
+    record Cache(@Default("1h") Duration defaultTtl, @Default("1m") Duration refreshMargin) {}
+
+    ServiceSpec {
+        require(isHttpUrl(baseUrl.strip() + prefix.strip()), "base_url", "an http or https URL");
+        require(!procedures.isEmpty(), "procedures", "at least one procedure");
+    }
+
+    static ServiceSpec read(ConfigReader source, UnknownKeys unknownKeys) {
+        return BINDER.bind(source, unknownKeys);
+    }
+
+    /** Returns the base URL including the prefix, without a trailing slash. */
+    String url() {
+        return (baseUrl.strip() + prefix.strip()).replaceFirst("/$", "");
+    }
+
+    private static boolean isHttpUrl(String url) {
+        try {
+            return url.strip().matches("https?://.*") && new URI(url.strip()).getHost() != null;
+        } catch (URISyntaxException e) {
+            return false;
+        }
     }
 }

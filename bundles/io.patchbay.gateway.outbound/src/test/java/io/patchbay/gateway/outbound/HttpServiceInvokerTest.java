@@ -1,13 +1,16 @@
 package io.patchbay.gateway.outbound;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.LocalSession.CallHandler;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.spec.UnknownKeys;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -100,9 +103,9 @@ class HttpServiceInvokerTest {
         var spec = new HashMap<>(settings);
         spec.put("base_url", url());
         spec.put("procedures", Map.of("get", Map.of("realm", "com.acme", "uri", "com.thing.get")));
-        ServiceSpec service =
-                ServiceSpec.read("things", new ServiceSpecReader("things", spec, new Secrets()));
-        return new HttpServiceInvoker(http, service).handler(service.procedures().getFirst());
+        ServiceSpec service = ServiceSpec.read(ConfigReader.of(spec), UnknownKeys.REJECT);
+        return new HttpServiceInvoker(http, service, new Secrets())
+                .handler(service.procedures().get("get"));
     }
 
     private static Payload call(CallHandler procedure, Map<String, Object> kwargs) {
@@ -122,6 +125,14 @@ class HttpServiceInvokerTest {
         } catch (WampException e) {
             return e;
         }
+    }
+
+    @Test
+    void rejectsMisspelledKeyButNotUnsupportedBondyKey() {
+        assertThatThrownBy(() -> procedure(Map.of("auth", Map.of("aply", Map.of()))))
+                .hasMessageContainingAll("/auth/aply", "apply");
+        assertThat(procedure(Map.of("timeout", "1d", "pool", Map.of("idle_timeout", "5m"))))
+                .isNotNull();
     }
 
     @Test
