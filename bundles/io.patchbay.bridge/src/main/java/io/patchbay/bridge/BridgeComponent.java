@@ -20,7 +20,6 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
-import io.patchbay.bridge.config.BridgeFileWatcher;
 import io.patchbay.bridge.config.BridgeSettings;
 import io.patchbay.bridge.config.BridgeSpecRepository;
 import io.patchbay.bridge.config.FileSecretProvider;
@@ -31,10 +30,14 @@ import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.Mapping;
 import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.FormatLookup;
-import io.patchbay.bridge.spec.InvalidSpecException;
+import io.patchbay.bridge.spec.BridgeFile;
+import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.spec.SpecNames;
+import io.patchbay.expression.InvalidExpressionException;
+import io.patchbay.json.InvalidJsonException;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.reload.FileReloader;
 import io.patchbay.support.secret.Secrets;
 
 import org.jspecify.annotations.Nullable;
@@ -53,8 +56,11 @@ import org.osgi.service.metatype.annotations.Designate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +70,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The Declarative Services component of the bridge. It starts from the specifications on disk
@@ -111,8 +118,14 @@ public final class BridgeComponent
     private final QueueReplicator replicator;
     private final BridgeRegistry bridges;
     private final BridgeProcedures procedures;
-    private BridgeSettings settings;
-    private BridgeFileWatcher file;
+    private final SpecValidator validator;
+    private volatile BridgeSettings settings;
+    private volatile FileReloader reloader;
+    private volatile BridgeFile file = BridgeFile.EMPTY;
+
+    /** An error in the configuration in force that a connector found when it was installed. */
+    private volatile Optional<String> connectorError = Optional.empty();
+
     private volatile boolean isRoutingReady;
     private volatile @Nullable Store store;
     private @Nullable ListenerRegistration storeRegistration;
@@ -132,7 +145,7 @@ public final class BridgeComponent
         this.bundle = bundle;
         this.base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
         this.settings = readSettings(properties, base);
-        this.file = new BridgeFileWatcher(settings.file());
+        this.reloader = new FileReloader(settings.file(), this::loadFile);
         this.specs = new BridgeSpecRepository(settings.directory());
         String agent = "Patchbay-" + bundle.getBundle().getVersion();
         FormatLookup formats = name -> Optional.ofNullable(serializers.get(name));
@@ -155,9 +168,12 @@ public final class BridgeComponent
                         replicator);
         secrets.add(new FileSecretProvider(base.resolve("etc/secrets")));
         this.bridges = new BridgeRegistry(context, new LinkSecretResolver(secrets));
+        this.validator = new SpecValidator(bridges, new LinkSecretResolver(secrets), this::dryRun);
         this.procedures = new BridgeProcedures(this, task -> Thread.ofVirtual().start(task));
-        file.reloadIfChanged();
-        applyConfiguration();
+        reloader.poll();
+        if (reloader.waitingFor().isPresent()) {
+            applyConfiguration(); // the stored mappings still queue their events
+        }
         worker.scheduleWithFixedDelay(this::runMaintenance, 1, 1, TimeUnit.SECONDS);
         worker.execute(this::enableSourcesWhenReady);
     }
@@ -188,6 +204,7 @@ public final class BridgeComponent
     private boolean routingChecksPass() {
         try {
             return store != null
+                    && configurationError().isEmpty()
                     && !shardAssignment.isSearching()
                     && bundle
                             .getServiceReferences(ReadyCheck.class, "(" + ReadyCheck.ROUTING + ")")
@@ -239,6 +256,15 @@ public final class BridgeComponent
     }
 
     private void applySettings(BridgeSettings changed) {
+        try {
+            changed.links().forEach(validator::validateLink);
+        } catch (ConfigException e) {
+            LOG.error(
+                    "{}.cfg: {}; keeping the previous configuration",
+                    BridgeSettings.PID,
+                    e.getMessage());
+            return;
+        }
         if (!changed.directory().equals(settings.directory())
                 || !changed.failoverTimeout().equals(settings.failoverTimeout())) {
             LOG.warn(
@@ -247,23 +273,75 @@ public final class BridgeComponent
                     BridgeSettings.PID);
         }
         if (!changed.file().equals(settings.file())) {
-            file = new BridgeFileWatcher(changed.file());
-            file.reloadIfChanged();
+            reloader = new FileReloader(changed.file(), this::loadFile);
         }
         settings = changed;
+        reloader.retryIfRejected();
+        reloader.poll();
         applyConfiguration();
     }
 
+    private void loadFile(Path path) throws IOException, InvalidJsonException {
+        BridgeFile loaded =
+                Files.notExists(path)
+                        ? BridgeFile.EMPTY
+                        : BridgeFile.read(Files.readAllBytes(path));
+        validate(loaded, true);
+        if (!loaded.equals(file)) {
+            LOG.info("Loaded bridge file {} with {} mappings", path, loaded.mappings().size());
+        }
+        file = loaded;
+        applyConfiguration();
+    }
+
+    private void validate(BridgeFile candidate, boolean checkTemplates) {
+        var links = new HashMap<>(specs.linkRepository().all());
+        for (LinkSpec link :
+                Stream.concat(settings.links().stream(), candidate.links().stream()).toList()) {
+            validator.validateLink(link);
+            links.put(link.name(), link);
+        }
+        for (MappingSpec mapping : candidate.mappings()) {
+            if (checkTemplates) {
+                validator.validateMapping(mapping, links.get(mapping.link()));
+            } else {
+                validator.validateOptions(mapping, links.get(mapping.link()));
+            }
+        }
+    }
+
+    private synchronized void updateConnectorError() {
+        try {
+            validate(file, false);
+            connectorError = Optional.empty();
+        } catch (ConfigException e) {
+            String error =
+                    "Invalid bridge configuration in "
+                            + settings.file()
+                            + " or "
+                            + BridgeSettings.PID
+                            + ".cfg: "
+                            + e.getMessage();
+            LOG.error("{}; the router is not ready until it is corrected", error);
+            connectorError = Optional.of(error);
+        }
+    }
+
+    private Optional<String> configurationError() {
+        return reloader.waitingFor().or(() -> connectorError);
+    }
+
     private void applyConfiguration() {
-        specs.configure(settings.links(), file.content());
+        specs.configure(settings.links(), file);
         bridges.apply(specs.links(), specs.mappings());
+        if (connectorError.isPresent()) {
+            updateConnectorError();
+        }
     }
 
     private void runMaintenance() {
         try {
-            if (file.reloadIfChanged()) {
-                applyConfiguration();
-            }
+            reloader.poll();
             replicator.tick();
             stateEvents.publishChanges(bridges, events);
             for (Mapping mapping : bridges.mappings()) {
@@ -304,6 +382,7 @@ public final class BridgeComponent
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addConnector(BridgeConnector connector, Map<String, Object> properties) {
         bridges.addConnector(connectorName(properties), connector);
+        updateConnectorError();
     }
 
     /**
@@ -413,15 +492,13 @@ public final class BridgeComponent
     }
 
     @Override
-    public void validate(MappingSpec spec) throws InvalidSpecException {
-        if (bridges.isOpen(spec.link())) {
-            dryRun(spec).validate();
-        }
+    public SpecValidator validator() {
+        return validator;
     }
 
     @Override
     public Map<String, Object> preview(MappingSpec spec, Map<String, Object> sample)
-            throws InvalidSpecException, ConversionException {
+            throws InvalidExpressionException, ConversionException {
         return dryRun(spec).preview(sample);
     }
 
@@ -443,9 +520,13 @@ public final class BridgeComponent
         BridgeMetrics.collect(bridges, sink);
     }
 
-    /** Once the mappings are loaded, only those that say so are waited for. */
+    /** Requires a valid configuration, and no errors in the mappings that set {@code ready}. */
     @Override
     public Optional<String> waitingFor() {
+        Optional<String> error = configurationError();
+        if (error.isPresent()) {
+            return error;
+        }
         if (!isRoutingReady && routingChecksPass()) {
             return Optional.of("the stored bridge mappings are being loaded");
         }

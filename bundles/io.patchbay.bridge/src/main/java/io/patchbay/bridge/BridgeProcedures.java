@@ -2,19 +2,20 @@ package io.patchbay.bridge;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
-import io.patchbay.api.session.WampException;
 import io.patchbay.api.store.Store;
 import io.patchbay.bridge.config.BridgeSpecRepository;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.mapping.Mapping;
 import io.patchbay.bridge.queue.DeadLetter;
-import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
 
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * The {@code bondy.bridge.*} management procedures. Queue operations apply to the local node only.
@@ -38,12 +40,13 @@ final class BridgeProcedures {
     private static final int MAX_PAGE_SIZE = 10_000;
 
     private final Control control;
+    private final SpecRepository<LinkSpec> links;
+    private final SpecRepository<MappingSpec> mappings;
     private final Executor worker;
 
     /** The bridge operations that the procedures depend on. */
     interface Control {
-        /** Validates a mapping's templates and options. Does nothing if its link is not open. */
-        void validate(MappingSpec spec) throws InvalidSpecException;
+        SpecValidator validator();
 
         BridgeSpecRepository specs();
 
@@ -54,7 +57,7 @@ final class BridgeProcedures {
 
         /** Returns the result of applying a mapping to a sample, without sending anything. */
         Map<String, Object> preview(MappingSpec spec, Map<String, Object> sample)
-                throws InvalidSpecException, ConversionException;
+                throws InvalidExpressionException, ConversionException;
 
         /** Applies the stored specifications. The stage completes when they are in effect. */
         CompletionStage<Void> reconcile();
@@ -67,17 +70,17 @@ final class BridgeProcedures {
      */
     BridgeProcedures(Control control, Executor worker) {
         this.control = control;
+        this.links = control.specs().linkRepository();
+        this.mappings = control.specs().mappingRepository();
         this.worker = worker;
     }
 
     Collection<ManagementProcedure> procedures() {
         return List.of(
-                onMaster("bridge.link.add", this::addLink, LINK),
-                onMaster("bridge.link.update", this::updateLink, NAME, LINK),
+                onMaster("bridge.link.add", call -> onWorker(() -> addLink(call)), LINK),
                 onMaster(
-                        "bridge.link.remove",
-                        call -> remove(call, BridgeSpecRepository.LINKS),
-                        NAME),
+                        "bridge.link.update", call -> onWorker(() -> updateLink(call)), NAME, LINK),
+                onMaster("bridge.link.remove", call -> remove(call, links), NAME),
                 onMaster(
                         "bridge.link.get",
                         call -> result(describeLink(requireLinkSpec(call))),
@@ -86,7 +89,9 @@ final class BridgeProcedures {
                 onMaster("bridge.add", this::add, MAPPING),
                 onMaster("bridge.update", this::update, NAME, MAPPING),
                 onMaster(
-                        "bridge.remove", call -> remove(call, BridgeSpecRepository.MAPPINGS), NAME),
+                        "bridge.remove",
+                        call -> remove(call, mappings, BridgeSpecRepository.PAUSED),
+                        NAME),
                 onMaster("bridge.get", call -> result(requireMappingSpec(call).json()), NAME),
                 onMaster("bridge.list", this::list),
                 onMaster("bridge.pause", call -> pause(call, true), NAME),
@@ -102,22 +107,16 @@ final class BridgeProcedures {
         return CompletableFuture.completedStage(Payload.of(result));
     }
 
-    private static WampException invalid(InvalidSpecException e, String field) {
-        return ManagementError.exception(
-                ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), field);
-    }
-
-    private static WampException notFound(String kind, String name) {
-        return ManagementError.exception(
-                ManagementError.NOT_FOUND, kind + " '" + name + "' does not exist", NAME);
+    /** Leaves the caller's thread, because validating a link reads secret and certificate files. */
+    private CompletionStage<Payload> onWorker(Supplier<CompletionStage<Payload>> procedure) {
+        return CompletableFuture.supplyAsync(procedure, worker).thenCompose(result -> result);
     }
 
     private CompletionStage<Payload> addLink(ManagementCall call) {
         LinkSpec spec = readLink(call.dictArg(LINK));
-        if (control.specs().links().stream().anyMatch(link -> link.name().equals(spec.name()))) {
-            throw alreadyExists(spec.name());
-        }
-        return put(BridgeSpecRepository.LINKS, spec.name(), spec.toJson(), describeLink(spec));
+        return apply(
+                links.add(control.store(), spec.name(), spec.toJson()),
+                Payload.of(describeLink(spec)));
     }
 
     private CompletionStage<Payload> updateLink(ManagementCall call) {
@@ -125,29 +124,18 @@ final class BridgeProcedures {
         var json = Secrets.restoreRedacted(call.dictArg(LINK), previous.toJson());
         json.put(NAME, previous.name());
         LinkSpec spec = readLink(json);
-        return put(BridgeSpecRepository.LINKS, spec.name(), spec.toJson(), describeLink(spec));
+        return apply(
+                links.put(control.store(), spec.name(), spec.toJson()),
+                Payload.of(describeLink(spec)));
     }
 
-    private static LinkSpec readLink(Map<String, Object> json) {
+    private LinkSpec readLink(Map<String, Object> json) {
         json.remove(ERROR); // read-only field that clients may echo back
-        try {
-            return LinkSpec.read(json);
-        } catch (InvalidSpecException e) {
-            throw invalid(e, LINK);
-        }
-    }
-
-    private static WampException alreadyExists(String name) {
-        return ManagementError.exception(
-                ManagementError.ALREADY_EXISTS, "'" + name + "' already exists", NAME);
+        return links.parse(json, LINK, control.validator()::validateLink);
     }
 
     private LinkSpec requireLinkSpec(ManagementCall call) {
-        String name = call.stringArg(NAME);
-        return control.specs().links().stream()
-                .filter(link -> link.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> notFound(LINK, name));
+        return links.require(call.stringArg(NAME));
     }
 
     private CompletionStage<Payload> listLinks(ManagementCall call) {
@@ -163,10 +151,8 @@ final class BridgeProcedures {
 
     private CompletionStage<Payload> add(ManagementCall call) {
         MappingSpec spec = readAndValidate(call.dictArg(MAPPING));
-        if (control.specs().mappings().stream().anyMatch(it -> it.name().equals(spec.name()))) {
-            throw alreadyExists(spec.name());
-        }
-        return put(BridgeSpecRepository.MAPPINGS, spec.name(), spec.json(), spec.json());
+        return apply(
+                mappings.add(control.store(), spec.name(), spec.json()), Payload.of(spec.json()));
     }
 
     private CompletionStage<Payload> update(ManagementCall call) {
@@ -174,33 +160,18 @@ final class BridgeProcedures {
         var json = call.dictArg(MAPPING);
         json.put(NAME, previous.name());
         MappingSpec spec = readAndValidate(json);
-        return put(BridgeSpecRepository.MAPPINGS, spec.name(), spec.json(), spec.json());
+        return apply(mappings.put(control.store(), spec.name(), json), Payload.of(json));
     }
 
     private MappingSpec readAndValidate(Map<String, Object> json) {
-        MappingSpec spec = readMapping(json);
-        try {
-            control.validate(spec);
-            return spec;
-        } catch (InvalidSpecException e) {
-            throw invalid(e, MAPPING);
-        }
-    }
-
-    private static MappingSpec readMapping(Map<String, Object> json) {
-        try {
-            return MappingSpec.read(json);
-        } catch (InvalidSpecException e) {
-            throw invalid(e, MAPPING);
-        }
+        return mappings.parse(
+                json,
+                MAPPING,
+                spec -> control.validator().validateMapping(spec, links.all().get(spec.link())));
     }
 
     private MappingSpec requireMappingSpec(ManagementCall call) {
-        String name = call.stringArg(NAME);
-        return control.specs().mappings().stream()
-                .filter(mapping -> mapping.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> notFound(MAPPING, name));
+        return control.specs().requireMapping(call.stringArg(NAME));
     }
 
     private CompletionStage<Payload> list(ManagementCall call) {
@@ -208,38 +179,20 @@ final class BridgeProcedures {
     }
 
     private CompletionStage<Payload> pause(ManagementCall call, boolean isPaused) {
-        return BridgeSpecRepository.pause(
-                        control.store(), requireMappingSpec(call).name(), isPaused)
-                .thenCompose(done -> control.reconcile())
-                .thenApply(done -> Payload.EMPTY);
+        return apply(
+                control.specs().pause(control.store(), call.stringArg(NAME), isPaused),
+                Payload.EMPTY);
     }
 
-    private CompletionStage<Payload> put(
-            String map, String name, Map<String, Object> json, Object result) {
-        checkModifiable(map, name);
-        return BridgeSpecRepository.put(control.store(), map, name, json)
-                .thenCompose(done -> control.reconcile())
-                .thenApply(done -> Payload.of(result));
+    private CompletionStage<Payload> remove(
+            ManagementCall call, SpecRepository<?> repository, String... relatedMaps) {
+        return apply(
+                repository.remove(control.store(), call.stringArg(NAME), relatedMaps),
+                Payload.EMPTY);
     }
 
-    private CompletionStage<Payload> remove(ManagementCall call, String map) {
-        String name =
-                map.equals(BridgeSpecRepository.LINKS)
-                        ? requireLinkSpec(call).name()
-                        : requireMappingSpec(call).name();
-        checkModifiable(map, name);
-        return BridgeSpecRepository.remove(control.store(), map, name)
-                .thenCompose(done -> control.reconcile())
-                .thenApply(done -> Payload.EMPTY);
-    }
-
-    private void checkModifiable(String map, String name) {
-        if (control.specs().isConfigured(map, name)) {
-            throw ManagementError.exception(
-                    ManagementError.INVALID_VALUE,
-                    "'" + name + "' is defined in a file in etc/ and can be changed only there",
-                    NAME);
-        }
+    private CompletionStage<Payload> apply(CompletionStage<Void> commit, Payload result) {
+        return commit.thenCompose(ignored -> control.reconcile()).thenApply(ignored -> result);
     }
 
     private CompletionStage<Payload> status(ManagementCall call) {
@@ -250,18 +203,19 @@ final class BridgeProcedures {
 
     private Mapping runningMapping(ManagementCall call) {
         String name = call.stringArg(NAME);
-        return control.bridges().mapping(name).orElseThrow(() -> notFound(MAPPING, name));
+        return control.bridges().mapping(name).orElseThrow(() -> mappings.notFound(name));
     }
 
     private CompletionStage<Payload> check(ManagementCall call) {
         var json = call.dictArg(MAPPING);
         json.putIfAbsent(NAME, "check");
-        MappingSpec spec = readMapping(json);
+        MappingSpec spec = readAndValidate(json);
         Map<String, Object> sample = call.has("sample") ? call.dictArg("sample") : Map.of();
         try {
             return result(control.preview(spec, sample));
-        } catch (InvalidSpecException e) {
-            throw invalid(e, MAPPING);
+        } catch (ConfigException | InvalidExpressionException e) {
+            throw ManagementError.exception(
+                    ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), MAPPING);
         } catch (ConversionException e) {
             throw ManagementError.exception(
                     ManagementError.INVALID_VALUE, String.valueOf(e.getMessage()), "sample");

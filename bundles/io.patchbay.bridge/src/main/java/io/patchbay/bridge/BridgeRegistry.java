@@ -28,13 +28,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * All links and mappings that are at work on this node. Any thread may look; whoever changes
- * something may have to wait some seconds for a connector.
+ * The links and mappings that run on this node. Thread-safe; changes may block for a few seconds on
+ * a connector.
  *
  * <p>Inbound mappings (sources) may feed outbound mappings (sinks). Sources therefore stop and
  * settle before sinks stop, and sinks start before sources.
@@ -44,7 +45,7 @@ final class BridgeRegistry implements AutoCloseable {
 
     private final BridgeContext context;
     private final UnaryOperator<Map<String, Object>> secretResolver;
-    private final Map<String, BridgeConnector> connectors = new HashMap<>();
+    private final Map<String, BridgeConnector> connectors = new ConcurrentHashMap<>();
     private final Map<String, ConnectionSupervisor> links = new ConcurrentSkipListMap<>();
     private final Map<String, Mapping> mappings = new ConcurrentSkipListMap<>();
 
@@ -318,10 +319,14 @@ final class BridgeRegistry implements AutoCloseable {
                 supervisor == null ? null : supervisor.connection(), context.broker());
     }
 
-    /** Returns whether the link is open, and its template context therefore complete. */
-    boolean isOpen(String link) {
-        ConnectionSupervisor supervisor = links.get(link);
-        return supervisor != null && supervisor.isOpen();
+    Optional<BridgeConnector> connector(String name) {
+        return Optional.ofNullable(connectors.get(name));
+    }
+
+    /** Returns whether the link is open with exactly this specification. */
+    boolean isOpen(LinkSpec link) {
+        ConnectionSupervisor supervisor = links.get(link.name());
+        return supervisor != null && supervisor.isOpen() && link.equals(supervisor.spec());
     }
 
     /**

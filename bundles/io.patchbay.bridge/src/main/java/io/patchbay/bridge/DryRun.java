@@ -3,8 +3,6 @@ package io.patchbay.bridge;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
-import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.convert.InboundConverter;
 import io.patchbay.bridge.convert.LoopDetector;
@@ -13,9 +11,9 @@ import io.patchbay.bridge.convert.PayloadEncoding;
 import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.QueuedEvent;
-import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
@@ -49,15 +47,13 @@ final class DryRun {
      * Compiles the mapping to detect permanent errors. Ignores dependencies that are currently
      * unavailable.
      */
-    void validate() throws InvalidSpecException {
+    void validate() throws InvalidExpressionException {
         try {
             if (spec.match() == null) {
                 inboundConverter(encoding());
             } else {
                 outboundConverter();
             }
-        } catch (ConfigException e) {
-            throw new InvalidSpecException(String.valueOf(e.getMessage()));
         } catch (IllegalStateException e) {
             LOG.debug(
                     "Mapping {}: skipping validation because a dependency is unavailable",
@@ -66,16 +62,16 @@ final class DryRun {
         }
     }
 
-    private OutboundConverter outboundConverter() throws InvalidSpecException {
+    private OutboundConverter outboundConverter() throws InvalidExpressionException {
         return new OutboundConverter(spec, templateContext, loopDetector, formats, stats);
     }
 
     private String encoding() {
-        return ConfigReader.of(toStringMap(spec.from()))
+        return spec.reader("/from", toStringMap(spec.from()))
                 .getChoice("encoding", PayloadEncoding.NAMES);
     }
 
-    private InboundConverter inboundConverter(String encoding) throws InvalidSpecException {
+    private InboundConverter inboundConverter(String encoding) throws InvalidExpressionException {
         return new InboundConverter(spec, encoding, templateContext, loopDetector, formats, stats);
     }
 
@@ -85,14 +81,14 @@ final class DryRun {
      * @param sample the fields that expressions can read; missing fields get default values
      */
     Map<String, Object> preview(Map<String, Object> sample)
-            throws InvalidSpecException, ConversionException {
+            throws InvalidExpressionException, ConversionException {
         return spec.match() == null
                 ? previewInbound(sample)
                 : previewOutbound(spec.match(), sample);
     }
 
     private Map<String, Object> previewOutbound(MappingSpec.Match match, Map<String, Object> sample)
-            throws InvalidSpecException, ConversionException {
+            throws InvalidExpressionException, ConversionException {
         OutboundConverter converter = outboundConverter();
         var event =
                 new QueuedEvent(
@@ -129,7 +125,7 @@ final class DryRun {
     }
 
     private Map<String, Object> previewInbound(Map<String, Object> sample)
-            throws InvalidSpecException, ConversionException {
+            throws InvalidExpressionException, ConversionException {
         String encoding = encoding();
         InboundConverter converter = inboundConverter(encoding);
         byte[] payload = PayloadEncoding.forName(encoding, formats).write(sample.get("value"));

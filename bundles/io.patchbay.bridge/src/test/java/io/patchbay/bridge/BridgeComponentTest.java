@@ -2,14 +2,20 @@ package io.patchbay.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.api.bridge.BridgeConnector;
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.mapping.Mapping;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Version;
 
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +41,52 @@ class BridgeComponentTest {
                         type.getClassLoader(),
                         new Class<?>[] {type},
                         (self, method, arguments) -> returnValues.get(method.getName())));
+    }
+
+    private static final class UrlConnector implements BridgeConnector {
+        @Override
+        public void validateSettings(ConfigReader settings) {
+            settings.findString("url");
+        }
+
+        @Override
+        public BrokerConnection open(String name, ConfigReader settings) throws IOException {
+            throw new IOException("unreachable");
+        }
+    }
+
+    private void reload(BridgeComponent component, String json) throws IOException {
+        Files.writeString(base.resolve("etc/bridges.json"), json.replace('`', '"'));
+        component.modified(Map.of());
+        component.reconcile().toCompletableFuture().join();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{`links`: [],}",
+                "{`links`: [{`name`: `erp`, `ulr`: `a`}]}",
+                "{`subscriptions`: [{`bridge`: `erp`, `from`: {}, `action`: {`relm`: `a`}}]}"
+            })
+    void invalidFileBlocksReadinessAtStartupAndIsIgnoredOnReload(String invalid)
+            throws IOException {
+        Files.createDirectories(base.resolve("etc"));
+        Files.writeString(base.resolve("etc/bridges.json"), invalid.replace('`', '"'));
+        var realm = new FakeRealm();
+        var component = new BridgeComponent(context(), Map.of(), realm, realm);
+        try {
+            component.addConnector(new UrlConnector(), Map.of(BridgeConnector.NAME, "erp"));
+            assertThat(component.waitingFor().orElseThrow()).contains("bridges.json");
+
+            reload(component, "{`links`: [{`name`: `erp`, `url`: `valid`}]}");
+            reload(component, invalid);
+
+            assertThat(component.waitingFor()).isEmpty();
+            assertThat(component.specs().linkRepository().require("erp").settings())
+                    .isEqualTo(Map.of("url", "valid"));
+        } finally {
+            component.deactivate();
+        }
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
+import io.patchbay.support.spec.UnknownKeys;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -145,7 +146,9 @@ class BridgeRegistryTest {
     }
 
     private void apply(MappingSpec... mappings) {
-        bridges.apply(List.of(new LinkSpec("list", "list", Map.of())), List.of(mappings));
+        bridges.apply(
+                List.of(new LinkSpec("list", "list", Map.of(), UnknownKeys.REJECT)),
+                List.of(mappings));
     }
 
     /** Returns the next payloads, stopping early on a timeout. */

@@ -59,10 +59,34 @@ public interface BridgeConnector {
      *
      * @param name the link name, unique in the cluster and suitable for client IDs and logs
      * @param settings the link configuration; keys that have not been read when this method returns
-     *     are reported to the operator as unknown
+     *     are unknown, which is an error unless the link comes from the store
      * @throws ConfigException if a setting is invalid; the link stays closed until it is
      *     reconfigured
      * @throws Exception on a transient failure; the bridge retries with backoff
      */
     BrokerConnection open(String name, ConfigReader settings) throws Exception;
+
+    /**
+     * Reads link settings as {@link #open} does, without connecting, so that an invalid change is
+     * rejected before it replaces a working link. Keys that remain unread are rejected as unknown.
+     * Called from any thread; may read local files. The default accepts everything.
+     *
+     * @throws ConfigException if a setting is invalid
+     */
+    default void validateSettings(ConfigReader settings) {
+        settings.asMap();
+    }
+
+    /**
+     * Like {@link #validateSettings}, for the options of a sink. An option that is a template
+     * appears as absent. Must not block.
+     */
+    default void validateSinkOptions(ConfigReader options) {
+        options.asMap();
+    }
+
+    /** Like {@link #validateSettings}, for the options of a source. Must not block. */
+    default void validateSourceOptions(ConfigReader options) {
+        options.asMap();
+    }
 }

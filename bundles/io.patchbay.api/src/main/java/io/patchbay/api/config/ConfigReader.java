@@ -68,6 +68,13 @@ public final class ConfigReader {
         return new ConfigReader(source, "", document, false);
     }
 
+    /**
+     * Returns a reader for a value that belongs at a JSON pointer, such as an evaluated template.
+     */
+    public static ConfigReader at(String source, String pointer, @Nullable Object value) {
+        return new ConfigReader(source, pointer, value, false);
+    }
+
     /** Returns the name of the document, which may be empty. */
     public String source() {
         return source;

@@ -5,6 +5,8 @@ import io.patchbay.api.config.ConfigReader;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.concurrent.ExecutionException;
  * Thread-safe.
  */
 final class KafkaCluster implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaCluster.class);
     private static final int REQUEST_TIMEOUT_MS = 5000;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -44,9 +47,18 @@ final class KafkaCluster implements AutoCloseable {
     KafkaCluster(String name, ConfigReader settings) {
         this.clientConfig = ClientSettings.of(name, settings);
         this.autoCreateTopics = settings.getBoolean("allow_topic_auto_creation", false);
-        IGNORED_BONDY_SETTINGS.forEach(settings::value);
+        IGNORED_BONDY_SETTINGS.stream()
+                .filter(settings::has)
+                .forEach(key -> LOG.warn("Ignoring unsupported setting {}", settings.get(key)));
         this.admin = KafkaClientFactory.create(() -> Admin.create(clientConfig));
         this.healthCheck = new KafkaHealthCheck(admin);
+    }
+
+    /** Reads the settings without creating a client. */
+    static void validate(ConfigReader settings) {
+        ClientSettings.of("", settings);
+        settings.getBoolean("allow_topic_auto_creation", false);
+        IGNORED_BONDY_SETTINGS.forEach(settings::value);
     }
 
     /** Returns the Kafka configuration shared by all clients of this cluster. */

@@ -15,6 +15,32 @@ public final class KafkaConnector implements BridgeConnector {
     private static final String CLIENTS = "clients";
 
     @Override
+    public void validateSettings(ConfigReader settings) {
+        settings.getSection("topics").asMap();
+        if (settings.has(CLIENTS)) {
+            ConfigReader clients = settings.getSection(CLIENTS);
+            clients.asMap()
+                    .keySet()
+                    .forEach(client -> KafkaCluster.validate(clients.getSection(client)));
+        } else {
+            KafkaCluster.validate(settings);
+        }
+    }
+
+    @Override
+    public void validateSinkOptions(ConfigReader options) {
+        options.findString("client_id");
+        new ProducerSettings("", options, Map.of());
+        PartitionSelector.of(options);
+    }
+
+    @Override
+    public void validateSourceOptions(ConfigReader options) {
+        options.findString("client_id");
+        ConsumerSettings.of("", 0, options, Map.of());
+    }
+
+    @Override
     public BrokerConnection open(String name, ConfigReader settings) {
         var clusters = new LinkedHashMap<String, KafkaCluster>();
         Map<String, Object> topics = settings.getSection("topics").asMap();

@@ -29,15 +29,15 @@ final class ProducerSettings {
         String acks = acks(options);
         config.put(ProducerConfig.ACKS_CONFIG, acks);
         config.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, acks.equals("all"));
+        int maxInFlight =
+                options.getInt(
+                        "partition_onwire_limit",
+                        MAX_IN_FLIGHT_REQUESTS,
+                        1,
+                        acks.equals("all") ? MAX_IN_FLIGHT_REQUESTS : Integer.MAX_VALUE);
         config.put(
                 ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION,
-                acks.equals("all")
-                        ? options.getInt(
-                                "partition_onwire_limit",
-                                MAX_IN_FLIGHT_REQUESTS,
-                                1,
-                                MAX_IN_FLIGHT_REQUESTS)
-                        : 1);
+                acks.equals("all") ? maxInFlight : 1);
         config.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, compression(options));
         config.put(
                 ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG,

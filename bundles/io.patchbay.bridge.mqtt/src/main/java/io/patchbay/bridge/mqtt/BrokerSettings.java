@@ -33,7 +33,7 @@ record BrokerSettings(
         byte[] password,
         int keepAliveSeconds) {
 
-    static BrokerSettings of(String name, ConfigReader settings) throws IOException {
+    static BrokerSettings of(String name, ConfigReader settings) {
         String endpoint = settings.getString("endpoint");
         if (!isHostAndPort(endpoint)) {
             throw settings.invalid("endpoint", "a broker address such as mqtt.example.com:1883");

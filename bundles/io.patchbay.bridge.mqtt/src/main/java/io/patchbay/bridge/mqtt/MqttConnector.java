@@ -15,6 +15,23 @@ public final class MqttConnector implements BridgeConnector {
     private final SubscriptionTracker subscriptions = new SubscriptionTracker();
 
     @Override
+    public void validateSettings(ConfigReader settings) {
+        BrokerSettings.of("", settings);
+        readWill(settings.getSection("will"));
+    }
+
+    @Override
+    public void validateSinkOptions(ConfigReader options) {
+        options.getInt("qos", 1, 0, 2);
+        options.getBoolean("retain", false);
+    }
+
+    @Override
+    public void validateSourceOptions(ConfigReader options) {
+        MqttSource.Options.of(options);
+    }
+
+    @Override
     public BrokerConnection open(String name, ConfigReader settings) throws Exception {
         return new MqttBrokerConnection(
                 BrokerSettings.of(name, settings),

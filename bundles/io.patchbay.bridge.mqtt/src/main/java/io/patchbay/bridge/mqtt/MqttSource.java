@@ -58,11 +58,9 @@ final class MqttSource implements Source, MqttConnection.Listener {
         this.mapping = mapping;
         this.handler = handler;
         this.headerCache = headerCache;
-        List<String> topics = options.getStringList("topics");
-        if (topics.isEmpty()) {
-            throw options.invalid("topics", "one or more topic filters such as sensors/#");
-        }
-        String group = options.getString("group", "");
+        Options parsed = Options.of(options);
+        List<String> topics = parsed.topics();
+        String group = parsed.group();
         if (shard > 0 && group.isEmpty()) {
             throw options.invalid(
                     "group", "a shared subscription name when the mapping has multiple shards");
@@ -74,10 +72,25 @@ final class MqttSource implements Source, MqttConnection.Listener {
                                 .map(topic -> SHARED_SUBSCRIPTION_PREFIX + group + "/" + topic)
                                 .toList();
         this.topicFilters = topics.stream().map(MqttSource::stripSharePrefix).toList();
-        this.qos = options.getInt("qos", 1, 0, 2);
-        this.expirySeconds = options.getDuration("session_expiry", Duration.ofDays(1)).toSeconds();
+        this.qos = parsed.qos();
+        this.expirySeconds = parsed.sessionExpiry().toSeconds();
         if (headerCache != null) {
             topics.forEach(headerCache::addFilter);
+        }
+    }
+
+    /** The {@code from} section of a mapping. */
+    record Options(List<String> topics, String group, int qos, Duration sessionExpiry) {
+        static Options of(ConfigReader options) {
+            List<String> topics = options.getStringList("topics");
+            if (topics.isEmpty()) {
+                throw options.invalid("topics", "one or more topic filters such as sensors/#");
+            }
+            return new Options(
+                    topics,
+                    options.getString("group", ""),
+                    options.getInt("qos", 1, 0, 2),
+                    options.getDuration("session_expiry", Duration.ofDays(1)));
         }
     }
 

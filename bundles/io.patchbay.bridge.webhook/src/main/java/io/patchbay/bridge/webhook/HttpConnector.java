@@ -41,6 +41,16 @@ public final class HttpConnector implements BridgeConnector {
     private static final SendResult TIMED_OUT = SendResult.retry("the webhook request timed out");
 
     @Override
+    public void validateSettings(ConfigReader settings) {
+        open("", settings).close(); // does not connect
+    }
+
+    @Override
+    public void validateSinkOptions(ConfigReader options) {
+        // A webhook has no options.
+    }
+
+    @Override
     public BrokerConnection open(String name, ConfigReader settings) {
         String url = settings.getString("url");
         if (!url.startsWith("http://") && !url.startsWith("https://")) {

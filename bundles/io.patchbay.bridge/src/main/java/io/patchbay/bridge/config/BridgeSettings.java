@@ -3,17 +3,18 @@ package io.patchbay.bridge.config;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.spec.LinkSpec;
+import io.patchbay.support.spec.DottedKeys;
+import io.patchbay.support.spec.UnknownKeys;
 
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The settings in {@code etc/io.patchbay.bridge.cfg}. The {@code broker_bridge.*} keys follow
@@ -52,9 +53,6 @@ public record BridgeSettings(
 
     private static final String PREFIX = "broker_bridge.";
 
-    /** Keys under this section are not split further, because topic names may contain dots. */
-    private static final String TOPICS = "topics";
-
     public static BridgeSettings of(Map<String, Object> properties, Path base) {
         ConfigReader settings = ComponentConfig.read(PID, Config.class, properties);
         return new BridgeSettings(
@@ -65,44 +63,22 @@ public record BridgeSettings(
     }
 
     private static List<LinkSpec> parseLinks(Map<String, Object> properties) {
-        var links = new TreeMap<String, Map<String, Object>>();
-        properties.forEach(
-                (key, value) -> {
-                    String[] parts = key.split("\\.", 3);
-                    if (key.startsWith(PREFIX) && parts.length == 3) {
-                        putNested(
-                                links.computeIfAbsent(parts[1], name -> new LinkedHashMap<>()),
-                                parts[2],
-                                value.toString().strip());
-                    }
-                });
+        // Topic names and Kafka property names may contain dots.
+        var links =
+                ConfigReader.of(
+                        PID + ".cfg",
+                        DottedKeys.toTree(properties, PREFIX, "topics", "properties"));
         var specs = new ArrayList<LinkSpec>();
-        links.forEach(
-                (name, values) -> {
-                    Object enabled = values.remove("enabled");
-                    if (enabled == null || List.of("on", "true").contains(enabled)) {
-                        specs.add(new LinkSpec(name, name, values));
-                    }
-                });
+        for (String name : links.asMap().keySet()) {
+            if (name.equals("config_file")) {
+                LoggerFactory.getLogger(BridgeSettings.class)
+                        .warn("{}.cfg: ignoring {}config_file; set 'file' instead", PID, PREFIX);
+            } else if (links.getSection(name).getBoolean(DottedKeys.ENABLED, true)) {
+                Map<String, Object> settings = links.getSection(name).asMap();
+                settings.remove(DottedKeys.ENABLED);
+                specs.add(new LinkSpec(name, name, settings, UnknownKeys.REJECT));
+            }
+        }
         return specs;
-    }
-
-    @SuppressWarnings("unchecked") // all nested maps are created by this method
-    private static void putNested(Map<String, Object> target, String key, String value) {
-        int dot = key.indexOf('.');
-        if (dot < 0) {
-            target.put(key, value);
-            return;
-        }
-        String first = key.substring(0, dot);
-        String rest = key.substring(dot + 1);
-        Object nested = target.computeIfAbsent(first, name -> new LinkedHashMap<String, Object>());
-        if (!(nested instanceof Map<?, ?> map)) {
-            target.put(key, value);
-        } else if (first.equals(TOPICS)) {
-            ((Map<String, Object>) map).put(rest, value);
-        } else {
-            putNested((Map<String, Object>) map, rest, value);
-        }
     }
 }

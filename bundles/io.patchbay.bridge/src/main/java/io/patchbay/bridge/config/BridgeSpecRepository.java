@@ -2,34 +2,32 @@ package io.patchbay.bridge.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.store.Change;
-import io.patchbay.api.store.RecordMap;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.bridge.spec.BridgeFile;
-import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.support.spec.SpecRepository;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
 
 /**
  * Merges the link and mapping specifications from the configuration with those created through the
@@ -39,21 +37,22 @@ import java.util.concurrent.ThreadLocalRandom;
  * client can publish. Thread-safe.
  */
 public final class BridgeSpecRepository {
-    public static final String LINKS = "bridge.links";
-    public static final String MAPPINGS = "bridge.mappings";
+    private static final String LINKS = "bridge.links";
+    private static final String MAPPINGS = "bridge.mappings";
 
     /** The store map of paused flags, which override the specifications. */
-    static final String PAUSED = "bridge.paused";
+    public static final String PAUSED = "bridge.paused";
 
     private static final String ORIGIN = "bridge.origin";
     private static final Logger LOG = LoggerFactory.getLogger(BridgeSpecRepository.class);
 
     private final Path cacheFile;
-    private final Map<String, LinkSpec> configuredLinks = new TreeMap<>();
-    private final Map<String, MappingSpec> configuredMappings = new TreeMap<>();
-    private Map<String, LinkSpec> storedLinks = new TreeMap<>();
-    private Map<String, MappingSpec> storedMappings = new TreeMap<>();
-    private Map<String, Object> paused = Map.of();
+    private final SpecRepository<LinkSpec> links =
+            new SpecRepository<>("link", LINKS, LinkSpec::read);
+    private final SpecRepository<MappingSpec> mappings =
+            new SpecRepository<>("mapping", MAPPINGS, MappingSpec::read);
+    private final SpecRepository<Boolean> paused =
+            new SpecRepository<>("paused flag", PAUSED, (flag, ignored) -> flag.asBoolean(false));
     private volatile String origin = Long.toHexString(ThreadLocalRandom.current().nextLong());
 
     /**
@@ -65,12 +64,12 @@ public final class BridgeSpecRepository {
         this.cacheFile = directory.resolve("specifications.json");
         try {
             PrivateFiles.createDirectories(directory);
-            if (Files.exists(cacheFile)
-                    && Json.read(Files.readAllBytes(cacheFile)) instanceof Map<?, ?> m) {
-                origin = String.valueOf(m.get(ORIGIN));
-                storedLinks = parseLinks(toStringMap(m.get(LINKS)));
-                storedMappings = parseMappings(toStringMap(m.get(MAPPINGS)));
-                paused = toStringMap(m.get(PAUSED));
+            if (Files.exists(cacheFile)) {
+                ConfigReader cache = ConfigReader.of("", Json.read(Files.readAllBytes(cacheFile)));
+                origin = cache.getString(ORIGIN);
+                links.load(cache.get(LINKS).asMap());
+                mappings.load(cache.get(MAPPINGS).asMap());
+                paused.load(cache.get(PAUSED).asMap());
             }
         } catch (IOException | InvalidJsonException | RuntimeException e) {
             LOG.warn(
@@ -83,53 +82,41 @@ public final class BridgeSpecRepository {
 
     /** Sets the specifications from configuration files, which take precedence over stored ones. */
     public synchronized void configure(Collection<LinkSpec> propertyLinks, BridgeFile file) {
-        configuredLinks.clear();
-        configuredMappings.clear();
+        var configuredLinks = new HashMap<String, LinkSpec>();
         propertyLinks.forEach(link -> configuredLinks.put(link.name(), link));
         file.links().forEach(link -> configuredLinks.put(link.name(), link));
-        file.mappings().forEach(mapping -> configuredMappings.put(mapping.name(), mapping));
+        links.configure(configuredLinks);
+        mappings.configure(
+                file.mappings().stream()
+                        .collect(Collectors.toMap(MappingSpec::name, spec -> spec)));
     }
 
     /** Loads all stored specifications and updates the cache file. */
     public void load(Store store) {
-        var json = new LinkedHashMap<String, Object>();
-        json.put(LINKS, readAll(store.map(LINKS)));
-        json.put(MAPPINGS, readAll(store.map(MAPPINGS)));
-        json.put(PAUSED, readAll(store.map(PAUSED)));
         Optional<byte[]> storedOrigin = store.map(ORIGIN).get(ORIGIN);
         synchronized (this) {
             if (storedOrigin.isPresent()) {
                 origin = new String(storedOrigin.get(), UTF_8);
             }
-            json.put(ORIGIN, origin);
-            storedLinks = parseLinks(toStringMap(json.get(LINKS)));
-            storedMappings = parseMappings(toStringMap(json.get(MAPPINGS)));
-            paused = toStringMap(json.get(PAUSED));
-            writeCache(json);
+            links.refresh(store);
+            mappings.refresh(store);
+            paused.refresh(store);
+            writeCache(
+                    Map.of(
+                            LINKS,
+                            links.documents(),
+                            MAPPINGS,
+                            mappings.documents(),
+                            PAUSED,
+                            paused.documents(),
+                            ORIGIN,
+                            origin));
         }
         if (storedOrigin.isEmpty()) {
             byte[] generatedOrigin = origin().getBytes(UTF_8);
             store.commit(
                     List.of(Change.put(ORIGIN, ORIGIN, generatedOrigin)), WriteOrigin.GENERATED);
         }
-    }
-
-    private static Map<String, Object> readAll(RecordMap records) {
-        var objects = new LinkedHashMap<String, Object>();
-        records.forEach(
-                "",
-                (name, value) -> {
-                    try {
-                        objects.put(name, Json.read(value));
-                    } catch (InvalidJsonException e) {
-                        LOG.error(
-                                "Ignoring record {} in store map {}: invalid JSON",
-                                name,
-                                records.name(),
-                                e);
-                    }
-                });
-        return objects;
     }
 
     private void writeCache(Map<String, Object> json) {
@@ -140,40 +127,6 @@ public final class BridgeSpecRepository {
         }
     }
 
-    private static Map<String, LinkSpec> parseLinks(Map<?, ?> json) {
-        var parsed = new TreeMap<String, LinkSpec>();
-        json.forEach(
-                (name, value) -> {
-                    try {
-                        parsed.put(String.valueOf(name), LinkSpec.read(toStringMap(value)));
-                    } catch (InvalidSpecException e) {
-                        LOG.error("Ignoring invalid link {}: {}", name, e.getMessage());
-                    }
-                });
-        return parsed;
-    }
-
-    private static Map<String, MappingSpec> parseMappings(Map<?, ?> json) {
-        var parsed = new TreeMap<String, MappingSpec>();
-        json.forEach(
-                (name, value) -> {
-                    try {
-                        parsed.put(String.valueOf(name), MappingSpec.read(toStringMap(value)));
-                    } catch (InvalidSpecException e) {
-                        LOG.error("Ignoring invalid mapping {}: {}", name, e.getMessage());
-                    }
-                });
-        return parsed;
-    }
-
-    private static Map<String, Object> toStringMap(@Nullable Object json) {
-        var object = new LinkedHashMap<String, Object>();
-        if (json instanceof Map<?, ?> map) {
-            map.forEach((key, value) -> object.put(String.valueOf(key), value));
-        }
-        return object;
-    }
-
     /**
      * Returns the cluster ID for loop detection. On a new node it changes when the store becomes
      * available.
@@ -182,47 +135,34 @@ public final class BridgeSpecRepository {
         return origin;
     }
 
-    public synchronized Collection<LinkSpec> links() {
-        var merged = new TreeMap<>(storedLinks);
-        merged.putAll(configuredLinks);
-        return new ArrayList<>(merged.values());
+    public SpecRepository<LinkSpec> linkRepository() {
+        return links;
     }
 
+    public SpecRepository<MappingSpec> mappingRepository() {
+        return mappings;
+    }
+
+    public Collection<LinkSpec> links() {
+        return links.all().values();
+    }
+
+    /** Returns the mappings with their stored paused flags applied. */
     public synchronized Collection<MappingSpec> mappings() {
-        var merged = new TreeMap<>(storedMappings);
-        merged.putAll(configuredMappings);
-        return merged.values().stream().map(this::applyPauseOverride).toList();
+        return mappings.all().values().stream().map(this::applyPauseOverride).toList();
+    }
+
+    public MappingSpec requireMapping(String name) {
+        return applyPauseOverride(mappings.require(name));
     }
 
     private MappingSpec applyPauseOverride(MappingSpec spec) {
-        return paused.get(spec.name()) instanceof Boolean isPaused
+        return paused.documents().get(spec.name()) instanceof Boolean isPaused
                 ? spec.withPaused(isPaused)
                 : spec;
     }
 
-    /**
-     * Returns whether a configuration file defines the entry, which makes it read-only for the
-     * management API.
-     */
-    public synchronized boolean isConfigured(String map, String name) {
-        return map.equals(LINKS)
-                ? configuredLinks.containsKey(name)
-                : configuredMappings.containsKey(name);
-    }
-
-    public static CompletionStage<Void> put(
-            Store store, String map, String name, Map<String, Object> json) {
-        return store.commit(List.of(Change.put(map, name, Json.write(json))));
-    }
-
-    public static CompletionStage<Void> remove(Store store, String map, String name) {
-        return store.commit(
-                map.equals(MAPPINGS)
-                        ? List.of(Change.remove(map, name), Change.remove(PAUSED, name))
-                        : List.of(Change.remove(map, name)));
-    }
-
-    public static CompletionStage<Void> pause(Store store, String name, boolean isPaused) {
-        return store.commit(List.of(Change.put(PAUSED, name, Json.write(isPaused))));
+    public CompletionStage<Void> pause(Store store, String name, boolean isPaused) {
+        return paused.put(store, mappings.require(name).name(), isPaused);
     }
 }

@@ -4,7 +4,6 @@ import io.patchbay.api.bridge.BridgeRecord;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.bridge.queue.FormatLookup;
-import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
@@ -67,43 +66,36 @@ public final class InboundConverter {
             LoopDetector loopDetector,
             FormatLookup formats,
             MappingStats stats)
-            throws InvalidSpecException {
+            throws InvalidExpressionException {
         this.templateContext = templateContext;
         this.loopDetector = loopDetector;
         this.stats = stats;
-        this.encoding = PayloadEncoding.forName(encoding, formats);
-        ConfigReader action = ConfigReader.of(spec.action());
+        ConfigReader action = spec.reader("/action", spec.action());
+        isCall = action.getChoice("type", "wamp_publish", CALL).equals(CALL);
+        String targetKey = isCall ? "procedure" : "topic";
+        action.rejectUnknownKeys(List.of("type", "realm", targetKey, "args", "kwargs", "options"));
         var expressions = new ExpressionCompiler(templateContext.variables(), Set.of(RECORD));
-        try {
-            isCall = action.getChoice("type", "wamp_publish", CALL).equals(CALL);
-            realm = action.getString("realm");
-            String targetKey = isCall ? "procedure" : "topic";
-            target =
-                    isCall || action.has(targetKey)
-                            ? expressions.compile(
-                                    action.getString(targetKey), "/action/" + targetKey)
-                            : null;
-            isConstantProcedure = isCall && target != null && target.isConstant();
-            if (!isCall
-                    && action.has(targetKey)
-                    && Uri.of(action.getString(targetKey)).isReserved()) {
-                throw new InvalidSpecException("'" + action.getString(targetKey) + "' is reserved");
-            }
-            Object positional = action.value("args");
-            args =
-                    expressions.compile(
-                            positional == null ? List.of("{{record.value}}") : positional,
-                            "/action/args");
-            kwargs = expressions.compile(action.getSection("kwargs").asMap(), "/action/kwargs");
-            options = expressions.compile(action.getSection("options").asMap(), "/action/options");
-            filter = spec.filter() == null ? null : expressions.compile(spec.filter(), "/filter");
-        } catch (InvalidExpressionException e) {
-            throw new InvalidSpecException(String.valueOf(e.getMessage()));
+        realm = action.getString("realm");
+        target =
+                isCall || action.has(targetKey)
+                        ? expressions.compile(action.getString(targetKey), "/action/" + targetKey)
+                        : null;
+        isConstantProcedure = isCall && target != null && target.isConstant();
+        if (!isCall && action.has(targetKey) && Uri.of(action.getString(targetKey)).isReserved()) {
+            throw action.invalid(targetKey, "a URI that is not reserved");
         }
-        if (!action.unusedKeys().isEmpty()) {
-            throw new InvalidSpecException(
-                    "unknown action options: " + String.join(", ", action.unusedKeys()));
+        Object positional = action.value("args");
+        args =
+                expressions.compile(
+                        positional == null ? List.of("{{record.value}}") : positional,
+                        "/action/args");
+        kwargs = expressions.compile(action.getSection("kwargs").asMap(), "/action/kwargs");
+        options = expressions.compile(action.getSection("options").asMap(), "/action/options");
+        filter = spec.filter() == null ? null : expressions.compile(spec.filter(), "/filter");
+        if (args.isConstant() && !(args.evaluate(Map.of()) instanceof List)) {
+            throw action.invalid("args", "an array");
         }
+        this.encoding = PayloadEncoding.forName(encoding, formats);
     }
 
     public String realm() {
@@ -136,14 +128,14 @@ public final class InboundConverter {
                             : configuredOptions.with(
                                     LoopDetector.DETAIL,
                                     loopDetector.inboundPath(record.headers(), record.topic()));
-            Object positional = args.evaluate(context);
+            if (!(args.evaluate(context) instanceof List<?> positional)) {
+                throw new ConversionException("/action/args: the value is not an array");
+            }
             return new Request(
                     isCall,
                     uri,
                     requestOptions,
-                    Payload.of(
-                            positional instanceof List<?> list ? toList(list) : toList(List.of("")),
-                            toStringMap(kwargs.evaluate(context))));
+                    Payload.of(toList(positional), toStringMap(kwargs.evaluate(context))));
         } catch (EvaluationException e) {
             throw new ConversionException(e.pointer() + ": " + e.getMessage());
         } catch (RuntimeException e) {

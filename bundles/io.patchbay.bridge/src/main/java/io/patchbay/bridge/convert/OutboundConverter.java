@@ -5,7 +5,6 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
-import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
@@ -50,7 +49,8 @@ public final class OutboundConverter {
     /**
      * Compiles the mapping's templates.
      *
-     * @throws InvalidSpecException if the mapping is invalid
+     * @throws InvalidExpressionException if a template is invalid
+     * @throws ConfigException if the action is invalid
      * @throws IllegalStateException if its serializer is currently unavailable
      */
     public OutboundConverter(
@@ -59,38 +59,29 @@ public final class OutboundConverter {
             LoopDetector loopDetector,
             FormatLookup formats,
             MappingStats stats)
-            throws InvalidSpecException {
+            throws InvalidExpressionException {
         this.realm = spec.match() == null ? "" : spec.match().realm();
         this.templateContext = templateContext;
         this.loopDetector = loopDetector;
         this.stats = stats;
-        ConfigReader action = ConfigReader.of(spec.action());
-        action.value("type");
+        ConfigReader action = spec.reader("/action", spec.action());
+        action.rejectUnknownKeys(List.of("type", "topic", "key", "value", "headers", OPTIONS));
         var expressions = new ExpressionCompiler(templateContext.variables(), Set.of(EVENT));
-        try {
-            filter = spec.filter() == null ? null : expressions.compile(spec.filter(), "/filter");
-            topic =
-                    action.has("topic")
-                            ? expressions.compile(action.getString("topic"), "/action/topic")
-                            : null;
-            key = expressions.compile(action.value("key"), "/action/key");
-            value =
-                    expressions.compile(
-                            action.has("value") ? action.value("value") : "{{event}}",
-                            "/action/value");
-            headers = expressions.compile(action.getSection("headers").asMap(), "/action/headers");
-            ConfigReader options = action.getSection(OPTIONS);
-            encoding =
-                    PayloadEncoding.forName(
-                            options.getChoice(ENCODING, PayloadEncoding.NAMES), formats);
-            dynamicOptions = splitOptions(options.asMap(), expressions);
-        } catch (InvalidExpressionException e) {
-            throw new InvalidSpecException(String.valueOf(e.getMessage()));
-        }
-        if (!action.unusedKeys().isEmpty()) {
-            throw new InvalidSpecException(
-                    "unknown action options: " + String.join(", ", action.unusedKeys()));
-        }
+        filter = spec.filter() == null ? null : expressions.compile(spec.filter(), "/filter");
+        topic =
+                action.has("topic")
+                        ? expressions.compile(action.getString("topic"), "/action/topic")
+                        : null;
+        key = expressions.compile(action.value("key"), "/action/key");
+        value =
+                expressions.compile(
+                        action.has("value") ? action.value("value") : "{{event}}", "/action/value");
+        headers = expressions.compile(action.getSection("headers").asMap(), "/action/headers");
+        ConfigReader options = action.getSection(OPTIONS);
+        encoding =
+                PayloadEncoding.forName(
+                        options.getChoice(ENCODING, PayloadEncoding.NAMES), formats);
+        dynamicOptions = splitOptions(options.asMap(), expressions);
     }
 
     /**

@@ -151,17 +151,12 @@ public final class InboundMapping extends Mapping {
                 if (!canUseLink()) {
                     return; // a concurrent closeImporters() may have missed this importer
                 }
-                ConfigReader options = ConfigReader.of(sourceOptions);
+                ConfigReader options = spec().reader("/from", sourceOptions);
                 Source source = connection.source(spec().name(), shard, options, publisher);
                 sources.add(source);
                 publisher.setSource(source);
                 LOG.debug("Mapping {}: consuming shard {}", spec().name(), shard);
-                if (!options.unusedKeys().isEmpty()) {
-                    LOG.warn(
-                            "Mapping {}: ignoring unknown source options {}",
-                            spec().name(),
-                            options.unusedKeys());
-                }
+                spec().unknownKeys().check(options);
             }
             activeSources = List.copyOf(sources);
             clearError();

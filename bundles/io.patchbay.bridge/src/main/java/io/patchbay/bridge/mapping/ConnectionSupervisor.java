@@ -143,10 +143,14 @@ public final class ConnectionSupervisor implements AutoCloseable {
             LinkSpec currentSpec, BridgeConnector currentConnector, int expectedVersion)
             throws InterruptedException {
         try {
-            ConfigReader settings = ConfigReader.of(secretResolver.apply(currentSpec.settings()));
+            ConfigReader settings =
+                    ConfigReader.of("link " + name, secretResolver.apply(currentSpec.settings()));
             BrokerConnection current = currentConnector.open(name, settings);
-            if (!settings.unusedKeys().isEmpty()) {
-                LOG.warn("Link {}: ignoring unknown settings {}", name, settings.unusedKeys());
+            try {
+                currentSpec.unknownKeys().check(settings);
+            } catch (ConfigException e) {
+                current.close();
+                throw e;
             }
             LOG.info("Link {} is open", name);
             return current;

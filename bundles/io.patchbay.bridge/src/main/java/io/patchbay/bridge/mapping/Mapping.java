@@ -5,11 +5,11 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
-import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.ErrorMessages;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.support.retry.Backoff;
 
 import org.slf4j.Logger;
@@ -126,7 +126,9 @@ public abstract class Mapping implements AutoCloseable {
             try {
                 processConnection(connection);
                 attempts = 0;
-            } catch (InvalidSpecException | ConfigException | UnsupportedOperationException e) {
+            } catch (InvalidExpressionException
+                    | ConfigException
+                    | UnsupportedOperationException e) {
                 recordFailure(String.valueOf(e.getMessage()), e);
                 awaitLinkChange();
             } catch (InterruptedException e) {

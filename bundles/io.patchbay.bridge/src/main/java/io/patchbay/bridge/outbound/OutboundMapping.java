@@ -2,6 +2,7 @@ package io.patchbay.bridge.outbound;
 
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.bridge.Sink;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.convert.LoopDetector;
 import io.patchbay.bridge.convert.OutboundConverter;
@@ -209,13 +210,14 @@ public final class OutboundMapping extends Mapping {
         awaitFollowerProgress();
         Outbox currentOutbox = Objects.requireNonNull(outbox);
         var converter = createConverter(connection);
-        ConfigReader options = converter.constantOptions();
+        ConfigReader options =
+                spec().reader("/action/options", converter.constantOptions().asMap());
         Sink sink = connection.sink(sinkName(), options);
-        if (!options.unusedKeys().isEmpty()) {
-            LOG.warn(
-                    "Mapping {}: ignoring unknown sink options {}",
-                    spec().name(),
-                    options.unusedKeys());
+        try {
+            spec().unknownKeys().check(options);
+        } catch (ConfigException e) {
+            sink.close();
+            throw e;
         }
         clearError();
         var deadLetterBatch =

@@ -4,10 +4,8 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.spec.UnknownKeys;
 
-import org.jspecify.annotations.Nullable;
-
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,61 +17,32 @@ import java.util.Map;
 public record BridgeFile(List<LinkSpec> links, List<MappingSpec> mappings) {
     public static final BridgeFile EMPTY = new BridgeFile(List.of(), List.of());
 
-    public static BridgeFile read(byte[] json) throws InvalidSpecException {
-        try {
-            ConfigReader file = ConfigReader.of(toStringMap(Json.read(json), "the file"));
-            String id = SpecNames.sanitize(file.getString("id", "bridges"));
-            file.getChoice("kind", "broker_bridge");
-            file.getChoice("version", "v1.0");
-            file.getSection("meta").asMap();
-            var links = new ArrayList<LinkSpec>();
-            for (Object link : readList(file, "links")) {
-                links.add(LinkSpec.read(toStringMap(link, "a link")));
-            }
-            var mappings = new ArrayList<MappingSpec>();
-            for (Object mapping : readList(file, "subscriptions")) {
-                mappings.add(readMapping(mapping, id + "-" + (mappings.size() + 1)));
-            }
-            if (!file.unusedKeys().isEmpty()) {
-                throw new InvalidSpecException(
-                        "unknown option " + String.join(", ", file.unusedKeys()));
-            }
-            return new BridgeFile(links, mappings);
-        } catch (InvalidJsonException | ConfigException e) {
-            throw new InvalidSpecException(String.valueOf(e.getMessage()));
+    /** Parses a file. Throws a {@link ConfigException} if it is well-formed but invalid. */
+    public static BridgeFile read(byte[] json) throws InvalidJsonException {
+        ConfigReader file = ConfigReader.of("", Json.read(json));
+        file.rejectUnknownKeys(List.of("id", "kind", "version", "meta", "links", "subscriptions"));
+        String id = SpecNames.sanitize(file.getString("id", "bridges"));
+        file.getChoice("kind", "broker_bridge");
+        file.getChoice("version", "v1.0");
+        file.getSection("meta");
+        var links = new LinkedHashMap<String, LinkSpec>();
+        for (ConfigReader link : file.get("links").optionalItems("an array of links")) {
+            putUnique(links, link, LinkSpec.read(link, UnknownKeys.REJECT));
         }
+        var mappings = new LinkedHashMap<String, MappingSpec>();
+        for (ConfigReader item : file.get("subscriptions").optionalItems("an array of mappings")) {
+            Map<String, Object> fields = item.asMap();
+            fields.putIfAbsent("name", id + "-" + (mappings.size() + 1));
+            ConfigReader mapping =
+                    ConfigReader.at("mapping " + fields.get("name"), item.path(), fields);
+            putUnique(mappings, mapping, MappingSpec.read(mapping, UnknownKeys.REJECT));
+        }
+        return new BridgeFile(List.copyOf(links.values()), List.copyOf(mappings.values()));
     }
 
-    /** Parses a mapping, using the default name if it has none. */
-    private static MappingSpec readMapping(Object json, String defaultName)
-            throws InvalidSpecException {
-        var fields = new LinkedHashMap<>(toStringMap(json, defaultName));
-        fields.putIfAbsent("name", defaultName);
-        try {
-            return MappingSpec.read(fields);
-        } catch (InvalidSpecException e) {
-            throw e.withPrefix(String.valueOf(fields.get("name")));
+    private static <T> void putUnique(Map<String, T> specs, ConfigReader source, T spec) {
+        if (specs.put(source.getString("name"), spec) != null) {
+            throw source.invalid("name", "a unique name");
         }
-    }
-
-    private static List<?> readList(ConfigReader file, String key) {
-        Object value = file.value(key);
-        if (value == null) {
-            return List.of();
-        }
-        if (value instanceof List<?> list) {
-            return list;
-        }
-        throw file.invalid(key, "a list");
-    }
-
-    private static Map<String, Object> toStringMap(@Nullable Object json, String description)
-            throws InvalidSpecException {
-        if (!(json instanceof Map<?, ?> map)) {
-            throw new InvalidSpecException(description + " must be a JSON object");
-        }
-        var object = new LinkedHashMap<String, Object>();
-        map.forEach((key, value) -> object.put(String.valueOf(key), value));
-        return object;
     }
 }

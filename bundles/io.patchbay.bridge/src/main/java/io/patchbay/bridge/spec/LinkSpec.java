@@ -1,7 +1,7 @@
 package io.patchbay.bridge.spec;
 
-import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.spec.UnknownKeys;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,24 +11,21 @@ import java.util.Map;
  *
  * @param connector the connector name
  * @param settings the connector-specific settings
+ * @param unknownKeys the policy for settings that the connector does not know
  */
-public record LinkSpec(String name, String connector, Map<String, Object> settings) {
+public record LinkSpec(
+        String name, String connector, Map<String, Object> settings, UnknownKeys unknownKeys) {
     private static final String NAME = "name";
     private static final String CONNECTOR = "connector";
 
     /** Parses {@code {name, connector, ...}}. All other fields are connector settings. */
-    public static LinkSpec read(Map<String, Object> json) throws InvalidSpecException {
-        try {
-            ConfigReader options = ConfigReader.of(json);
-            String name = SpecNames.readName(options, NAME);
-            String connector = SpecNames.normalize(options.getString(CONNECTOR, name));
-            var settings = new LinkedHashMap<>(json);
-            settings.remove(NAME);
-            settings.remove(CONNECTOR);
-            return new LinkSpec(name, connector, settings);
-        } catch (ConfigException e) {
-            throw new InvalidSpecException(String.valueOf(e.getMessage()));
-        }
+    public static LinkSpec read(ConfigReader options, UnknownKeys unknownKeys) {
+        String name = SpecNames.readName(options, NAME);
+        String connector = SpecNames.normalize(options.getString(CONNECTOR, name));
+        Map<String, Object> settings = options.asMap();
+        settings.remove(NAME);
+        settings.remove(CONNECTOR);
+        return new LinkSpec(name, connector, settings, unknownKeys);
     }
 
     public Map<String, Object> toJson() {

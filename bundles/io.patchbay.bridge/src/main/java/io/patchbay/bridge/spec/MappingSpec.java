@@ -1,7 +1,13 @@
 package io.patchbay.bridge.spec;
 
+import static io.patchbay.support.spec.RecordBinder.require;
+
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.spec.Default;
+import io.patchbay.support.spec.IgnoredKeys;
+import io.patchbay.support.spec.RecordBinder;
+import io.patchbay.support.spec.UnknownKeys;
 import io.patchbay.wamp.MatchPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -9,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The specification of a mapping. An outbound mapping has {@code match} and sends events to a
@@ -22,6 +28,7 @@ import java.util.Map;
  * @param filter an expression that selects events or records, or {@code null} for all
  * @param action the templates that convert an event or record
  * @param json the original specification
+ * @param unknownKeys the policy for unknown connector options
  */
 public record MappingSpec(
         String name,
@@ -34,9 +41,9 @@ public record MappingSpec(
         int shards,
         boolean isPaused,
         boolean isRequiredForReadiness,
-        Map<String, Object> json) {
-    private static final String MATCH = "match";
-    private static final String FROM = "from";
+        Map<String, Object> json,
+        UnknownKeys unknownKeys) {
+    private static final RecordBinder<Document> BINDER = new RecordBinder<>(Document.class);
     private static final String PAUSED = "paused";
 
     /** The realm and topic pattern of the events to forward. */
@@ -49,11 +56,7 @@ public record MappingSpec(
         /** Drops new events. Publishers that requested an acknowledgement receive an ERROR. */
         DROP_NEWEST,
         /** Applies back-pressure to publishers until the queue has capacity. */
-        SLOW_PUBLISHER;
-
-        String wireName() {
-            return name().toLowerCase(Locale.ROOT);
-        }
+        SLOW_PUBLISHER
     }
 
     /**
@@ -79,76 +82,92 @@ public record MappingSpec(
             int retryLimit,
             long maxDeadLetterBytes) {}
 
-    /**
-     * Reads {@code {name, bridge, meta, match | from, filter, action, delivery, queue, retry,
-     * dead_letters, shards, paused, ready}}.
-     */
-    public static MappingSpec read(Map<String, Object> json) throws InvalidSpecException {
-        try {
-            ConfigReader options = ConfigReader.of(json);
-            MappingSpec spec = read(options, json);
-            options.getSection("meta").asMap();
-            if (!options.unusedKeys().isEmpty()) {
-                throw new InvalidSpecException(
-                        "unknown option " + String.join(", ", options.unusedKeys()));
-            }
-            return spec;
-        } catch (ConfigException e) {
-            throw new InvalidSpecException(String.valueOf(e.getMessage()));
+    enum Guarantee {
+        AT_LEAST_ONCE,
+        AT_MOST_ONCE
+    }
+
+    /** The JSON format of a mapping. */
+    record Document(
+            String name,
+            String bridge,
+            Map<String, Object> meta,
+            Optional<MatchSection> match,
+            Optional<Map<String, Object>> from,
+            Optional<Object> filter,
+            Map<String, Object> action,
+            @Default("at_least_once") Guarantee delivery,
+            Queue queue,
+            Retry retry,
+            DeadLetters deadLetters,
+            @Default(value = "1", min = 1, max = 1000) int shards,
+            @Default("false") boolean paused,
+            @Default("false") boolean ready) {
+        Document {
+            require(
+                    match.isPresent() != from.isPresent(),
+                    "match",
+                    "either 'match' (outbound) or 'from' (inbound)");
         }
     }
 
-    private static MappingSpec read(ConfigReader options, Map<String, Object> json)
-            throws InvalidSpecException {
-        if (options.has(MATCH) == options.has(FROM)) {
-            throw new InvalidSpecException(
-                    "expected either 'match' (outbound) or 'from' (inbound)");
-        }
+    record MatchSection(String realm, @Default("") String topic, MatchOptions options) {}
+
+    @IgnoredKeys({"get_retained", "nkey"})
+    record MatchOptions(@Default("exact") MatchPolicy match) {}
+
+    record Queue(
+            @Default(value = "1GiB", min = 1 << 16, max = 1L << 50) long maxBytes,
+            @Default(value = "1", min = 1, max = 2) int copies,
+            @Default("0") Duration maxAge,
+            @Default("drop_newest") OverflowPolicy whenFull) {}
+
+    record Retry(
+            @Default("100ms") Duration min,
+            @Default("30s") Duration max,
+            @Default(value = "0", max = 1_000_000) int limit) {}
+
+    record DeadLetters(@Default(value = "256MiB", min = 1 << 16, max = 1L << 50) long maxBytes) {}
+
+    /** Parses a mapping and rejects unknown keys. */
+    public static MappingSpec read(Map<String, Object> json) {
+        return read(ConfigReader.of(json), UnknownKeys.REJECT);
+    }
+
+    /** Parses a mapping, or throws a {@link ConfigException}. */
+    public static MappingSpec read(ConfigReader source, UnknownKeys unknownKeys) {
+        Document mapping = BINDER.bind(source, unknownKeys);
+        Queue queue = mapping.queue;
+        Retry retry = mapping.retry;
         return new MappingSpec(
-                SpecNames.readName(options, "name"),
-                SpecNames.normalize(options.getString("bridge")),
-                options.has(MATCH) ? readMatch(options.getSection(MATCH)) : null,
-                options.has(FROM) ? options.getSection(FROM).asMap() : null,
-                options.value("filter"),
-                options.getSection("action").asMap(),
-                readDelivery(options),
-                options.getInt("shards", 1, 1, 1000),
-                options.getBoolean(PAUSED, false),
-                options.getBoolean("ready", false),
-                Collections.unmodifiableMap(json));
+                SpecNames.readName(source, "name"),
+                SpecNames.normalize(mapping.bridge),
+                mapping.match
+                        .map(it -> new Match(it.realm, it.topic, it.options.match))
+                        .orElse(null),
+                mapping.from.orElse(null),
+                mapping.filter.orElse(null),
+                mapping.action,
+                new DeliverySettings(
+                        mapping.delivery == Guarantee.AT_LEAST_ONCE,
+                        queue.maxBytes,
+                        queue.copies,
+                        queue.maxAge,
+                        queue.whenFull,
+                        nonZero(retry.min),
+                        nonZero(retry.max),
+                        retry.limit,
+                        mapping.deadLetters.maxBytes),
+                mapping.shards,
+                mapping.paused,
+                mapping.ready,
+                Collections.unmodifiableMap(source.asMap()),
+                unknownKeys);
     }
 
-    private static Match readMatch(ConfigReader options) {
-        ConfigReader matchOptions = options.getSection("options");
-        String policy = matchOptions.getChoice(MATCH, "exact", "prefix", "wildcard");
-        matchOptions.asMap();
-        return new Match(
-                options.getString("realm"),
-                options.getString("topic", ""),
-                MatchPolicy.valueOf(policy.toUpperCase(Locale.ROOT)));
-    }
-
-    private static DeliverySettings readDelivery(ConfigReader options) {
-        String guarantee = options.getChoice("delivery", "at_least_once", "at_most_once");
-        ConfigReader queue = options.getSection("queue");
-        ConfigReader retry = options.getSection("retry");
-        String overflowPolicy =
-                queue.getChoice(
-                        "when_full",
-                        OverflowPolicy.DROP_NEWEST.wireName(),
-                        OverflowPolicy.DROP_OLDEST.wireName(),
-                        OverflowPolicy.SLOW_PUBLISHER.wireName());
-        return new DeliverySettings(
-                guarantee.equals("at_least_once"),
-                queue.getLong("max_bytes", 1L << 30, 1 << 16, 1L << 50),
-                queue.getInt("copies", 1, 1, 2),
-                queue.getDuration("max_age", Duration.ZERO),
-                OverflowPolicy.valueOf(overflowPolicy.toUpperCase(Locale.ROOT)),
-                nonZero(retry.getDuration("min", Duration.ofMillis(100))),
-                nonZero(retry.getDuration("max", Duration.ofSeconds(30))),
-                retry.getInt("limit", 0, 0, 1_000_000),
-                options.getSection("dead_letters")
-                        .getLong("max_bytes", 256L << 20, 1 << 16, 1L << 50));
+    /** Returns a reader for a part of this mapping, which is at the given JSON pointer. */
+    public ConfigReader reader(String pointer, Map<String, ?> values) {
+        return ConfigReader.at("mapping " + name, pointer, values);
     }
 
     private static Duration nonZero(Duration duration) {
@@ -170,7 +189,8 @@ public record MappingSpec(
                 shards,
                 paused,
                 isRequiredForReadiness,
-                Collections.unmodifiableMap(changed));
+                Collections.unmodifiableMap(changed),
+                unknownKeys);
     }
 
     /**

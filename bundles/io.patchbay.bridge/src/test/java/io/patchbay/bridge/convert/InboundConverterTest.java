@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
-import io.patchbay.bridge.spec.InvalidSpecException;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
@@ -23,7 +24,7 @@ import java.util.Optional;
 
 class InboundConverterTest {
     private static InboundConverter converter(Map<String, Object> action)
-            throws InvalidSpecException {
+            throws InvalidExpressionException {
         MappingSpec spec =
                 MappingSpec.read(
                         Map.of(
@@ -66,6 +67,19 @@ class InboundConverterTest {
                     .isInstanceOf(ConversionException.class)
                     .hasMessage("'" + topic + "' is reserved");
         }
+    }
+
+    @Test
+    void rejectsArgsThatAreNotAnArray() throws Exception {
+        InboundConverter converter =
+                converter(Map.of("realm", "realm1", "args", "{{record.value}}"));
+
+        assertThat(converter.convert(record("a", "[1, 2]")).payload().args()).hasSize(2);
+        assertThatThrownBy(() -> converter.convert(record("a", "{}")))
+                .isInstanceOf(ConversionException.class)
+                .hasMessageContaining("/action/args");
+        assertThatThrownBy(() -> converter(Map.of("realm", "realm1", "args", "text")))
+                .isInstanceOf(ConfigException.class);
     }
 
     @Test

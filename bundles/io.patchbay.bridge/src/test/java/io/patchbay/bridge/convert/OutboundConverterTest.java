@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.patchbay.api.bridge.BridgeRecord;
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.QueuedEvent;
-import io.patchbay.bridge.spec.InvalidSpecException;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.json.Json;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.wamp.Dict;
@@ -38,7 +39,7 @@ class OutboundConverterTest {
     private final MappingStats stats = new MappingStats();
 
     private OutboundConverter converter(Map<String, Object> action, Object filter)
-            throws InvalidSpecException {
+            throws InvalidExpressionException {
         var json = new HashMap<String, Object>();
         json.put("name", "test");
         json.put("bridge", "bondy_kafka_bridge");
@@ -142,10 +143,10 @@ class OutboundConverterTest {
     @Test
     void rejectsInvalidActionOnConstruction() {
         assertThatThrownBy(() -> converter(Map.of("topic", "{{evnt.topic}}"), null))
-                .isInstanceOf(InvalidSpecException.class)
+                .isInstanceOf(InvalidExpressionException.class)
                 .hasMessageContaining("/action/topic");
         assertThatThrownBy(() -> converter(Map.of("tpoic", "x"), null))
-                .isInstanceOf(InvalidSpecException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("tpoic");
     }
 }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.support.spec.UnknownKeys;
 import io.patchbay.wamp.MatchPolicy;
 
 import org.junit.jupiter.api.Test;
@@ -16,12 +19,12 @@ import java.util.List;
 import java.util.Map;
 
 class BridgeFileTest {
-    private static BridgeFile read(String json) throws InvalidSpecException {
+    private static BridgeFile read(String json) throws InvalidJsonException {
         return BridgeFile.read(json.replace('\'', '"').getBytes(UTF_8));
     }
 
     @Test
-    void parsesBondyFile() throws InvalidSpecException {
+    void parsesBondyFile() throws InvalidJsonException {
         BridgeFile file =
                 read(
                         """
@@ -49,12 +52,18 @@ class BridgeFileTest {
     }
 
     @Test
-    void parsesLinksWithSettings() throws InvalidSpecException {
+    void parsesLinksWithSettings() throws InvalidJsonException {
         BridgeFile file =
                 read("{'links': [{'name': 'erp', 'connector': 'http', 'url': 'http://x'}]}");
 
         assertThat(file.links())
-                .isEqualTo(List.of(new LinkSpec("erp", "http", Map.of("url", "http://x"))));
+                .isEqualTo(
+                        List.of(
+                                new LinkSpec(
+                                        "erp",
+                                        "http",
+                                        Map.of("url", "http://x"),
+                                        UnknownKeys.REJECT)));
     }
 
     @ParameterizedTest
@@ -63,19 +72,18 @@ class BridgeFileTest {
             quoteCharacter = '`',
             value = {
                 "{'kind': 'realm'}|/kind is \"realm\", expected one of broker_bridge",
-                "{'subscription': []}|unknown option /subscription",
-                "{'subscriptions': [{'bridge': 'x', 'action': {}}]}|bridges-1: expected either",
-                "{'subscriptions': [{'name': 'a/b', 'bridge': 'x', 'from': {}, 'action': {}}]}"
-                        + "|a/b: /name is \"a/b\", expected up to 100 letters",
-                "{'subscriptions': [{'bridge': 'x', 'from': {}, 'action': {}, 'queue':"
-                        + " {'when_full': 'panic'}}]}|/queue/when_full is \"panic\"",
-                "{'subscriptions': [{'bridge': 'x', 'from': {}, 'action': {}, 'shrads': 2}]}"
-                        + "|unknown option /shrads",
+                "{'subscription': []}|/subscription is an unknown key",
+                "{'links': [{'name': 'a'}, {'name': 'a'}]}|/links/1/name is \"a\", expected a unique",
+                "{'subscriptions': [{'bridge': 'x'}]}|/subscriptions/0/match is missing",
+                "{'subscriptions': [{'name': 'a/b', 'bridge': 'x', 'from': {}}]}|name is \"a/b\"",
+                "{'subscriptions': [{'queue': {'when_full': 'x'}}]}|/queue/when_full is \"x\"",
+                "{'subscriptions': [{'match': {'options': {'mach': 'prefix'}}}]}|/options/mach is",
+                "{'subscriptions': [{'bridge': 'x', 'from': {}, 'shrads': 2}]}|key is \"shards\"",
                 "{'subscriptions': [|line 1, column"
             })
     void identifiesInvalidField(String json, String expectedMessage) {
         assertThatThrownBy(() -> read(json))
-                .isInstanceOf(InvalidSpecException.class)
+                .isInstanceOfAny(ConfigException.class, InvalidJsonException.class)
                 .hasMessageContaining(expectedMessage);
     }
 }
