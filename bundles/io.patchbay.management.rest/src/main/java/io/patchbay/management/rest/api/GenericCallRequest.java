@@ -1,5 +1,7 @@
 package io.patchbay.management.rest.api;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.management.rest.JsonResponse;
@@ -7,6 +9,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,42 +20,31 @@ record GenericCallRequest(Uri procedure, Dict options, Payload payload) {
     static final String PATH = "/services/call";
 
     /**
-     * @throws AdminApiException if {@code procedure} is missing or a field has the wrong type
+     * @throws AdminApiException if {@code procedure} is missing or a field is unknown or has the
+     *     wrong type
      */
     static GenericCallRequest of(Map<?, ?> body) {
-        if (!(body.get("procedure") instanceof String procedure)) {
-            throw new AdminApiException(
-                    400,
-                    "bondy.error.missing_required_value",
-                    "body field 'procedure' is missing, expected a URI");
+        try {
+            ConfigReader fields = ConfigReader.of("request body", body);
+            fields.rejectUnknownKeys(List.of("procedure", "options", "args", "kwargs"));
+            var options = new LinkedHashMap<>(AdminApi.DEFAULT_CALL_OPTIONS.asMap());
+            options.putAll(fields.get("options").asMap());
+            List<Object> args =
+                    switch (fields.value("args")) {
+                        case null -> List.of();
+                        case List<?> list -> Collections.unmodifiableList(list);
+                        default -> throw fields.invalid("args", "an array");
+                    };
+            return new GenericCallRequest(
+                    Uri.of(fields.get("procedure").asString()),
+                    Dict.of(options),
+                    Payload.of(args, fields.get("kwargs").asMap()));
+        } catch (ConfigException e) {
+            throw e.isMissing()
+                    ? new AdminApiException(
+                            400, "bondy.error.missing_required_value", e.getMessage())
+                    : AdminApiException.invalid(e.getMessage());
         }
-        var options = new LinkedHashMap<>(AdminApi.DEFAULT_CALL_OPTIONS.asMap());
-        options.putAll(object(body, "options"));
-        return new GenericCallRequest(
-                Uri.of(procedure),
-                Dict.of(options),
-                Payload.of(list(body, "args"), object(body, "kwargs")));
-    }
-
-    private static List<Object> list(Map<?, ?> body, String name) {
-        return switch (body.get(name)) {
-            case null -> List.of();
-            case List<?> list -> list.stream().map(Object.class::cast).toList();
-            default -> throw AdminApiException.invalid("body field '" + name + "' must be a list");
-        };
-    }
-
-    private static Map<String, Object> object(Map<?, ?> body, String name) {
-        return switch (body.get(name)) {
-            case null -> Map.of();
-            case Map<?, ?> map -> {
-                var object = new LinkedHashMap<String, Object>();
-                map.forEach((key, value) -> object.put(String.valueOf(key), value));
-                yield object;
-            }
-            default ->
-                    throw AdminApiException.invalid("body field '" + name + "' must be an object");
-        };
     }
 
     CompletionStage<HttpResponse> execute(LocalSession session) {
