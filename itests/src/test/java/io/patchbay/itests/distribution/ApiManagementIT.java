@@ -144,7 +144,7 @@ class ApiManagementIT {
             assertThat(response.kwargs())
                     .containsEntry("field", "/realm_uri")
                     .containsEntry(
-                            "message", "/realm_uri is 'com.acmee', expected an existing realm");
+                            "message", "/realm_uri is \"com.acmee\", expected an existing realm");
             assertThat(get("/lost")).isEqualTo("404");
         }
     }
@@ -195,5 +195,17 @@ class ApiManagementIT {
         Files.write(file, Json.write(List.of(spec("com.example.file", "/file", "there"))));
 
         RouterProcess.eventually().until(() -> get("/file").equals("\"there\""));
+
+        var misspelled = new HashMap<>(spec("com.example.typo", "/typo", "open"));
+        misspelled.put("auth", Map.of("type", "basic"));
+        Files.write(
+                file,
+                Json.write(List.of(spec("com.example.file", "/file", "changed"), misspelled)));
+
+        RouterProcess.eventually()
+                .until(() -> router.process().log().contains("/auth is an unknown key"));
+        assertThat(get("/file")).isEqualTo("\"there\"");
+        assertThat(get("/typo")).isEqualTo("404");
+        Files.delete(file);
     }
 }

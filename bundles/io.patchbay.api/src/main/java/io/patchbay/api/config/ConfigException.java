@@ -20,7 +20,8 @@ public class ConfigException extends RuntimeException {
         this(source + ": " + key + " = " + value + ": expected " + expected, key, false);
     }
 
-    protected ConfigException(String message, String path, boolean missing) {
+    /** Creates an exception from a message that already contains the path. */
+    public ConfigException(String message, String path, boolean missing) {
         super(message);
         this.path = path;
         this.missing = missing;

@@ -19,6 +19,14 @@ public interface ActionType {
     Map<String, Object> defaults();
 
     /**
+     * Returns the names of the fields that have no default. A field that is neither here nor in
+     * {@link #defaults} is rejected as unknown.
+     */
+    default Set<String> fieldsWithoutDefault() {
+        return Set.of();
+    }
+
+    /**
      * Validates an action when its specification is loaded.
      *
      * @param constantFields the fields whose values are known at load time, including defaults

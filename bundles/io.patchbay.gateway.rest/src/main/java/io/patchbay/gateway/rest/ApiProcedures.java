@@ -2,6 +2,7 @@ package io.patchbay.gateway.rest;
 
 import static io.patchbay.api.management.ManagementProcedure.onMaster;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementError;
 import io.patchbay.api.management.ManagementProcedure;
@@ -11,7 +12,7 @@ import io.patchbay.gateway.rest.openapi.OpenApiExporter;
 import io.patchbay.gateway.rest.openapi.OpenApiImporter;
 import io.patchbay.gateway.rest.spec.Api;
 import io.patchbay.gateway.rest.spec.ApiVersion;
-import io.patchbay.gateway.rest.spec.InvalidSpecException;
+import io.patchbay.support.spec.UnknownKeys;
 import io.patchbay.wamp.Payload;
 
 import org.slf4j.Logger;
@@ -60,7 +61,7 @@ final class ApiProcedures {
     }
 
     private CompletionStage<Payload> load(ManagementCall call) {
-        return load(specification(call), call.caller().identity().authid());
+        return load(specification(call), UnknownKeys.REJECT, call.caller().identity().authid());
     }
 
     /**
@@ -73,13 +74,14 @@ final class ApiProcedures {
             return document.containsKey("openapi")
                     ? new OpenApiImporter(document).specification()
                     : document;
-        } catch (InvalidSpecException e) {
+        } catch (ConfigException e) {
             throw invalidSpec(e);
         }
     }
 
-    private CompletionStage<Payload> load(Map<String, Object> spec, String author) {
-        Api api = compileAndValidate(spec);
+    private CompletionStage<Payload> load(
+            Map<String, Object> spec, UnknownKeys unknownKeys, String author) {
+        Api api = compileAndValidate(spec, unknownKeys);
         return store(api, spec, author, WriteOrigin.USER)
                 .thenApply(
                         stored -> {
@@ -103,28 +105,29 @@ final class ApiProcedures {
     }
 
     private static List<String> warnings(Api api) {
-        return api.unknownFields().stream()
-                .map(pointer -> "ignoring unknown field " + pointer)
+        return api.ignoredFields().stream()
+                .map(pointer -> "ignoring unsupported field " + pointer)
                 .toList();
     }
 
-    private Api compileAndValidate(Map<String, Object> spec) {
+    private Api compileAndValidate(Map<String, Object> spec, UnknownKeys unknownKeys) {
         try {
-            Api api = registry.validate(spec);
+            Api api = registry.compile(spec, unknownKeys);
+            registry.checkConflicts(List.of(api));
             realmTracker.requireRealm(api);
             return api;
-        } catch (InvalidSpecException e) {
+        } catch (ConfigException e) {
             throw invalidSpec(e);
         }
     }
 
-    private static RuntimeException invalidSpec(InvalidSpecException cause) {
+    private static RuntimeException invalidSpec(ConfigException cause) {
         return ManagementError.exception(
-                ManagementError.INVALID_VALUE, String.valueOf(cause.getMessage()), cause.pointer());
+                ManagementError.INVALID_VALUE, String.valueOf(cause.getMessage()), cause.path());
     }
 
     private CompletionStage<Payload> validate(ManagementCall call) {
-        Api api = compileAndValidate(specification(call));
+        Api api = compileAndValidate(specification(call), UnknownKeys.REJECT);
         var paths = new ArrayList<String>();
         api.versions()
                 .forEach(
@@ -165,7 +168,7 @@ final class ApiProcedures {
 
     /** Exports an API version as an OpenAPI document that can be imported again. */
     private CompletionStage<Payload> exportOpenApi(ManagementCall call) {
-        Api api = compileAndValidate(requireApi(call.stringArg(ID)).spec());
+        Api api = compileAndValidate(requireApi(call.stringArg(ID)).spec(), UnknownKeys.WARN);
         ApiVersion selected =
                 api.versions().stream()
                         .filter(
@@ -230,6 +233,6 @@ final class ApiProcedures {
                         .filter(stored -> stored.revision() == revision)
                         .findFirst()
                         .orElseThrow(() -> notFound("revision " + revision + " not found"));
-        return load(target.spec(), call.caller().identity().authid());
+        return load(target.spec(), UnknownKeys.WARN, call.caller().identity().authid());
     }
 }

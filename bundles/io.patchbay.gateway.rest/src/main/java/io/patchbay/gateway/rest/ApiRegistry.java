@@ -1,5 +1,6 @@
 package io.patchbay.gateway.rest;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.gateway.ActionType;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpResponse;
@@ -13,11 +14,11 @@ import io.patchbay.gateway.rest.route.PathPattern;
 import io.patchbay.gateway.rest.spec.Api;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.gateway.rest.spec.ApiVersion;
-import io.patchbay.gateway.rest.spec.InvalidSpecException;
 import io.patchbay.gateway.rest.spec.Resource;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.spec.UnknownKeys;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -123,31 +124,32 @@ final class ApiRegistry {
     private CompileResult compileStored(Map.Entry<String, byte[]> stored) {
         try {
             SpecRevision revision = SpecRevision.decode(stored.getValue());
-            return new CompileResult(stored.getValue(), compile(revision.spec()), "");
-        } catch (InvalidSpecException | InvalidJsonException | RuntimeException e) {
+            return new CompileResult(
+                    stored.getValue(), compile(revision.spec(), UnknownKeys.WARN), "");
+        } catch (InvalidJsonException | RuntimeException e) {
             return new CompileResult(stored.getValue(), null, String.valueOf(e.getMessage()));
         }
     }
 
-    private Api compile(Map<String, Object> spec) throws InvalidSpecException {
-        return new ApiCompiler(actionTypes.get(), nodeCount).compile(spec);
+    Api compile(Map<String, Object> spec, UnknownKeys unknownKeys) {
+        return new ApiCompiler(actionTypes.get(), nodeCount).compile(spec, unknownKeys);
     }
 
-    /** Compiles a specification and checks it for path conflicts with other APIs. */
-    synchronized Api validate(Map<String, Object> spec) throws InvalidSpecException {
-        Api api = compile(spec);
+    /** Rejects path conflicts among new API revisions and with the other APIs. */
+    synchronized void checkConflicts(List<Api> apis) {
         var others = new HashMap<>(compiled);
-        others.remove(api.id());
+        apis.forEach(api -> others.remove(api.id()));
         var newErrors = new HashMap<String, String>();
         ApiRouteTable table =
                 buildRouteTable(
                         others.values().stream().map(CompileResult::api).toList(), new HashMap<>());
-        add(api, table, newErrors);
-        if (!newErrors.isEmpty()) {
-            throw new InvalidSpecException(
-                    "/versions", "in conflict", String.valueOf(newErrors.get(api.id())));
+        for (Api api : apis) {
+            add(api, table, newErrors);
+            if (!newErrors.isEmpty()) {
+                throw ConfigReader.at("API " + api.id(), "/versions", "")
+                        .error("is in conflict, expected " + newErrors.get(api.id()));
+            }
         }
-        return api;
     }
 
     private ApiRouteTable buildRouteTable(

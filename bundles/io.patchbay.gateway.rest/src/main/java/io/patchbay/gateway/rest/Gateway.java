@@ -5,6 +5,7 @@ import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.LoginEndpoints;
 import io.patchbay.api.listener.ListenerRegistration;
@@ -21,6 +22,7 @@ import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.gateway.rest.action.WampPublishAction;
 import io.patchbay.gateway.rest.traffic.CircuitBreakers;
 import io.patchbay.http.client.HttpClient;
+import io.patchbay.support.reload.FileReloader;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -57,10 +59,10 @@ import java.util.concurrent.TimeUnit;
 @Component(
         name = Gateway.PID,
         immediate = true,
-        service = {ManagementProcedures.class, MetricSource.class},
+        service = {ManagementProcedures.class, MetricSource.class, ReadyCheck.class},
         property = HttpRoute.LISTENER + "=public")
 @Designate(ocd = Gateway.Config.class)
-public final class Gateway implements ManagementProcedures, MetricSource {
+public final class Gateway implements ManagementProcedures, MetricSource, ReadyCheck {
     static final String PID = "io.patchbay.gateway.rest";
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
 
@@ -99,6 +101,7 @@ public final class Gateway implements ManagementProcedures, MetricSource {
     private final RealmTracker realmTracker;
     private final ApiRegistry registry;
     private final ApiProcedures procedures;
+    private final FileReloader apiFile;
     private final ListenerRegistration storeListener;
     private volatile @Nullable Cluster cluster;
     private @Nullable ServiceRegistration<HttpRoute> registration;
@@ -143,14 +146,11 @@ public final class Gateway implements ManagementProcedures, MetricSource {
         procedures = new ApiProcedures(registry, repository, realmTracker);
         storeListener = store.listen(this::onCommit);
         registry.refresh(false);
-        var fileWatcher =
-                new ApiFileWatcher(
+        apiFile =
+                new FileReloader(
                         base.resolve(settings.getString("apis.file")),
-                        registry,
-                        repository,
-                        procedures);
-        worker.scheduleWithFixedDelay(
-                () -> runLoggingErrors(fileWatcher::poll), 0, 1, TimeUnit.SECONDS);
+                        new ApiFileLoader(registry, repository, procedures));
+        worker.scheduleWithFixedDelay(apiFile::poll, 0, 1, TimeUnit.SECONDS);
         worker.scheduleWithFixedDelay(
                 () -> runLoggingErrors(sessionPool::evictExpired), 1, 1, TimeUnit.SECONDS);
     }
@@ -233,6 +233,7 @@ public final class Gateway implements ManagementProcedures, MetricSource {
     private void scheduleRecompile() {
         if (!worker.isShutdown()) {
             worker.execute(() -> runLoggingErrors(() -> registry.refresh(true)));
+            worker.execute(apiFile::retryIfRejected);
         }
     }
 
@@ -259,6 +260,11 @@ public final class Gateway implements ManagementProcedures, MetricSource {
                 "patchbay_gateway_apis_failed",
                 "Stored APIs that failed to deploy, fully or partially",
                 registry.errors().size());
+    }
+
+    @Override
+    public Optional<String> waitingFor() {
+        return apiFile.waitingFor();
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.patchbay.gateway.rest;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.LocalSessions.RealmListener;
 import io.patchbay.gateway.rest.spec.Api;
-import io.patchbay.gateway.rest.spec.InvalidSpecException;
 import io.patchbay.wamp.Uri;
 
 import java.util.Collection;
@@ -32,10 +32,10 @@ final class RealmTracker implements AutoCloseable {
     }
 
     /** Verifies that the realm of an API exists. */
-    void requireRealm(Api api) throws InvalidSpecException {
+    void requireRealm(Api api) {
         if (!openRealms.contains(api.realm())) {
-            throw new InvalidSpecException(
-                    "/realm_uri", api.realm().toString(), "an existing realm");
+            throw ConfigReader.at("", "/realm_uri", api.realm().toString())
+                    .invalid("an existing realm");
         }
     }
 

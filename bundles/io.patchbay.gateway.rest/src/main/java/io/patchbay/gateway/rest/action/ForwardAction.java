@@ -85,6 +85,11 @@ public final class ForwardAction implements ActionType {
     }
 
     @Override
+    public Set<String> fieldsWithoutDefault() {
+        return Set.of("host", "body");
+    }
+
+    @Override
     public Map<String, Object> defaults() {
         return Map.ofEntries(
                 Map.entry("http_method", "{{request.method}}"),

@@ -27,6 +27,11 @@ public final class WampCallAction implements ActionType {
     }
 
     @Override
+    public Set<String> fieldsWithoutDefault() {
+        return Set.of(PROCEDURE);
+    }
+
+    @Override
     public Map<String, Object> defaults() {
         return Map.of(
                 "options", Map.of(),

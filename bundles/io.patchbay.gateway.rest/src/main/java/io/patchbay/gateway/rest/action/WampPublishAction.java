@@ -21,6 +21,11 @@ public final class WampPublishAction implements ActionType {
     }
 
     @Override
+    public Set<String> fieldsWithoutDefault() {
+        return Set.of(TOPIC);
+    }
+
+    @Override
     public Map<String, Object> defaults() {
         return Map.of("options", Map.of(), "args", List.of(), "kwargs", Map.of());
     }

@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest.openapi;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
-import io.patchbay.gateway.rest.spec.InvalidSpecException;
 import io.patchbay.json.JsonPointer;
 
 import org.jspecify.annotations.Nullable;
@@ -43,9 +43,9 @@ public final class OpenApiImporter {
     /**
      * Returns the specification. Missing fields are reported later, when it is compiled.
      *
-     * @throws InvalidSpecException if the document has an unsupported security requirement
+     * @throws ConfigException if the document has an unsupported security requirement
      */
-    public Map<String, Object> specification() throws InvalidSpecException {
+    public Map<String, Object> specification() {
         Map<?, ?> info = object(document.get("info"));
         var specification = copy(document.get("x-wamp-api"));
         specification.putIfAbsent("name", String.valueOf(info.get("title")));
@@ -68,7 +68,7 @@ public final class OpenApiImporter {
         return "/";
     }
 
-    private Map<String, Object> paths(boolean isSecured) throws InvalidSpecException {
+    private Map<String, Object> paths(boolean isSecured) {
         var paths = new LinkedHashMap<String, Object>();
         for (Map.Entry<?, ?> path : object(document.get("paths")).entrySet()) {
             String template = String.valueOf(path.getKey());
@@ -86,8 +86,7 @@ public final class OpenApiImporter {
         return PATH_PARAMETER.matcher(template).replaceAll(":$1");
     }
 
-    private Map<String, Object> path(String template, Map<?, ?> item, boolean isSecured)
-            throws InvalidSpecException {
+    private Map<String, Object> path(String template, Map<?, ?> item, boolean isSecured) {
         var path = copy(item.get("x-wamp-path"));
         boolean isPathSecured = isSecured || isSecured(path);
         for (String method : ApiCompiler.METHODS) {
@@ -107,8 +106,7 @@ public final class OpenApiImporter {
         return path;
     }
 
-    private void applySecurity(Map<String, Object> converted, Map<?, ?> operation, String pointer)
-            throws InvalidSpecException {
+    private void applySecurity(Map<String, Object> converted, Map<?, ?> operation, String pointer) {
         boolean hasOwnSecurity = operation.containsKey(SECURITY);
         if (hasOwnSecurity || document.containsKey(SECURITY)) {
             Object requirements = hasOwnSecurity ? operation.get(SECURITY) : document.get(SECURITY);

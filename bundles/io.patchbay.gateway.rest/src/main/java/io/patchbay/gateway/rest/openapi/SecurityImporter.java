@@ -1,6 +1,6 @@
 package io.patchbay.gateway.rest.openapi;
 
-import io.patchbay.gateway.rest.spec.InvalidSpecException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.JsonPointer;
 
 import org.jspecify.annotations.Nullable;
@@ -31,10 +31,9 @@ final class SecurityImporter {
      * @param requirements the {@code security} field of the document or an operation
      * @param pointer the JSON Pointer of that field
      */
-    Map<String, Object> convert(@Nullable Object requirements, String pointer)
-            throws InvalidSpecException {
+    Map<String, Object> convert(@Nullable Object requirements, String pointer) {
         if (!(requirements instanceof List<?> alternatives) || alternatives.size() > 1) {
-            throw new InvalidSpecException(pointer, requirements, EXPECTED);
+            throw ConfigReader.at("", pointer, requirements).invalid(EXPECTED);
         }
         if (alternatives.isEmpty() || Map.of().equals(alternatives.getFirst())) {
             return Map.of();
@@ -42,13 +41,13 @@ final class SecurityImporter {
         if (!(alternatives.getFirst() instanceof Map<?, ?> requirement)
                 || requirement.size() > 1
                 || !requirement.containsValue(List.of())) {
-            throw new InvalidSpecException(pointer, requirements, EXPECTED);
+            throw ConfigReader.at("", pointer, requirements).invalid(EXPECTED);
         }
         String name = String.valueOf(requirement.keySet().iterator().next());
         Object scheme = schemes.get(name);
         String schemePointer = JsonPointer.member("/components/securitySchemes", name);
         if (!(scheme instanceof Map<?, ?> fields)) {
-            throw new InvalidSpecException(schemePointer, scheme, EXPECTED);
+            throw ConfigReader.at("", schemePointer, scheme).invalid(EXPECTED);
         }
         String type = fields.get("type") + " " + fields.get("scheme") + " " + fields.get("in");
         return switch (type.toLowerCase(Locale.ROOT)) {
@@ -57,7 +56,7 @@ final class SecurityImporter {
             case "apikey null header" ->
                     Map.of("type", "api_key", "header_name", String.valueOf(fields.get("name")));
             case "mutualtls null null" -> Map.of("type", "tls");
-            default -> throw new InvalidSpecException(schemePointer, scheme, EXPECTED);
+            default -> throw ConfigReader.at("", schemePointer, scheme).invalid(EXPECTED);
         };
     }
 }

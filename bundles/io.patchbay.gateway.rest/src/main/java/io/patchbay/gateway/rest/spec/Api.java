@@ -10,7 +10,7 @@ import java.util.Map;
  *
  * @param host the host pattern, or {@code _} for any host
  * @param versions the active versions
- * @param unknownFields the JSON Pointers of ignored fields
+ * @param ignoredFields the JSON Pointers of ignored fields
  * @param source the source document without {@code versions}
  */
 public record Api(
@@ -19,5 +19,5 @@ public record Api(
         String host,
         Uri realm,
         List<ApiVersion> versions,
-        List<String> unknownFields,
+        List<String> ignoredFields,
         Map<String, Object> source) {}

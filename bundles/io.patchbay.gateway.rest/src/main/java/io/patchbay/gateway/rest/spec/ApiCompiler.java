@@ -1,10 +1,12 @@
 package io.patchbay.gateway.rest.spec;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.gateway.ActionType;
 import io.patchbay.expression.Template;
 import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.route.PathPattern;
 import io.patchbay.gateway.rest.spec.Operation.Action;
+import io.patchbay.support.spec.UnknownKeys;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
@@ -55,38 +57,39 @@ public final class ApiCompiler {
 
     /**
      * @param document the specification as returned by {@code Json.read}
+     * @throws ConfigException if the specification is invalid
      */
-    public Api compile(@Nullable Object document) throws InvalidSpecException {
-        SpecNode root = SpecNode.of(normalize(document), "");
-        List<String> unknownFields = FieldNameValidator.findUnknownFields(root);
-        String id = root.getString("id");
-        if (id.length() > MAX_ID_LENGTH) {
-            throw root.invalid("id", "at most " + MAX_ID_LENGTH + " characters");
+    public Api compile(@Nullable Object document, UnknownKeys unknownKeys) {
+        ConfigReader root = ConfigReader.of("", normalize(document));
+        var fieldNames = new FieldNameValidator(unknownKeys);
+        fieldNames.checkStructure(root);
+        String id = root.get("id").asString();
+        if (id.isBlank() || id.length() > MAX_ID_LENGTH) {
+            throw root.invalid("id", "1 to " + MAX_ID_LENGTH + " characters");
         }
-        Uri realm = Uri.of(root.getString("realm_uri"));
+        Uri realm = Uri.of(root.get("realm_uri").asString());
         if (!realm.isValid(UriRule.LOOSE)) {
             throw root.invalid("realm_uri", "a valid realm URI");
         }
-        SpecScope scope = SpecScope.root(root);
-        SpecNode versions = SpecNode.of(root.get("versions"), root.pointerTo("versions"));
+        SpecScope scope = SpecScope.root(root, fieldNames);
+        ConfigReader versions = root.getSection("versions");
         var active = new ArrayList<ApiVersion>();
-        for (Object name : versions.fields().keySet()) {
-            SpecNode node =
-                    SpecNode.of(versions.get((String) name), versions.pointerTo((String) name));
-            ApiVersion version = compileVersion(id, realm, (String) name, scope.child(node));
-            if (node.getBoolean("is_active", true)) {
+        for (String name : versions.asMap().keySet()) {
+            ConfigReader node = versions.getSection(name);
+            ApiVersion version = compileVersion(id, realm, name, scope.child(node));
+            if (node.get("is_active").asBoolean(true)) {
                 active.add(version);
             }
         }
-        Map<String, Object> source = root.mergeOver(Map.of());
+        Map<String, Object> source = root.asMap();
         source.remove("versions");
         return new Api(
                 id,
-                root.getString("name", id),
-                root.getString("host", "_"),
+                root.get("name").asString(id),
+                root.get("host").asString("_"),
                 realm,
                 active,
-                unknownFields,
+                fieldNames.ignoredFields(),
                 source);
     }
 
@@ -111,61 +114,58 @@ public final class ApiCompiler {
         };
     }
 
-    private ApiVersion compileVersion(String api, Uri realm, String name, SpecScope scope)
-            throws InvalidSpecException {
-        SpecNode node = scope.node();
+    private ApiVersion compileVersion(String api, Uri realm, String name, SpecScope scope) {
+        ConfigReader node = scope.node();
         var version =
                 new ApiVersion(
                         api,
                         realm,
                         name,
-                        patterns(node.getString("base_path"), node.pointerTo("base_path")),
-                        node.getBoolean("is_deprecated", false),
+                        patterns(node.get("base_path").asString(), node.get("base_path").path()),
+                        node.get("is_deprecated").asBoolean(false),
                         node.has("languages")
                                 ? scope.getStringList("languages", LANGUAGE, "languages")
                                 : List.of("en"),
-                        VersionWeight.of(node.child("traffic")),
-                        node.child("info").mergeOver(Map.of()),
-                        node.mergeOver(Map.of()),
+                        VersionWeight.of(node.getSection("traffic")),
+                        node.getSection("info").asMap(),
+                        node.asMap(),
                         new ArrayList<>());
-        SpecNode paths = SpecNode.of(node.get("paths"), node.pointerTo("paths"));
-        for (Object path : paths.fields().keySet()) {
-            SpecNode child = SpecNode.of(paths.get((String) path), paths.pointerTo((String) path));
-            version.resources().add(compileResource(version, (String) path, scope.child(child)));
+        ConfigReader paths = node.getSection("paths");
+        for (String path : paths.asMap().keySet()) {
+            ConfigReader child = paths.getSection(path);
+            version.resources().add(compileResource(version, path, scope.child(child)));
         }
         return version;
     }
 
-    private static List<PathPattern> patterns(String path, String pointer)
-            throws InvalidSpecException {
+    private static List<PathPattern> patterns(String path, String pointer) {
         try {
             return PathPattern.parse(path);
         } catch (IllegalArgumentException e) {
-            throw new InvalidSpecException(pointer, path, String.valueOf(e.getMessage()));
+            throw ConfigReader.at("", pointer, path).invalid(String.valueOf(e.getMessage()));
         }
     }
 
-    private Resource compileResource(ApiVersion version, String path, SpecScope scope)
-            throws InvalidSpecException {
-        SpecNode node = scope.node();
+    private Resource compileResource(ApiVersion version, String path, SpecScope scope) {
+        ConfigReader node = scope.node();
         if (path.equals("/") || path.equals("/ws")) {
-            throw new InvalidSpecException(node.pointer(), path, "a path that is not reserved");
+            throw ConfigReader.at("", node.path(), path).invalid("a path that is not reserved");
         }
         var resource =
                 new Resource(
                         version,
                         path,
-                        patterns(path, node.pointer()),
-                        node.getBoolean("is_collection", false),
+                        patterns(path, node.path()),
+                        node.get("is_collection").asBoolean(false),
                         RequestPolicy.of(scope),
                         scope.has("cors")
                                 ? Optional.of(CorsPolicy.of(scope.getObject("cors")))
                                 : Optional.empty(),
-                        node.mergeOver(Map.of()),
+                        node.asMap(),
                         new LinkedHashMap<>());
         for (String method : METHODS) {
             if (node.has(method)) {
-                SpecNode child = SpecNode.of(node.get(method), node.pointerTo(method));
+                ConfigReader child = node.getSection(method);
                 resource.operations()
                         .put(
                                 method.toUpperCase(Locale.ROOT),
@@ -173,7 +173,7 @@ public final class ApiCompiler {
             }
         }
         if (resource.operations().isEmpty()) {
-            throw new InvalidSpecException(node.pointer(), node.fields(), "one of " + METHODS);
+            throw node.invalid("one of " + METHODS);
         }
         return resource;
     }
@@ -182,29 +182,30 @@ public final class ApiCompiler {
      * Creates the scope of a method. Rejects CORS overrides because one preflight response covers
      * all methods of a path.
      */
-    private static SpecScope methodScope(SpecScope path, SpecNode method)
-            throws InvalidSpecException {
+    private static SpecScope methodScope(SpecScope path, ConfigReader method) {
         SpecScope scope = path.child(method);
         Object cors = scope.rawValue("cors");
         if (!Objects.equals(cors, path.rawValue("cors"))) {
             String pointer =
                     method.has("cors")
-                            ? method.pointerTo("cors")
-                            : method.pointerTo("defaults") + "/cors";
-            throw new InvalidSpecException(
-                    pointer, cors, "no override, because CORS is configured per path");
+                            ? method.get("cors").path()
+                            : method.get("defaults").path() + "/cors";
+            throw ConfigReader.at("", pointer, cors)
+                    .invalid("no override, because CORS is configured per path");
         }
         return scope;
     }
 
-    private Operation compileOperation(Resource resource, String method, SpecScope scope)
-            throws InvalidSpecException {
-        SpecNode node = scope.node();
+    private Operation compileOperation(Resource resource, String method, SpecScope scope) {
+        ConfigReader node = scope.node();
         RequestPolicy policy = RequestPolicy.of(scope);
         SpecScope innerScope = scope.inner();
-        SpecNode response = node.child("response");
-        SpecNode action = node.child("action");
+        ConfigReader response = node.getSection("response");
+        ConfigReader action = node.getSection("action");
         boolean hasNoAction = method.equals("options") && !action.has("type");
+        if (hasNoAction) {
+            scope.fieldNames().check(action, Set.of("type"));
+        }
         Optional<Action> compiledAction =
                 hasNoAction ? Optional.empty() : Optional.of(compileAction(action, innerScope));
         Template onResult = responseTemplate(response, "on_result", innerScope);
@@ -214,7 +215,7 @@ public final class ApiCompiler {
                         : Optional.empty();
         return new Operation(
                 resource,
-                node.pointer(),
+                node.path(),
                 method.toUpperCase(Locale.ROOT),
                 policy,
                 compiledAction,
@@ -228,68 +229,70 @@ public final class ApiCompiler {
                 compiledAction.isPresent()
                         && compiledAction.get().type().supportsStreaming()
                         && !innerScope.readsBody(),
-                scope.has("request_schema") ? scope.getObject("request_schema").fields() : Map.of(),
-                node.mergeOver(Map.of()));
+                scope.has("request_schema") ? scope.getObject("request_schema").asMap() : Map.of(),
+                node.asMap());
     }
 
-    private static Template responseTemplate(SpecNode response, String name, SpecScope scope)
-            throws InvalidSpecException {
-        SpecNode definition = response.child(name);
+    private static Template responseTemplate(ConfigReader response, String name, SpecScope scope) {
+        ConfigReader definition = response.getSection(name);
         if (definition.has(STATUS)) {
-            Template status = scope.template(definition.get(STATUS), definition.pointerTo(STATUS));
+            Template status =
+                    scope.template(definition.value(STATUS), definition.get(STATUS).path());
             if (status.isConstant()
                     && StatusCodes.parseStatus(status.evaluate(Map.of())).isEmpty()) {
                 throw definition.invalid(STATUS, StatusCodes.EXPECTED);
             }
         }
         if (definition.has("headers")) {
-            scope.headers(definition.get("headers"), definition.pointerTo("headers"));
+            scope.headers(definition.value("headers"), definition.get("headers").path());
         }
         var fields = new HashMap<String, Object>();
         fields.put("headers", "{{defaults.headers}}");
         fields.put("body", "");
-        return scope.template(definition.mergeOver(fields), response.pointerTo(name));
+        return scope.template(SpecScope.overlay(fields, definition), response.get(name).path());
     }
 
-    private Action compileAction(SpecNode node, SpecScope scope) throws InvalidSpecException {
-        ActionType type = actionTypes.get(node.getString("type"));
+    private Action compileAction(ConfigReader node, SpecScope scope) {
+        ActionType type = actionTypes.get(node.get("type").asString());
         if (type == null) {
             throw node.invalid("type", "one of " + new TreeSet<>(actionTypes.keySet()));
         }
-        FieldNameValidator.checkSpelling(node, type.defaults().keySet());
+        scope.fieldNames().checkAction(node, type, ALIASES);
         var fields = new LinkedHashMap<>(type.defaults());
-        node.fields()
-                .forEach(
-                        (name, value) ->
-                                fields.put(ALIASES.getOrDefault(name, (String) name), value));
+        node.asMap().forEach((name, value) -> fields.put(ALIASES.getOrDefault(name, name), value));
         validateAction(type, fields, node, scope);
-        Template path = scope.template(fields.get(PATH), node.pointerTo(PATH));
+        Template path = scope.template(fields.get(PATH), node.get(PATH).path());
         boolean hasDynamicPath = type instanceof ForwardAction && !path.isConstant();
         if (hasDynamicPath) {
             fields.remove(PATH);
         }
         return new Action(
                 type,
-                scope.template(fields, node.pointer()),
+                scope.template(fields, node.path()),
                 hasDynamicPath ? Optional.of(path) : Optional.empty());
     }
 
+    /** Validates the fields and replaces constant durations by milliseconds. */
     private static void validateAction(
-            ActionType type, Map<String, Object> fields, SpecNode node, SpecScope scope)
-            throws InvalidSpecException {
+            ActionType type, Map<String, Object> fields, ConfigReader node, SpecScope scope) {
         var constants = new LinkedHashMap<String, @Nullable Object>();
         Set<String> dynamicFields = new HashSet<>();
         for (Map.Entry<String, Object> field : fields.entrySet()) {
-            Template template = scope.template(field.getValue(), node.pointerTo(field.getKey()));
+            Template template = scope.template(field.getValue(), node.get(field.getKey()).path());
             if (template.isConstant()) {
-                constants.put(field.getKey(), template.evaluate(Map.of()));
+                Object value = template.evaluate(Map.of());
+                Object converted = SpecScope.toMillis(field.getKey(), value);
+                if (converted instanceof Long && value instanceof String) {
+                    field.setValue(converted);
+                }
+                constants.put(field.getKey(), converted);
             } else {
                 dynamicFields.add(field.getKey());
             }
         }
         for (Map.Entry<String, String> error : type.validate(constants, dynamicFields).entrySet()) {
-            throw new InvalidSpecException(
-                    node.pointerTo(error.getKey()), fields.get(error.getKey()), error.getValue());
+            throw ConfigReader.at("", node.get(error.getKey()).path(), fields.get(error.getKey()))
+                    .invalid(error.getValue());
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest.spec;
 
+import io.patchbay.api.config.ConfigReader;
+
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,26 +17,23 @@ import java.util.Set;
 public record CorsPolicy(
         Set<String> origins, boolean allowCredentials, String headers, long maxAgeSeconds) {
 
-    static CorsPolicy of(SpecNode node) throws InvalidSpecException {
+    static CorsPolicy of(ConfigReader node) {
         var origins = new LinkedHashSet<String>();
-        if (!(node.get("origins") instanceof List<?> list) || list.isEmpty()) {
+        if (!(node.value("origins") instanceof List<?> list) || list.isEmpty()) {
             throw node.invalid("origins", "a list of origins");
         }
         list.forEach(origin -> origins.add(String.valueOf(origin)));
-        boolean allowCredentials = node.getBoolean("credentials", false);
+        boolean allowCredentials = node.get("credentials").asBoolean(false);
         if (allowCredentials && origins.contains("*")) {
             throw node.invalid(
                     "origins", "explicit origins instead of '*' when credentials are allowed");
         }
-        Object age = node.has("max_age") ? node.get("max_age") : Long.valueOf(3600);
-        if (!(age instanceof Long seconds) || seconds < 0) {
-            throw node.invalid("max_age", "seconds");
-        }
+
         return new CorsPolicy(
                 origins,
                 allowCredentials,
-                node.getString("headers", "authorization,content-type,accept,accept-language"),
-                seconds);
+                node.get("headers").asString("authorization,content-type,accept,accept-language"),
+                SpecScope.maxAge(node, 3600).toSeconds());
     }
 
     /**

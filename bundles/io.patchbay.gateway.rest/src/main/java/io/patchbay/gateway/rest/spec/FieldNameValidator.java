@@ -1,18 +1,18 @@
 package io.patchbay.gateway.rest.spec;
 
-import java.util.ArrayList;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.gateway.ActionType;
+import io.patchbay.support.spec.UnknownKeys;
+
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Validates the field names of a specification. A likely misspelling of an absent field, such as
- * {@code securty}, is rejected because the setting would silently have no effect. Other unknown
- * fields are tolerated, since files written for another gateway may contain them.
- */
+/** Validates the field names of one specification and collects the fields that are ignored. */
 final class FieldNameValidator {
     private static final Set<String> COMMON_FIELDS =
             union(SpecScope.INHERITABLE_SETTINGS, "variables", "defaults", "status_codes");
@@ -26,7 +26,6 @@ final class FieldNameValidator {
                     "base_path",
                     "is_active",
                     "is_deprecated",
-                    "pool_size",
                     "info",
                     "languages",
                     "traffic",
@@ -43,103 +42,96 @@ final class FieldNameValidator {
     private static final Set<String> RESPONSE_TEMPLATE_FIELDS =
             Set.of("headers", "body", "status_code", "uri");
 
-    private final List<String> unknownFields = new ArrayList<>();
+    /** The fields of the settings that are objects. */
+    private static final Map<String, Set<String>> SETTING_FIELDS =
+            Map.of(
+                    "security",
+                            Set.of(
+                                    "type",
+                                    "header_name",
+                                    "flow",
+                                    "token_path",
+                                    "revoke_token_path",
+                                    "provider",
+                                    "description"),
+                    "cors", Set.of("origins", "credentials", "headers", "max_age"),
+                    "rate_limit", Set.of("requests", "window_s", "by", "shared"),
+                    "circuit_breaker", Set.of("failures", "pause_ms"),
+                    "cache", Set.of("max_age"));
 
-    private FieldNameValidator() {}
+    private final Set<String> ignoredFields = new LinkedHashSet<>();
+    private final UnknownKeys unknownKeys;
+
+    FieldNameValidator(UnknownKeys unknownKeys) {
+        this.unknownKeys = unknownKeys;
+    }
 
     private static Set<String> union(Set<String> base, String... additional) {
         return Stream.concat(base.stream(), Stream.of(additional)).collect(Collectors.toSet());
     }
 
-    /** Checks for misspellings and returns the JSON Pointers of the other unknown fields. */
-    static List<String> findUnknownFields(SpecNode api) throws InvalidSpecException {
-        var validator = new FieldNameValidator();
-        validator.validate(api, API_FIELDS);
-        for (SpecNode version : children(api, "versions")) {
-            validator.validate(version, VERSION_FIELDS);
-            for (SpecNode path : children(version, "paths")) {
-                validator.validate(path, PATH_FIELDS);
-                for (String method : ApiCompiler.METHODS) {
-                    validator.validateMethod(path.child(method));
-                }
-            }
-        }
-        return validator.unknownFields;
+    /** Returns the JSON pointers of the fields that were accepted but have no effect. */
+    List<String> ignoredFields() {
+        return List.copyOf(ignoredFields);
     }
 
-    private static List<SpecNode> children(SpecNode parent, String name)
-            throws InvalidSpecException {
-        SpecNode container = parent.child(name);
-        var children = new ArrayList<SpecNode>();
-        for (Object key : container.fields().keySet()) {
-            children.add(container.child(String.valueOf(key)));
-        }
-        return children;
-    }
-
-    private void validateMethod(SpecNode method) throws InvalidSpecException {
-        validate(method, METHOD_FIELDS);
-        SpecNode response = method.child("response");
-        validate(response, RESPONSE_FIELDS);
-        for (String name : RESPONSE_FIELDS) {
-            validate(response.child(name), RESPONSE_TEMPLATE_FIELDS);
-        }
-    }
-
-    private void validate(SpecNode node, Set<String> knownFields) throws InvalidSpecException {
-        checkSpelling(node, knownFields);
-        if (node.get("defaults") instanceof Map<?, ?>) {
-            checkSpelling(node.child("defaults"), SpecScope.INHERITABLE_SETTINGS);
-        }
-        for (Object name : node.fields().keySet()) {
-            if (!knownFields.contains(name)) {
-                unknownFields.add(node.pointerTo(String.valueOf(name)));
+    void checkStructure(ConfigReader api) {
+        check(api, API_FIELDS);
+        for (ConfigReader version : children(api.get("versions"))) {
+            check(version, VERSION_FIELDS, "pool_size");
+            check(version.getSection("traffic"), Set.of("weight", "header"));
+            for (ConfigReader path : children(version.get("paths"))) {
+                check(path, PATH_FIELDS);
+                ApiCompiler.METHODS.forEach(method -> checkMethod(path.getSection(method)));
             }
         }
     }
 
-    /**
-     * @param knownFields the valid field names for the node
-     * @throws InvalidSpecException if a field name is a likely misspelling of one of them
-     */
-    static void checkSpelling(SpecNode node, Set<String> knownFields) throws InvalidSpecException {
-        for (Object key : node.fields().keySet()) {
-            String name = String.valueOf(key);
-            for (String candidate : knownFields) {
-                if (!knownFields.contains(name)
-                        && !node.has(candidate)
-                        && isLikelyTypo(name, candidate)) {
-                    throw node.invalid(name, "the field name " + candidate);
-                }
-            }
+    private static List<ConfigReader> children(ConfigReader parent) {
+        if (parent.value() == null) {
+            throw parent.invalid("an object");
+        }
+        return parent.asMap().keySet().stream().map(parent::getSection).toList();
+    }
+
+    private void checkMethod(ConfigReader method) {
+        check(method, METHOD_FIELDS);
+        ConfigReader response = method.getSection("response");
+        check(response, RESPONSE_FIELDS);
+        RESPONSE_FIELDS.forEach(name -> check(response.getSection(name), RESPONSE_TEMPLATE_FIELDS));
+    }
+
+    /** Checks a setting after its evaluation, because it may be an expression. */
+    void checkSetting(String name, ConfigReader value) {
+        Set<String> known = SETTING_FIELDS.get(name);
+        if (known != null) {
+            check(value, known, name.equals("security") ? new String[] {"schemes"} : new String[0]);
         }
     }
 
-    /**
-     * Returns whether the names have the same first letter and a Damerau-Levenshtein distance of at
-     * most one, ignoring case.
-     */
-    private static boolean isLikelyTypo(String name, String candidate) {
-        String actual = name.toLowerCase(Locale.ROOT);
-        int minLength = Math.min(actual.length(), candidate.length());
-        int start = 0;
-        while (start < minLength && actual.charAt(start) == candidate.charAt(start)) {
-            start++;
+    void checkAction(ConfigReader action, ActionType type, Map<String, String> aliases) {
+        var known = new HashSet<>(type.defaults().keySet());
+        known.addAll(type.fieldsWithoutDefault());
+        known.add("type");
+        aliases.forEach(
+                (alias, name) -> {
+                    if (known.contains(name)) {
+                        known.add(alias);
+                    }
+                    if (unknownKeys == UnknownKeys.REJECT) {
+                        action.get(name, alias); // throws if both are set
+                    }
+                });
+        check(action, known, "timeout", "retries", "details");
+    }
+
+    /** Checks one object. The given Bondy fields are unsupported and only cause a warning. */
+    void check(ConfigReader node, Set<String> known, String... bondyFields) {
+        if (unknownKeys == UnknownKeys.REJECT) {
+            node.rejectUnknownKeys(union(known, bondyFields));
         }
-        int end = 0;
-        while (end < minLength - start
-                && actual.charAt(actual.length() - 1 - end)
-                        == candidate.charAt(candidate.length() - 1 - end)) {
-            end++;
-        }
-        String actualDiff = actual.substring(start, actual.length() - end);
-        String candidateDiff = candidate.substring(start, candidate.length() - end);
-        return start > 0
-                && ((actualDiff.length() <= 1 && candidateDiff.length() <= 1)
-                        || (actualDiff.length() == 2
-                                && new StringBuilder(actualDiff)
-                                        .reverse()
-                                        .toString()
-                                        .equals(candidateDiff)));
+        node.asMap().keySet().stream()
+                .filter(name -> !known.contains(name))
+                .forEach(name -> ignoredFields.add(node.get(name).path()));
     }
 }

@@ -22,7 +22,7 @@ public record RequestPolicy(
     private static final Pattern MEDIA_TYPE = Pattern.compile("[^/\\s]+/[^/]+");
     private static final Pattern SCHEME = Pattern.compile("https?");
 
-    static RequestPolicy of(SpecScope scope) throws InvalidSpecException {
+    static RequestPolicy of(SpecScope scope) {
         return new RequestPolicy(
                 scope.getStringList("accepts", MEDIA_TYPE, "media types"),
                 scope.getStringList("provides", MEDIA_TYPE, "media types"),

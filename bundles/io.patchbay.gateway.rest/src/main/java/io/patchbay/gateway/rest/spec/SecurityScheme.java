@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest.spec;
 
+import io.patchbay.api.config.ConfigReader;
+
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -17,14 +19,14 @@ public record SecurityScheme(String type, String header, Map<String, Object> set
     private static final Set<String> TYPES =
             Set.of("none", "basic", "oauth2", "oidc", "ticket", "api_key", "tls");
 
-    static SecurityScheme of(SpecNode node) throws InvalidSpecException {
-        String type = node.fields().isEmpty() ? "none" : node.getString("type");
+    static SecurityScheme of(ConfigReader node) {
+        String type = node.asMap().isEmpty() ? "none" : node.get("type").asString();
         if (!TYPES.contains(type)) {
             throw node.invalid("type", "one of " + new TreeSet<>(TYPES));
         }
         return new SecurityScheme(
                 type,
-                node.getString("header_name", "authorization").toLowerCase(Locale.ROOT),
-                node.mergeOver(Map.of()));
+                node.get("header_name").asString("authorization").toLowerCase(Locale.ROOT),
+                node.asMap());
     }
 }

@@ -1,12 +1,15 @@
 package io.patchbay.gateway.rest.spec;
 
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.config.Units;
 import io.patchbay.expression.ExpressionCompiler;
 import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.expression.Template;
 
 import org.jspecify.annotations.Nullable;
 
-import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -55,17 +58,24 @@ final class SpecScope {
             Stream.concat(DEFAULTS.keySet().stream(), OPTIONAL_SETTINGS.stream())
                     .collect(Collectors.toUnmodifiableSet());
 
-    private final SpecNode node;
+    /** The settings and action fields that are in milliseconds unless they have a unit. */
+    private static final Set<String> DURATIONS =
+            Set.of("timeout", "connect_timeout", "retry_timeout", "body_read_seconds");
+
+    private final FieldNameValidator fieldNames;
+    private final ConfigReader node;
     private final Map<String, Object> variables;
     private final Map<String, Object> defaults;
     private final Map<String, Object> codes;
     private final ExpressionCompiler expressions;
 
     private SpecScope(
-            SpecNode node,
+            FieldNameValidator fieldNames,
+            ConfigReader node,
             Map<String, Object> variables,
             Map<String, Object> defaults,
             Map<String, Object> codes) {
+        this.fieldNames = fieldNames;
         this.node = node;
         this.variables = variables;
         this.defaults = defaults;
@@ -76,11 +86,12 @@ final class SpecScope {
                         Set.of("request", "action", "security"));
     }
 
-    static SpecScope root(SpecNode node) throws InvalidSpecException {
-        return new SpecScope(node, Map.of(), DEFAULTS, StatusCodes.BUILT_IN).merge(node);
+    static SpecScope root(ConfigReader node, FieldNameValidator fieldNames) {
+        return new SpecScope(fieldNames, node, Map.of(), DEFAULTS, StatusCodes.BUILT_IN)
+                .merge(node);
     }
 
-    SpecScope child(SpecNode childNode) throws InvalidSpecException {
+    SpecScope child(ConfigReader childNode) {
         return merge(childNode);
     }
 
@@ -88,14 +99,15 @@ final class SpecScope {
      * Returns the scope for templates within this node, in which the node's own settings appear as
      * defaults.
      */
-    SpecScope inner() throws InvalidSpecException {
-        return merge(new SpecNode(Map.of(), node.pointer()));
+    SpecScope inner() {
+        return merge(ConfigReader.at("", node.path(), Map.of()));
     }
 
-    private SpecScope merge(SpecNode childNode) throws InvalidSpecException {
-        Map<String, Object> mergedVariables = childNode.child("variables").mergeOver(variables);
-        Map<String, Object> mergedCodes = childNode.child("status_codes").mergeOver(codes);
+    private SpecScope merge(ConfigReader childNode) {
+        Map<String, Object> mergedVariables = overlay(variables, childNode.get("variables"));
+        Map<String, Object> mergedCodes = overlay(codes, childNode.get("status_codes"));
         return new SpecScope(
+                fieldNames,
                 childNode,
                 mergedVariables,
                 defaults(childNode, mergedVariables, mergedCodes),
@@ -104,24 +116,37 @@ final class SpecScope {
 
     /** Merges the child's {@code defaults}, which may be an expression, over the inherited ones. */
     private Map<String, Object> defaults(
-            SpecNode childNode,
+            ConfigReader childNode,
             Map<String, Object> mergedVariables,
-            Map<String, Object> mergedCodes)
-            throws InvalidSpecException {
-        if (childNode.get("defaults") instanceof String expression) {
-            var scope = new SpecScope(childNode, mergedVariables, childDefaults(), mergedCodes);
-            return SpecNode.of(
-                            scope.constant(expression, "defaults"), childNode.pointerTo("defaults"))
-                    .mergeOver(childDefaults());
+            Map<String, Object> mergedCodes) {
+        ConfigReader own = childNode.get("defaults");
+        if (own.value() instanceof String expression) {
+            var scope =
+                    new SpecScope(
+                            fieldNames, childNode, mergedVariables, childDefaults(), mergedCodes);
+            own = ConfigReader.at("", own.path(), scope.constant(expression, "defaults"));
         }
-        return childNode.child("defaults").mergeOver(childDefaults());
+        if (childNode.has("defaults")) {
+            fieldNames.check(own, INHERITABLE_SETTINGS);
+        }
+        return overlay(childDefaults(), own);
+    }
+
+    /** Returns a copy of {@code base} overlaid with the fields of an object. */
+    static Map<String, Object> overlay(Map<String, Object> base, ConfigReader object) {
+        var merged = new LinkedHashMap<>(base);
+        merged.putAll(object.asMap());
+        return merged;
+    }
+
+    FieldNameValidator fieldNames() {
+        return fieldNames;
     }
 
     /** Returns the defaults for child scopes, which include this node's own settings. */
-    private Map<String, Object> childDefaults() throws InvalidSpecException {
+    private Map<String, Object> childDefaults() {
         var result = new LinkedHashMap<>(defaults);
-        for (Object key : node.fields().keySet()) {
-            String name = String.valueOf(key);
+        for (String name : node.asMap().keySet()) {
             if (node.has(name) && INHERITABLE_SETTINGS.contains(name)) {
                 result.put(name, resolveOverride(name));
             }
@@ -133,21 +158,21 @@ final class SpecScope {
      * Returns a setting of this node. One that refers to its inherited default is evaluated now,
      * since it would refer to itself in a child scope.
      */
-    private @Nullable Object resolveOverride(String name) throws InvalidSpecException {
-        Object value = node.get(name);
+    private @Nullable Object resolveOverride(String name) {
+        Object value = node.value(name);
         if (!String.valueOf(value).contains("defaults." + name)) {
             return value;
         }
-        Template template = template(value, node.pointerTo(name));
+        Template template = template(value, node.get(name).path());
         return template.isConstant() ? template.evaluate(Map.of()) : value;
     }
 
-    SpecNode node() {
+    ConfigReader node() {
         return node;
     }
 
-    StatusCodes statusCodes() throws InvalidSpecException {
-        return StatusCodes.of(codes, node.pointerTo("status_codes"));
+    StatusCodes statusCodes() {
+        return StatusCodes.of(codes, node.get("status_codes").path());
     }
 
     /** Returns whether the field is set in this node or in the defaults. */
@@ -155,19 +180,19 @@ final class SpecScope {
         return node.has(name) || defaults.get(name) != null;
     }
 
-    Template template(@Nullable Object value, String pointer) throws InvalidSpecException {
+    Template template(@Nullable Object value, String pointer) {
         try {
             return expressions.compile(value, pointer);
         } catch (InvalidExpressionException e) {
-            throw new InvalidSpecException(e);
+            throw new ConfigException(String.valueOf(e.getMessage()), e.pointer(), false);
         }
     }
 
-    Template headers(@Nullable Object value, String pointer) throws InvalidSpecException {
+    Template headers(@Nullable Object value, String pointer) {
         if (value instanceof Map<?, ?> headers) {
             for (Object name : headers.keySet()) {
                 if (!HeaderName.isValid(String.valueOf(name))) {
-                    throw new InvalidSpecException(pointer, name, "a valid header name");
+                    throw ConfigReader.at("", pointer, name).invalid("a valid header name");
                 }
             }
         }
@@ -175,11 +200,11 @@ final class SpecScope {
     }
 
     /** Returns the headers for all responses, or an empty map if they are not constant. */
-    Map<String, Object> constantHeaders() throws InvalidSpecException {
-        String pointer = node.pointerTo("headers");
+    Map<String, Object> constantHeaders() {
+        String pointer = node.get("headers").path();
         Template headers = headers(rawValue("headers"), pointer);
         return headers.isConstant()
-                ? SpecNode.of(headers.evaluate(Map.of()), pointer).mergeOver(Map.of())
+                ? ConfigReader.at("", pointer, headers.evaluate(Map.of())).asMap()
                 : Map.of();
     }
 
@@ -191,26 +216,30 @@ final class SpecScope {
 
     /** Returns the unevaluated value of a field, falling back to the defaults. */
     @Nullable Object rawValue(String name) {
-        return node.has(name) ? node.get(name) : defaults.get(name);
+        return node.has(name) ? node.value(name) : defaults.get(name);
     }
 
     /** Evaluates a field or its default at compile time. */
-    @Nullable Object constantValue(String name) throws InvalidSpecException {
+    @Nullable Object constantValue(String name) {
         return constant(rawValue(name), name);
     }
 
-    private @Nullable Object constant(@Nullable Object value, String name)
-            throws InvalidSpecException {
-        Template template = template(value, node.pointerTo(name));
+    private @Nullable Object constant(@Nullable Object value, String name) {
+        Template template = template(value, node.get(name).path());
         if (!template.isConstant()) {
-            throw new InvalidSpecException(
-                    node.pointerTo(name), value, "a value that does not depend on the request");
+            throw ConfigReader.at("", node.get(name).path(), value)
+                    .invalid("a value that does not depend on the request");
         }
         return template.evaluate(Map.of());
     }
 
-    SpecNode getObject(String name) throws InvalidSpecException {
-        return SpecNode.of(constantValue(name), node.pointerTo(name));
+    ConfigReader getObject(String name) {
+        ConfigReader object = ConfigReader.at("", node.get(name).path(), constantValue(name));
+        if (object.value() == null) {
+            throw object.invalid("an object");
+        }
+        fieldNames.checkSetting(name, object);
+        return object;
     }
 
     /**
@@ -218,33 +247,41 @@ final class SpecScope {
      *
      * @param expected a description of the items, for the error message
      */
-    List<String> getStringList(String name, Pattern itemPattern, String expected)
-            throws InvalidSpecException {
+    List<String> getStringList(String name, Pattern itemPattern, String expected) {
         Object value = constantValue(name);
         List<?> items = value instanceof List<?> list ? list : Collections.singletonList(value);
         var strings = new ArrayList<String>();
         for (Object item : items) {
             if (!(item instanceof String text) || !itemPattern.matcher(text).matches()) {
-                throw new InvalidSpecException(
-                        node.pointerTo(name), value, "a list of " + expected);
+                throw ConfigReader.at("", node.get(name).path(), value)
+                        .invalid("a list of " + expected);
             }
             strings.add(text);
         }
         return strings;
     }
 
-    /** Reads an integer, given as a number or a numeric string. */
-    int getInt(String name, int min) throws InvalidSpecException {
-        Object value = constantValue(name);
-        try {
-            int number = new BigDecimal(String.valueOf(value)).intValueExact();
-            if (number >= min) {
-                return number;
-            }
-        } catch (ArithmeticException | NumberFormatException e) {
-            // reported below
+    /** Reads an integer. A duration or size may have a unit. */
+    int getInt(String name, int min) {
+        Object value = toMillis(name, constantValue(name));
+        if (value instanceof Double number && number == Math.rint(number)) {
+            value = number.longValue();
         }
-        throw new InvalidSpecException(
-                node.pointerTo(name), value, "an integer of at least " + min);
+        return ConfigReader.at("", node.path(), Collections.singletonMap(name, value))
+                .getInt(name, min, Integer.MAX_VALUE);
+    }
+
+    /** Converts a duration such as {@code 30s} to milliseconds. Returns other values unchanged. */
+    static @Nullable Object toMillis(String name, @Nullable Object value) {
+        return DURATIONS.contains(name) && value instanceof String text
+                ? Units.parseDuration(text).<Object>map(Duration::toMillis).orElse(text)
+                : value;
+    }
+
+    /** Reads {@code max_age}, which is in seconds unless it has a unit. */
+    static Duration maxAge(ConfigReader object, long defaultSeconds) {
+        return object.getString("max_age", "0").matches("[0-9 ]*")
+                ? Duration.ofSeconds(object.getLong("max_age", defaultSeconds, 0, Long.MAX_VALUE))
+                : object.getDuration("max_age", Duration.ZERO);
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest.spec;
 
+import io.patchbay.api.config.ConfigReader;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
@@ -51,13 +53,13 @@ public final class StatusCodes {
         this.codes = codes;
     }
 
-    static StatusCodes of(Map<String, Object> codes, String pointer) throws InvalidSpecException {
+    static StatusCodes of(Map<String, Object> codes, String pointer) {
         var statuses = new HashMap<String, Integer>();
         for (Map.Entry<String, Object> code : codes.entrySet()) {
             OptionalInt status = parseStatus(code.getValue());
             if (status.isEmpty()) {
-                throw new InvalidSpecException(
-                        pointer + "/" + code.getKey(), code.getValue(), EXPECTED);
+                throw ConfigReader.at("", pointer + "/" + code.getKey(), code.getValue())
+                        .invalid(EXPECTED);
             }
             statuses.put(code.getKey(), status.getAsInt());
         }

@@ -1,5 +1,6 @@
 package io.patchbay.gateway.rest.spec;
 
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.gateway.rest.traffic.CircuitBreakers;
 import io.patchbay.gateway.rest.traffic.ConcurrencyLimiter;
@@ -27,8 +28,7 @@ public record TrafficPolicy(
      *     gateway
      * @param nodeCount supplies the current number of cluster nodes
      */
-    static TrafficPolicy of(SpecScope scope, boolean isPublic, IntSupplier nodeCount)
-            throws InvalidSpecException {
+    static TrafficPolicy of(SpecScope scope, boolean isPublic, IntSupplier nodeCount) {
         return new TrafficPolicy(
                 scope.has("rate_limit")
                         ? Optional.of(parseRateLimit(scope.getObject("rate_limit"), nodeCount))
@@ -50,44 +50,39 @@ public record TrafficPolicy(
         return rate.isEmpty() && concurrency.isEmpty() && cache.isEmpty();
     }
 
-    private static RateLimiter parseRateLimit(SpecNode node, IntSupplier nodeCount)
-            throws InvalidSpecException {
-        String by = node.getString("by", "address").toUpperCase(Locale.ROOT);
+    private static RateLimiter parseRateLimit(ConfigReader node, IntSupplier nodeCount) {
+        String by = node.get("by").asString("address").toUpperCase(Locale.ROOT);
         for (RateLimiter.Scope candidate : RateLimiter.Scope.values()) {
             if (candidate.name().equals(by)) {
                 return new RateLimiter(
-                        node.getLong("requests", 1, 0),
-                        Duration.ofSeconds(node.getLong("window_s", 1, 60)),
+                        node.getLong("requests", 1, Long.MAX_VALUE),
+                        Duration.ofSeconds(node.getLong("window_s", 60, 1, Long.MAX_VALUE)),
                         candidate,
-                        node.getBoolean("shared", false) ? nodeCount : () -> 1,
+                        node.get("shared").asBoolean(false) ? nodeCount : () -> 1,
                         System::nanoTime);
             }
         }
         throw node.invalid("by", "address, user, key or route");
     }
 
-    private static CircuitBreakers.Policy parseCircuitBreaker(SpecNode node)
-            throws InvalidSpecException {
+    private static CircuitBreakers.Policy parseCircuitBreaker(ConfigReader node) {
         return new CircuitBreakers.Policy(
-                (int) node.getLong("failures", 1, 5),
-                Duration.ofMillis(node.getLong("pause_ms", 1, 10_000)));
+                (int) node.getLong("failures", 5, 1, Long.MAX_VALUE),
+                Duration.ofMillis(node.getLong("pause_ms", 10_000, 1, Long.MAX_VALUE)));
     }
 
-    private static ResponseCache parseCache(SpecNode node, boolean isPublic)
-            throws InvalidSpecException {
-        Duration maxAge = Duration.ofSeconds(node.getLong("max_age", 0, 0));
+    private static ResponseCache parseCache(ConfigReader node, boolean isPublic) {
+        Duration maxAge = SpecScope.maxAge(node, 0);
         return new ResponseCache(maxAge, isPublic, System::nanoTime);
     }
 
-    private static BodySchema parseSchema(SpecScope scope) throws InvalidSpecException {
+    private static BodySchema parseSchema(SpecScope scope) {
         Object document = scope.constantValue("request_schema");
         try {
             return new BodySchema(document == null ? true : document);
         } catch (IllegalArgumentException e) {
-            throw new InvalidSpecException(
-                    scope.node().pointerTo("request_schema"),
-                    document,
-                    String.valueOf(e.getMessage()));
+            throw ConfigReader.at("", scope.node().get("request_schema").path(), document)
+                    .invalid(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.patchbay.gateway.rest.spec;
 
+import io.patchbay.api.config.ConfigReader;
+
 /**
  * The share of traffic that a version receives on paths served by several versions of an API.
  *
@@ -9,8 +11,9 @@ package io.patchbay.gateway.rest.spec;
 public record VersionWeight(long weight, String header) {
     private static final long DEFAULT_WEIGHT = 100;
 
-    static VersionWeight of(SpecNode node) throws InvalidSpecException {
+    static VersionWeight of(ConfigReader node) {
         return new VersionWeight(
-                node.getLong("weight", 0, DEFAULT_WEIGHT), node.getString("header", ""));
+                node.getLong("weight", DEFAULT_WEIGHT, 0, Long.MAX_VALUE),
+                node.get("header").asString(""));
     }
 }

@@ -3,15 +3,16 @@ package io.patchbay.gateway.rest.openapi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.gateway.rest.action.StaticAction;
 import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.gateway.rest.spec.Api;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
-import io.patchbay.gateway.rest.spec.InvalidSpecException;
 import io.patchbay.gateway.rest.spec.Operation;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.json.Json;
+import io.patchbay.support.spec.UnknownKeys;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +42,8 @@ class OpenApiTest {
     void importsDocumentWithProcedureExtensions() throws Exception {
         var document = (Map<?, ?>) Json.read(DOCUMENT.getBytes(StandardCharsets.UTF_8));
 
-        Api api = compiler.compile(new OpenApiImporter(document).specification());
+        Api api =
+                compiler.compile(new OpenApiImporter(document).specification(), UnknownKeys.REJECT);
         Operation put = api.versions().getFirst().resources().getFirst().operations().get("PUT");
 
         assertThat(api.id()).isEqualTo("com.example.tools");
@@ -73,7 +75,7 @@ class OpenApiTest {
 
     private Api compile(String text) throws Exception {
         var document = (Map<?, ?>) Json.read(text.getBytes(StandardCharsets.UTF_8));
-        return compiler.compile(new OpenApiImporter(document).specification());
+        return compiler.compile(new OpenApiImporter(document).specification(), UnknownKeys.REJECT);
     }
 
     private static Operation put(Api api) {
@@ -105,17 +107,17 @@ class OpenApiTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "[{\"cookies\": []}]|/components/securitySchemes/cookies is {",
-                "[{\"provider\": []}]|/components/securitySchemes/provider is {",
+                "[{\"cookies\": []}]|/components/securitySchemes/cookies is an object",
+                "[{\"provider\": []}]|/components/securitySchemes/provider is an object",
                 "[{\"missing\": []}]|/components/securitySchemes/missing is missing",
-                "[{\"tokens\": [\"admin\"]}]|/paths/~1{shelf}~1{name}/put/security is [{",
-                "[{\"tokens\": [], \"keys\": []}]|/put/security is [{",
-                "[{\"tokens\": []}, {}]|/put/security is [{",
-                "\"tokens\"|/put/security is 'tokens'"
+                "[{\"tokens\": [\"admin\"]}]|/paths/~1{shelf}~1{name}/put/security is an array",
+                "[{\"tokens\": [], \"keys\": []}]|/put/security is an array",
+                "[{\"tokens\": []}, {}]|/put/security is an array",
+                "\"tokens\"|/put/security is \"tokens\""
             })
     void rejectsUnsupportedSecurityRequirements(String requirement, String expectedMessage) {
         assertThatThrownBy(() -> compileWithSecurity(requirement, false))
-                .isInstanceOf(InvalidSpecException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(expectedMessage);
     }
 
@@ -153,11 +155,13 @@ class OpenApiTest {
     @Test
     void roundTripsExportedDocument() throws Exception {
         var document = (Map<?, ?>) Json.read(DOCUMENT.getBytes(StandardCharsets.UTF_8));
-        Api api = compiler.compile(new OpenApiImporter(document).specification());
+        Api api =
+                compiler.compile(new OpenApiImporter(document).specification(), UnknownKeys.REJECT);
 
         Map<String, Object> exported =
                 new OpenApiExporter(api, api.versions().getFirst(), true).document();
-        Api reimported = compiler.compile(new OpenApiImporter(exported).specification());
+        Api reimported =
+                compiler.compile(new OpenApiImporter(exported).specification(), UnknownKeys.REJECT);
 
         assertThat(
                         new OpenApiExporter(reimported, reimported.versions().getFirst(), true)
@@ -171,7 +175,8 @@ class OpenApiTest {
     @Test
     void omitsExtensionsFromPublicDocument() throws Exception {
         var document = (Map<?, ?>) Json.read(DOCUMENT.getBytes(StandardCharsets.UTF_8));
-        Api api = compiler.compile(new OpenApiImporter(document).specification());
+        Api api =
+                compiler.compile(new OpenApiImporter(document).specification(), UnknownKeys.REJECT);
 
         byte[] exported =
                 Json.write(new OpenApiExporter(api, api.versions().getFirst(), false).document());

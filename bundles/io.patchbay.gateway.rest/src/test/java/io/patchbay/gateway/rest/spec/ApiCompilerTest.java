@@ -3,10 +3,12 @@ package io.patchbay.gateway.rest.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.config.ConfigException;
 import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.action.StaticAction;
 import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.json.Json;
+import io.patchbay.support.spec.UnknownKeys;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +44,8 @@ class ApiCompilerTest {
                     () -> 1);
 
     private Api compile(String spec) throws Exception {
-        return compiler.compile(Json.read(spec.getBytes(StandardCharsets.UTF_8)));
+        return compiler.compile(
+                Json.read(spec.getBytes(StandardCharsets.UTF_8)), UnknownKeys.REJECT);
     }
 
     @Test
@@ -101,6 +104,7 @@ class ApiCompilerTest {
     @ParameterizedTest
     @CsvSource({
         "3000, 3000",
+        "\"3s\", 3000",
         "\"{{defaults.timeout}}\", 7000",
         "\"{{defaults.connect_timeout}}\", 8000"
     })
@@ -118,12 +122,12 @@ class ApiCompilerTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "\"cors\": {\"origins\": [\"*\"]}|get/cors is {origins=[*]}",
-                "\"defaults\": {\"cors\": {\"origins\": [\"*\"]}}|get/defaults/cors is {origins=[*]}"
+                "\"cors\": {\"origins\": [\"*\"]}|get/cors is an object",
+                "\"defaults\": {\"cors\": {\"origins\": [\"*\"]}}|get/defaults/cors is an object"
             })
     void rejectsMethodLevelCors(String cors, String expectedMessage) {
         assertThatThrownBy(() -> compileGet(cors))
-                .isInstanceOf(InvalidSpecException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(expectedMessage);
     }
 
@@ -132,37 +136,39 @@ class ApiCompilerTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "\"id\": \"api\"|\"id\": 7|/id is 7, expected a non-blank string",
-                "\"realm_uri\"|\"realm\"|/realm_uri is missing, expected a non-blank string",
-                "\"com.example\", \"v|\"com example\", \"v|/realm_uri is 'com example'",
-                "\"/api/[v1]\"|\"api\"|/versions/1/base_path is 'api', expected a path that begins"
+                "\"id\": \"api\"|\"id\": 7|/id is 7, expected a string",
+                "\"realm_uri\"|\"realm\"|/realm is an unknown key",
+                "\"com.example\", \"v|\"com example\", \"v|/realm_uri is \"com example\"",
+                "\"/api/[v1]\"|\"api\"|/versions/1/base_path is \"api\", expected a path that begins"
                         + " with /",
-                "\"/items/:id\"|\"/\"|/versions/1/paths/~1 is '/', expected a path"
+                "\"/items/:id\"|\"/\"|/versions/1/paths/~1 is \"/\", expected a path"
                         + " that is not reserved",
-                "\"get\": {|\"\": {|expected one of [get, post",
-                "\"get\": {|\"gett\": {|:id/gett is {action={type=wamp_call",
-                "\"action\"|\"acton\"|get/acton is {type=wamp_call",
-                "\"on_result\"|\"on_reslt\"|response/on_reslt is {",
-                "\"arguments\"|\"agrs\"|expected the field name args",
-                "\"security\"|\"securty\"|/defaults/securty is '{{variables.who}}',"
-                        + " expected the field name security",
-                "wamp_call|wamp_cal|action/type is 'wamp_cal', expected one of [forward, static,"
+                "\"get\": {|\"variables\": {|expected one of [get, post",
+                "\"get\": {|\"gett\": {|:id/gett is an unknown key",
+                "\"action\"|\"acton\"|get/acton is an unknown key",
+                "\"on_result\"|\"on_reslt\"|response/on_reslt is an unknown key",
+                "\"arguments\"|\"agrs\"|the closest valid key is \"args\"",
+                "\"security\"|\"securty\"|/defaults/securty is an unknown key",
+                "\"security\"|\"auth\"|/defaults/auth is an unknown key",
+                "\"basic\"|\"api_key\", \"header\": \"x\"|security/header is an unknown key",
+                "\"arguments\"|\"args\": [], \"arguments\"|conflicts with",
+                "wamp_call|wamp_cal|action/type is \"wamp_cal\", expected one of [forward, static,"
                         + " wamp_call]",
-                "com.example.get|com example|action/procedure is 'com example', expected a URI",
+                "com.example.get|com example|action/procedure is \"com example\", expected a URI",
                 "[\"https\"]|7|/versions/1/paths/~1items~1:id/schemes is 7, expected a"
                         + " list of URL schemes (http or https)",
-                "[\"https\"]|[\"wss\"]|schemes is [wss], expected a list of URL"
+                "[\"https\"]|[\"wss\"]|schemes is [\"wss\"], expected a list of URL"
                         + " schemes (http or https)",
-                "\"schemes\": [\"https\"]|\"accepts\": \"json\"|accepts is 'json', expected a list"
+                "\"schemes\": [\"https\"]|\"accepts\": \"json\"|accepts is \"json\", expected a list"
                         + " of media types",
                 "{\"body\"|{\"status_code\": 99, \"body\"|on_result/status_code is 99, expected a"
                         + " status from 200 to 599",
                 "{\"body\"|{\"headers\": {\"a b\": \"c\"}, \"body\"|on_result/headers"
-                        + " is 'a b', expected a valid header name",
+                        + " is \"a b\", expected a valid header name",
                 "409|9|/status_codes/com.example.error is 9, expected a status from 200 to 599",
-                "\"basic\"|\"bsic\"|security/type is 'bsic', expected one of [api_key, basic,",
-                "7000|\"soon\"|get/timeout is 'soon', expected an integer of at least 1",
-                "variables.who|request.who|security is '{{request.who}}', expected a"
+                "\"basic\"|\"bsic\"|security/type is \"bsic\", expected one of [api_key, basic,",
+                "7000|\"soon\"|get/timeout is \"soon\", expected an integer from 1",
+                "variables.who|request.who|security is \"{{request.who}}\", expected a"
                         + " value that does not depend on the request",
                 "args ~> head|args ~> haed|on_result/body: '{{action.result.args ~> haed}}': at"
                         + " character 25"
@@ -173,31 +179,37 @@ class ApiCompilerTest {
         assertThat(spec).isNotEqualTo(SPEC);
 
         assertThatThrownBy(() -> compile(spec))
-                .isInstanceOf(InvalidSpecException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(expectedMessage.replace("~>", "|>"));
     }
 
     @Test
-    void toleratesAndReportsUnknownFields() throws Exception {
+    void toleratesUnknownFieldsOnlyInStoredSpecs() throws Exception {
         String spec =
                 SPEC.replace("\"get\": {", "\"x/y\": 1, \"get\": {")
                         .replace("\"base_path\"", "\"pool_size\": 200, \"base_path\"");
 
-        assertThat(compile(spec).unknownFields())
-                .containsExactly("/versions/1/paths/~1items~1:id/x~1y");
+        assertThatThrownBy(() -> compile(spec)).hasMessageContaining("x~1y is an unknown key");
+        assertThat(
+                        compiler.compile(
+                                        Json.read(spec.getBytes(StandardCharsets.UTF_8)),
+                                        UnknownKeys.WARN)
+                                .ignoredFields())
+                .containsExactly("/versions/1/pool_size", "/versions/1/paths/~1items~1:id/x~1y");
     }
 
     @Test
     void rejectsRequestDependentHostWithoutAllowlist() {
         String spec =
                 SPEC.replace("wamp_call", "forward")
+                        .replace("arguments", "body")
                         .replace(
                                 "\"procedure\": \"com.example.get\"",
                                 "\"host\": \"{{request.host}}\"");
 
         assertThatThrownBy(() -> compile(spec))
-                .isInstanceOf(InvalidSpecException.class)
-                .hasMessageContaining("action/host is '{{request.host}}'")
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("action/host is \"{{request.host}}\"")
                 .hasMessageContaining("forward.hosts");
     }
 
@@ -215,7 +227,9 @@ class ApiCompilerTest {
         String spec =
                 SPEC.replace("wamp_call", "forward")
                         .replace("\"procedure\": \"com.example.get\"", "\"host\": \"http://up\"")
-                        .replace("{{request.bindings.id}}", expression)
+                        .replace(
+                                "\"arguments\": [\"{{request.bindings.id}}\"]",
+                                "\"query_string\": \"" + expression + "\"")
                         .replace("{\"who\"", "{\"size\": \"{{request.body_length}}\", \"who\"");
 
         Resource resource = compile(spec).versions().getFirst().resources().getFirst();

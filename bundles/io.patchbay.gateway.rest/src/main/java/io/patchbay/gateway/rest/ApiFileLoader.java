@@ -1,0 +1,67 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.store.WriteOrigin;
+import io.patchbay.gateway.rest.spec.Api;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+import io.patchbay.support.reload.FileReloader;
+import io.patchbay.support.spec.UnknownKeys;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Loads a file with one API specification or a list of them. If any is invalid, none is stored.
+ * APIs removed from the file stay loaded.
+ */
+record ApiFileLoader(ApiRegistry registry, ApiSpecRepository repository, ApiProcedures procedures)
+        implements FileReloader.Loader {
+    @Override
+    public void load(Path file) throws IOException, InvalidJsonException {
+        if (Files.notExists(file)) {
+            return;
+        }
+        ConfigReader document = ConfigReader.of("", Json.read(Files.readAllBytes(file)));
+        List<ConfigReader> specs =
+                document.value() instanceof Map
+                        ? List.of(document)
+                        : document.items("an API or an array of APIs");
+        var apis = new ArrayList<Api>();
+        for (ConfigReader spec : specs) {
+            Api api = compile(spec);
+            if (apis.stream().anyMatch(other -> other.id().equals(api.id()))) {
+                throw spec.invalid("id", "a unique ID");
+            }
+            apis.add(api);
+        }
+        registry.checkConflicts(apis);
+        for (int i = 0; i < apis.size(); i++) {
+            Map<String, Object> spec = specs.get(i).asMap();
+            // A restart must not create a new revision.
+            if (repository
+                    .get(apis.get(i).id())
+                    .filter(stored -> stored.spec().equals(spec))
+                    .isEmpty()) {
+                procedures
+                        .store(apis.get(i), spec, "file", WriteOrigin.FILE)
+                        .toCompletableFuture()
+                        .join();
+            }
+        }
+    }
+
+    private Api compile(ConfigReader spec) {
+        try {
+            return registry.compile(spec.asMap(), UnknownKeys.REJECT);
+        } catch (ConfigException e) {
+            throw new ConfigException(
+                    "API " + spec.getString("id", spec.path()) + ": " + e.getMessage());
+        }
+    }
+}
