@@ -408,11 +408,7 @@ public final class SecurityComponent
      * otherwise silently cancel the periodic task.
      */
     private void poll() {
-        try {
-            watcher.reloadIfChanged();
-        } catch (RuntimeException e) {
-            LOG.error("Failed to apply the realm file; realms are unchanged", e);
-        }
+        watcher.reloadIfChanged();
         try {
             adminBootstrap.runIfNeeded(
                     settings.adminPasswordFile().map(baseDir::resolve),
@@ -442,7 +438,7 @@ public final class SecurityComponent
 
     @Override
     public Optional<String> waitingFor() {
-        return adminBootstrap.waitingFor();
+        return watcher.waitingFor().or(adminBootstrap::waitingFor);
     }
 
     SessionCloser sessionCloser() {

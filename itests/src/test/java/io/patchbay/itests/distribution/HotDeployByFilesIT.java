@@ -190,7 +190,7 @@ class HotDeployByFilesIT {
                 "cidr",
                 "127.0.0.0/eight",
                 "expected",
-                "realms are unchanged");
+                "keeping the previous configuration");
         Client.overRawSocket(port, Format.JSON).close();
 
         router.markLog();

@@ -1,6 +1,5 @@
 package io.patchbay.security.file;
 
-import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.BlockingPasswordHasher;
@@ -9,7 +8,7 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
-import io.patchbay.support.reload.FileWatch;
+import io.patchbay.support.reload.FileReloader;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 
 /**
@@ -30,18 +28,17 @@ import java.util.function.BiConsumer;
 public final class RealmFileWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RealmFileWatcher.class);
 
-    private final Path file;
-    private final FileWatch watch;
+    private final FileReloader reloader;
     private final SecurityRepository repository;
     private final BlockingPasswordHasher hasher;
     private volatile BiConsumer<Uri, String> listener = (realm, username) -> {};
 
     public RealmFileWatcher(
             Path file, SecurityRepository repository, BlockingPasswordHasher hasher) {
-        this.file = file;
-        this.watch = new FileWatch(file);
+
         this.repository = repository;
         this.hasher = hasher;
+        this.reloader = new FileReloader(file, this::load);
     }
 
     /**
@@ -53,30 +50,26 @@ public final class RealmFileWatcher {
     }
 
     public void reloadIfChanged() {
-        if (watch.hasChanged()) {
-            if (Files.exists(file)) {
-                load();
-            } else {
-                LOG.error("Realm file {} does not exist; realms are unchanged", file);
-            }
-        }
+        reloader.poll();
     }
 
-    private void load() {
-        try {
-            var lookup = new NonFileRecords(repository, repository.fileRecordIds());
-            List<RealmTree> trees = new RealmFile(file).read(lookup);
-            apply(RealmFileDiff.of(repository, hasher, trees));
-            LOG.info(
-                    "Loaded realm file {}: {}",
-                    file,
-                    trees.stream().map(tree -> tree.realm().uri()).toList());
-        } catch (ConfigException e) {
-            LOG.error("Invalid realm file: {}; realms are unchanged", e.getMessage());
-        } catch (CompletionException e) {
-            watch.reset();
-            LOG.error("Failed to apply realm file {}; will retry", file, e.getCause());
+    /** Returns the error until a valid file has been applied. Thread-safe. */
+    public Optional<String> waitingFor() {
+        return reloader.waitingFor();
+    }
+
+    private void load(Path file) {
+        if (Files.notExists(file)) {
+            LOG.error("Realm file {} does not exist; realms are unchanged", file);
+            return;
         }
+        var lookup = new NonFileRecords(repository, repository.fileRecordIds());
+        List<RealmTree> trees = new RealmFile(file).read(lookup);
+        apply(RealmFileDiff.of(repository, hasher, trees));
+        LOG.info(
+                "Loaded realm file {}: {}",
+                file,
+                trees.stream().map(tree -> tree.realm().uri()).toList());
     }
 
     private void apply(List<Change> changes) {

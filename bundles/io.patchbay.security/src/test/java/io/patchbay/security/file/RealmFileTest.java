@@ -241,6 +241,20 @@ class RealmFileTest {
     }
 
     @Test
+    void isNotReadyUntilFileIsValid() throws Exception {
+        Path file = Files.writeString(tempDir.resolve("realms.json"), "[,]");
+        var watcher =
+                new RealmFileWatcher(
+                        file, repository, (username, password, realm, previous) -> Map.of());
+        watcher.reloadIfChanged();
+        assertThat(watcher.waitingFor().orElseThrow()).contains("realms.json");
+
+        Files.writeString(file, "[]");
+        watcher.reloadIfChanged();
+        assertThat(watcher.waitingFor()).isEmpty();
+    }
+
+    @Test
     void keepsRealmsWhenFileIsDeleted() throws Exception {
         Path file = tempDir.resolve("realms.json");
         Files.writeString(file, "[{\"uri\": \"realm1\"}]");

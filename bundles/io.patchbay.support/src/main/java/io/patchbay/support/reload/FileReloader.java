@@ -57,7 +57,8 @@ public final class FileReloader implements ReadyCheck {
             lastError = "";
         } catch (Exception e) {
             isRetryDue = e instanceof IOException || e instanceof CompletionException;
-            String error = file + ": " + (isRetryDue ? e : e.getMessage());
+            String cause = isRetryDue || e.getMessage() == null ? e.toString() : e.getMessage();
+            String error = cause.contains(file.getFileName() + ":") ? cause : file + ": " + cause;
             if (!wasRetry || !error.equals(lastError)) {
                 LOG.error(
                         "Failed to load {}; {}",
