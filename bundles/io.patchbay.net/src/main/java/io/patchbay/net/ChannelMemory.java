@@ -64,13 +64,27 @@ public final class ChannelMemory {
     /** Starts charging the channel, unless it is charged already. */
     public void distrust() {
         if (meter == null && loops != null && channel.isOpen()) {
-            NettyLoop loop = loops.loop(channel.eventLoop());
-            Runnable close = () -> channel.unsafe().close(channel.unsafe().voidPromise());
-            var added = new Meter(loops.unauthenticatedBudget().open(() -> loop.execute(close)));
+            var added = new Meter(loops.unauthenticatedBudget().open(closeLater(loops)));
             meter = added;
             channel.pipeline().addFirst(added);
             added.update();
         }
+    }
+
+    /**
+     * Opens an account for partially received messages that closes the channel when it is shed.
+     * Returns null if the channel is unauthenticated, and so charged already, or was not accepted
+     * by a {@link Listener}.
+     */
+    MemoryBudget.@Nullable Account openInboundAccount() {
+        return loops == null || meter != null
+                ? null
+                : loops.inboundBudget().open(closeLater(loops));
+    }
+
+    private Runnable closeLater(EventLoops eventLoops) {
+        NettyLoop loop = eventLoops.loop(channel.eventLoop());
+        return () -> loop.execute(() -> channel.unsafe().close(channel.unsafe().voidPromise()));
     }
 
     /** Returns whether the channel was shed and is about to close; input must then be dropped. */

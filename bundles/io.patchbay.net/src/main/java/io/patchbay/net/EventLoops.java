@@ -80,6 +80,9 @@ public final class EventLoops implements MetricSource {
     private final IdentityHashMap<EventExecutor, NettyLoop> loops = new IdentityHashMap<>();
     private final Map<String, Object> settings;
     private final MemoryBudget unauthenticatedBudget;
+    private final MemoryBudget inboundBudget =
+            new MemoryBudget(
+                    "for partially received messages", Runtime.getRuntime().maxMemory() / 3);
 
     @Activate
     public EventLoops(Map<String, Object> properties) {
@@ -121,6 +124,11 @@ public final class EventLoops implements MetricSource {
         return unauthenticatedBudget;
     }
 
+    /** Returns the budget for the partially received messages of all established sessions. */
+    MemoryBudget inboundBudget() {
+        return inboundBudget;
+    }
+
     @Override
     public void collect(Sink sink) {
         sink.gauge(
@@ -135,6 +143,14 @@ public final class EventLoops implements MetricSource {
                 "patchbay_unauthenticated_shed_total",
                 "Unauthenticated connections and requests shed because the budget was exhausted",
                 (double) unauthenticatedBudget.shedCount());
+        sink.gauge(
+                "patchbay_inbound_buffer_bytes",
+                "Memory held for partially received messages of established sessions",
+                (double) inboundBudget.used());
+        sink.counter(
+                "patchbay_inbound_buffer_shed_total",
+                "Connections closed because partially received messages exhausted their budget",
+                (double) inboundBudget.shedCount());
     }
 
     /** Returns the group for connection channels. */

@@ -20,6 +20,9 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     /** An authenticated peer that sends this much per frame timeout may continue its message. */
     private static final int PROGRESS_BYTES_MIN = 16 * 1024;
 
+    /** Input buffers up to this size are not charged, which avoids the lock of the budget. */
+    private static final int UNCHARGED_BYTES = 8 * 1024;
+
     final NettyConnection connection;
     private final @Nullable Duration frameTimeout;
     private TrafficCounters.@Nullable PerLoop traffic;
@@ -27,6 +30,8 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     private long bytesSinceCheck;
     private @Nullable Timer frameTimer;
     private @Nullable Heartbeat heartbeat;
+    private MemoryBudget.@Nullable Account inboundAccount;
+    private long chargedBytes;
 
     protected byte[] buffer = EMPTY;
     protected int bufferedBytes;
@@ -106,6 +111,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
                 heartbeat.onDataReceived();
             }
             read(in);
+            chargeInput();
         } finally {
             in.release();
         }
@@ -114,11 +120,50 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         discardBuffer();
+        closeInboundAccount();
         if (frameTimer != null) {
             frameTimer.cancel();
         }
         if (heartbeat != null) {
             heartbeat.stop();
+        }
+    }
+
+    /** Returns the capacity in bytes of the buffers that hold undelivered input. */
+    protected long inputCapacity() {
+        return buffer.length;
+    }
+
+    /**
+     * Updates the charge for the input buffers, and aborts the connection if the budget sheds it.
+     * Cluster links, which have no frame timeout, are exempt.
+     */
+    protected final void chargeInput() {
+        long bytes = inputCapacity();
+        if (bytes <= UNCHARGED_BYTES || frameTimeout == null || !connection.channel().isActive()) {
+            closeInboundAccount();
+            return;
+        }
+        if (inboundAccount == null) {
+            inboundAccount = ChannelMemory.of(connection.channel()).openInboundAccount();
+        }
+        if (inboundAccount == null) {
+            return;
+        }
+        long growth = bytes - chargedBytes;
+        chargedBytes = bytes;
+        if (growth < 0) {
+            inboundAccount.shrinkTo(bytes);
+        } else if (growth > 0 && !inboundAccount.reserve(growth)) {
+            connection.abort();
+        }
+    }
+
+    private void closeInboundAccount() {
+        if (inboundAccount != null) {
+            inboundAccount.close();
+            inboundAccount = null;
+            chargedBytes = 0;
         }
     }
 

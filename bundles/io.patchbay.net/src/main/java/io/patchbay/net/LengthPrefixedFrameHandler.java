@@ -46,6 +46,7 @@ public abstract class LengthPrefixedFrameHandler extends FrameHandler {
         int end = deliverFrames(data, 0, length);
         bufferRemainder(data, end, length);
         connection.loop().frameBuffers().release(data);
+        chargeInput();
         return !hasBacklog;
     }
 

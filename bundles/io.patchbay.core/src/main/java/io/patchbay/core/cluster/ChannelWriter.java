@@ -82,12 +82,10 @@ final class ChannelWriter {
         Format format = format(message);
         MessageCodec codec = loopState.codecs().of(format);
         beginFrame(frameType, format, realm, session);
-        codec.encode(message);
-        Payload tail = codec.tail();
-        int length = HEADER_BYTES + codec.headLength() + tail.length();
-        if (length > connection.maxMessageBytes()) {
+        if (!codec.tryEncode(message, connection.maxMessageBytes() - HEADER_BYTES)) {
             return false;
         }
+        Payload tail = codec.tail();
         sink.put(codec.head(), 0, codec.headLength());
         connection.send(sink.array(), sink.length(), tail.bytes(), tail.offset(), tail.length());
         return true;

@@ -32,11 +32,10 @@ final class ConnectionOutput implements SessionOutput {
 
     @Override
     public boolean send(ToClient message) {
-        codec.encode(message);
-        Payload tail = codec.tail();
-        if (codec.headLength() + tail.length() > connection.maxMessageBytes()) {
+        if (!codec.tryEncode(message, connection.maxMessageBytes())) {
             return false;
         }
+        Payload tail = codec.tail();
         loopState.sent(message.type());
         connection.send(
                 codec.head(), codec.headLength(), tail.bytes(), tail.offset(), tail.length());
@@ -46,7 +45,7 @@ final class ConnectionOutput implements SessionOutput {
     @Override
     public boolean send(EncodedEvent event) {
         byte[] bytes = event.bytes(codec);
-        if (bytes.length > connection.maxMessageBytes()) {
+        if (bytes == null || bytes.length > connection.maxMessageBytes()) {
             return false;
         }
         loopState.sent(Message.EVENT);

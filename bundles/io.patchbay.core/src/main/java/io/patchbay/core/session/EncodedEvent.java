@@ -19,7 +19,7 @@ public final class EncodedEvent {
     private @Nullable Encoded lastUsed;
     private @Nullable List<Encoded> encodings;
 
-    private record Encoded(Format format, byte[] bytes) {}
+    private record Encoded(Format format, byte @Nullable [] bytes) {}
 
     public EncodedEvent(Event event) {
         this(event, null);
@@ -44,9 +44,10 @@ public final class EncodedEvent {
     }
 
     /**
-     * Returns the event encoded in the codec's format. The codec must belong to the calling thread.
+     * Returns the event encoded in the codec's format, or {@code null} if it is too large to
+     * encode. The codec must belong to the calling thread.
      */
-    public byte[] bytes(MessageCodec codec) {
+    public byte @Nullable [] bytes(MessageCodec codec) {
         Encoded encoded = lastUsed;
         return encoded != null && encoded.format == codec.format()
                 ? encoded.bytes
@@ -60,8 +61,8 @@ public final class EncodedEvent {
                 return lastUsed = encoded;
             }
         }
-        codec.encode(event);
-        var encoded = new Encoded(codec.format(), codec.toBytes());
+        byte[] bytes = codec.tryEncode(event, Integer.MAX_VALUE) ? codec.toBytes() : null;
+        var encoded = new Encoded(codec.format(), bytes);
         cache.add(encoded);
         return lastUsed = encoded;
     }

@@ -124,11 +124,10 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
 
     @Override
     public boolean send(Message.ToRouter message) {
-        codec.encode(message);
-        Payload tail = codec.tail();
-        if (codec.headLength() + tail.length() > connection.maxMessageBytes()) {
+        if (!codec.tryEncode(message, connection.maxMessageBytes())) {
             return false;
         }
+        Payload tail = codec.tail();
         connection.send(
                 codec.head(), codec.headLength(), tail.bytes(), tail.offset(), tail.length());
         return true;

@@ -29,6 +29,11 @@ final class BatchDispatcher {
         return backlog != null;
     }
 
+    /** Returns the bytes held for a partially delivered batch. */
+    long capacity() {
+        return backlog == null ? 0 : backlog.data().length;
+    }
+
     /** Dispatches a complete batch. The array is valid only during this call. */
     void dispatch(byte[] data, int offset, int length) {
         try {

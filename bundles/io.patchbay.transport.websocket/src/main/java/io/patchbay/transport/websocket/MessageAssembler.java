@@ -61,6 +61,11 @@ final class MessageAssembler {
         return fragmented;
     }
 
+    /** Returns the bytes held for an incomplete message or a partially delivered batch. */
+    long capacity() {
+        return fragments.length + (batchDispatcher == null ? 0 : batchDispatcher.capacity());
+    }
+
     void reset() {
         fragments = EMPTY;
         fragmentsLength = 0;
@@ -170,6 +175,8 @@ final class MessageAssembler {
             }
         } catch (DataFormatException e) {
             reject(CloseCode.INVALID_DATA, "message cannot be decompressed");
+        } finally {
+            codec.inflater().releaseLargeBuffer();
         }
     }
 

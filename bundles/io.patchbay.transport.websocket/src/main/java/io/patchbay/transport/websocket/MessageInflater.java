@@ -28,9 +28,7 @@ final class MessageInflater implements AutoCloseable {
      * @return the length, or {@link #TOO_BIG} as soon as the output exceeds the limit
      */
     int inflate(byte[] data, int offset, int dataLength, int limit) throws DataFormatException {
-        if (buffer.length > MAX_RETAINED_BYTES) {
-            buffer = new byte[BUFFER_BYTES_MIN];
-        }
+
         length = 0;
         boolean fits = feed(data, offset, dataLength, limit) && feed(TAIL, 0, TAIL.length, limit);
         return fits ? length : TOO_BIG;
@@ -39,6 +37,13 @@ final class MessageInflater implements AutoCloseable {
     /** Returns the output buffer, which is valid until the next message. */
     byte[] output() {
         return buffer;
+    }
+
+    /** Releases the output buffer if it is large, so that an idle connection does not retain it. */
+    void releaseLargeBuffer() {
+        if (buffer.length > MAX_RETAINED_BYTES) {
+            buffer = new byte[BUFFER_BYTES_MIN];
+        }
     }
 
     /** Resets the decompression context. */

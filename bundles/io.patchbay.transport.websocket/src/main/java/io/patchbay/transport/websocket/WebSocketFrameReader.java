@@ -83,6 +83,11 @@ final class WebSocketFrameReader extends FrameHandler {
         }
     }
 
+    @Override
+    protected long inputCapacity() {
+        return super.inputCapacity() + assembler.capacity();
+    }
+
     /** Processes buffered input. Returns whether no complete frame remains. */
     boolean drainBacklog() {
         if (!assembler.drainBacklog()) {
@@ -93,6 +98,7 @@ final class WebSocketFrameReader extends FrameHandler {
         decodeFrames(data, 0, length);
         connection.loop().frameBuffers().release(data);
         afterRead();
+        chargeInput();
         return !hasBacklog;
     }
 

@@ -2,6 +2,7 @@ package io.patchbay.wamp.codec;
 
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.format.EncodeLimitException;
 import io.patchbay.wamp.format.Format;
 
 import java.util.Arrays;
@@ -36,6 +37,19 @@ public interface MessageCodec {
      * #head} followed by the bytes of {@link #tail}, and is valid until the next call.
      */
     void encode(Message message);
+
+    /**
+     * Encodes a message like {@link #encode} and returns whether it fits in {@code maxBytes} and in
+     * the encoder's memory limit. If not, the result must not be used.
+     */
+    default boolean tryEncode(Message message, int maxBytes) {
+        try {
+            encode(message);
+        } catch (EncodeLimitException e) {
+            return false;
+        }
+        return (long) headLength() + tail().length() <= maxBytes;
+    }
 
     /** Returns the reused buffer that holds the head of the most recently encoded message. */
     byte[] head();

@@ -2,11 +2,17 @@ package io.patchbay.wamp.format;
 
 import java.util.Arrays;
 
-/** A growable output buffer. Multi-byte values are written in big-endian order. Not thread-safe. */
+/**
+ * A growable output buffer. Multi-byte values are written in big-endian order. Not thread-safe.
+ *
+ * <p>Transcoding can multiply the size of a payload, so the capacity is limited to one eighth of
+ * the maximum heap size, but at least 32 MiB. Writing more throws {@link EncodeLimitException}.
+ */
 public final class ByteSink {
     private static final int INITIAL_CAPACITY = 1024;
     private static final int MAX_RETAINED_CAPACITY = 1 << 20;
-    private static final int MAX_CAPACITY = Integer.MAX_VALUE - 8;
+    private static final int MAX_CAPACITY =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 8, 32 << 20, Integer.MAX_VALUE - 8);
 
     private byte[] array = new byte[INITIAL_CAPACITY];
     private int length;
@@ -47,7 +53,7 @@ public final class ByteSink {
     private void grow(int count) {
         long needed = (long) length + count;
         if (needed > MAX_CAPACITY) {
-            throw new IllegalStateException("document exceeds the maximum size of 2 GiB");
+            throw new EncodeLimitException(MAX_CAPACITY);
         }
         array =
                 Arrays.copyOf(
