@@ -23,9 +23,9 @@ public record HandshakeRequest(
      * Oldest supported link protocol version. The next release must still support this release's
      * version.
      */
-    static final int MIN_VERSION = 1;
+    static final int MIN_VERSION = 2;
 
-    public static final int MAX_VERSION = 1;
+    public static final int MAX_VERSION = 2;
 
     private static final int MAX_STRING_LENGTH = 255;
 
