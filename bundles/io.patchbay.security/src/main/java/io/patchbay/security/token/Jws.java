@@ -1,89 +1,64 @@
 package io.patchbay.security.token;
 
-import io.patchbay.api.config.ConfigException;
+import com.nimbusds.jose.JWSObject;
+
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.record.JsonTree;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.util.LinkedHashMap;
+import java.text.ParseException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A JSON Web Signature in compact serialization (RFC 7515). Its claims and key ID are untrusted
- * until verified with {@link #isSignedBy}. Immutable.
+ * until verified with {@link #isSignedBy}. Thread-safe.
  */
 public final class Jws {
     private static final int MAX_TOKEN_LENGTH = 16 << 10;
-    private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
-    private static final Base64.Decoder DECODER = Base64.getUrlDecoder();
 
-    private final String kid;
+    /** Nimbus skips characters outside the Base64url alphabet instead of rejecting them. */
+    private static final Pattern COMPACT = Pattern.compile("[\\w-]+\\.[\\w-]+\\.[\\w-]+");
+
+    private final JWSObject jws;
     private final ConfigReader claims;
-    private final byte[] signingInput;
-    private final byte[] signature;
 
-    private Jws(String kid, ConfigReader claims, byte[] signingInput, byte[] signature) {
-        this.kid = kid;
-        this.claims = claims;
-        this.signingInput = signingInput;
-        this.signature = signature;
+    private Jws(JWSObject jws) {
+        this.jws = jws;
+        this.claims =
+                ConfigReader.of(
+                        "claims", JsonTree.readUntrusted("claims", jws.getPayload().toBytes()));
     }
 
     /** Signs the claims. Takes a few hundred microseconds. */
     public static String sign(SigningKey key, Map<String, Object> claims) {
-        var header = new LinkedHashMap<String, Object>();
-        header.put("alg", SigningKey.ALGORITHM);
-        header.put("typ", "JWT");
-        header.put("kid", key.kid());
-        String signingInput = encode(JsonTree.write(header)) + "." + encode(JsonTree.write(claims));
-        return signingInput
-                + "."
-                + encode(key.sign(signingInput.getBytes(StandardCharsets.US_ASCII)));
-    }
-
-    private static String encode(byte[] bytes) {
-        return ENCODER.encodeToString(bytes);
+        return key.sign(JsonTree.write(claims));
     }
 
     /**
      * Parses an untrusted token without verifying it. Returns empty if it is malformed, too long or
-     * not ES256.
+     * has no key ID.
      */
     public static Optional<Jws> parse(String token) {
-        if (token.length() > MAX_TOKEN_LENGTH) {
-            return Optional.empty();
-        }
-        String[] parts = token.split("\\.", -1);
-        if (parts.length != 3) {
+        if (token.length() > MAX_TOKEN_LENGTH || !COMPACT.matcher(token).matches()) {
             return Optional.empty();
         }
         try {
-            ConfigReader header = decodeJson("header", parts[0]);
-            if (!header.get("alg").asString().equals(SigningKey.ALGORITHM)) {
-                return Optional.empty();
-            }
-            String signingInput = parts[0] + "." + parts[1];
-            return Optional.of(
-                    new Jws(
-                            header.get("kid").asString(),
-                            decodeJson("claims", parts[1]),
-                            signingInput.getBytes(StandardCharsets.US_ASCII),
-                            DECODER.decode(parts[2])));
-        } catch (ConfigException | IllegalArgumentException e) {
+
+            JWSObject jws = JWSObject.parse(token);
+            return jws.getHeader().getKeyID() == null
+                    ? Optional.empty()
+                    : Optional.of(new Jws(jws));
+        } catch (ParseException | RuntimeException e) {
+            // Nimbus throws unchecked exceptions for some malformed headers.
             return Optional.empty();
         }
-    }
-
-    private static ConfigReader decodeJson(String name, String part) {
-        return ConfigReader.of(name, JsonTree.readUntrusted(name, DECODER.decode(part)));
     }
 
     /** Returns the key ID from the header. */
     public String kid() {
-        return kid;
+        return jws.getHeader().getKeyID();
     }
 
     public ConfigReader claims() {
@@ -92,6 +67,6 @@ public final class Jws {
 
     /** Verifies the signature. Takes a few hundred microseconds. */
     public boolean isSignedBy(SigningKey key) {
-        return key.verify(signingInput, signature);
+        return key.verify(jws);
     }
 }

@@ -3,10 +3,15 @@ package io.patchbay.security.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.util.Base64URL;
+
+import io.patchbay.security.token.Jws;
 import io.patchbay.support.crypto.Pem;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.math.BigInteger;
@@ -19,12 +24,13 @@ import java.security.Signature;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.ECParameterSpec;
 import java.security.spec.ECPoint;
+import java.security.spec.ECPrivateKeySpec;
 import java.security.spec.ECPublicKeySpec;
 import java.util.Base64;
 import java.util.List;
 
 class SigningKeyTest {
-    private static final byte[] DATA = "what is said".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] DATA = "{}".getBytes(StandardCharsets.UTF_8);
 
     /** The key from RFC 7515, appendix A.3, in SEC 1 format. The RFC also gives its public key. */
     private static final String SEC1 =
@@ -40,14 +46,16 @@ class SigningKeyTest {
         SigningKey key = SigningKey.of(SigningKey.generate());
         SigningKey other = SigningKey.of(SigningKey.generate());
 
-        byte[] signature = key.sign(DATA);
+        JWSObject jws = JWSObject.parse(key.sign(DATA));
+        Base64URL[] parts = jws.getParsedParts();
 
-        assertThat(signature).hasSize(64);
-        assertThat(key.verify(DATA, signature)).isTrue();
-        assertThat(key.verify("else".getBytes(StandardCharsets.UTF_8), signature)).isFalse();
-        assertThat(other.verify(DATA, signature)).isFalse();
-        assertThat(key.verify(DATA, new byte[64])).isFalse();
-        assertThat(key.verify(DATA, new byte[3])).isFalse();
+        assertThat(key.verify(jws)).isTrue();
+        assertThat(other.verify(jws)).isFalse();
+        assertThat(key.verify(new JWSObject(parts[0], Base64URL.encode("[]"), parts[2]))).isFalse();
+        for (int length : List.of(3, 64)) {
+            Base64URL zeros = Base64URL.encode(new byte[length]);
+            assertThat(key.verify(new JWSObject(parts[0], parts[1], zeros))).isFalse();
+        }
         assertThat(key.kid()).hasSize(43).isNotEqualTo(other.kid());
     }
 
@@ -62,9 +70,10 @@ class SigningKeyTest {
                                 new ECPublicKeySpec(
                                         new ECPoint(coordinate(key, "x"), coordinate(key, "y")),
                                         curve())));
-        verifier.update(DATA);
+        JWSObject jws = JWSObject.parse(key.sign(DATA));
+        verifier.update(jws.getSigningInput());
 
-        assertThat(verifier.verify(key.sign(DATA))).isTrue();
+        assertThat(verifier.verify(jws.getSignature().decode())).isTrue();
     }
 
     private static BigInteger coordinate(SigningKey key, String name) {
@@ -133,5 +142,47 @@ class SigningKeyTest {
         assertThat(ring.find("another")).isEmpty();
         assertThat(ring.publicKeys()).hasSize(2);
         assertThat(KeyRing.of("com.realm", List.of()).first()).isEmpty();
+    }
+
+    @Test
+    void verifiesTokenSignedByAnEarlierVersion() throws Exception {
+        String token =
+                "eyJhbGciOiJFUzI1NiIsImtpZCI6Im9LSXl3dkdVcFRWVHl4TVEzYndJSWVRVXVkZnJfQ2t"
+                        + "MTWpDRTE5RUNELVUiLCJ0eXAiOiJKV1QifQ.eyJzdWIiOiJqb2UifQ.F2u-f5Moo7F0Cq4w"
+                        + "KDBaqqj5jH_lawfo2uRDuNZWWCRH-r3igg9CxQNJhQfKItWWV3miUZH9fwzKsoTuETcBTw";
+        SigningKey key = SigningKey.of(SEC1);
+        Jws jws = Jws.parse(token).orElseThrow();
+
+        assertThat(jws.kid()).isEqualTo(key.kid());
+        assertThat(jws.isSignedBy(key)).isTrue();
+        assertThat(jws.claims().get("sub").asString()).isEqualTo("joe");
+        assertThat(Jws.parse(token + "!")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    true  | {"alg":"ES256","kid":"k"}
+                    false | {"alg":"ES256","kid":"k","crit":["x"],"x":1}
+                    false | {"alg":"ES256"}
+                    false | {"alg":"ES384","kid":"k"}
+                    false | {"alg":"HS256","kid":"k"}
+                    false | {"alg":"none","kid":"k"}
+                    false | null
+                    """)
+    void validatesHeaderOfCorrectlySignedToken(boolean isValid, String header) throws Exception {
+        String input = Base64URL.encode(header) + "." + Base64URL.encode(DATA);
+        Signature signer = Signature.getInstance("SHA256withECDSAinP1363Format");
+        signer.initSign(
+                KeyFactory.getInstance("EC")
+                        .generatePrivate(new ECPrivateKeySpec(P256KeyParser.read(SEC1), curve())));
+        signer.update(input.getBytes(StandardCharsets.US_ASCII));
+        String token = input + "." + Base64URL.encode(signer.sign());
+        SigningKey key = SigningKey.of(SEC1);
+
+        assertThat(Jws.parse(token).filter(jws -> jws.isSignedBy(key)).isPresent())
+                .isEqualTo(isValid);
     }
 }
