@@ -1,15 +1,11 @@
 package io.patchbay.auth.jwt;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.jwt.IssuerMetadata;
+import io.patchbay.support.jwt.JwtVerifier;
 
-import java.net.InetAddress;
-import java.net.MalformedURLException;
-import java.net.URI;
-import java.net.URL;
-import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -40,11 +36,6 @@ record IssuerSettings(
         int jwksCacheTtlS,
         int jwksRateLimitS,
         int fetchTimeoutMs) {
-    /** Asymmetric algorithms only: with a shared secret, any verifier could also forge tokens. */
-    private static final List<String> SUPPORTED_ALGORITHMS =
-            List.of(
-                    "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512",
-                    "EdDSA", "Ed25519");
 
     private static final int MAX_DURATION_S = 86_400;
     private static final int MAX_TIMEOUT_MS = 60_000;
@@ -101,9 +92,9 @@ record IssuerSettings(
     }
 
     private static Set<String> algorithms(ConfigReader settings) {
-        String expected = "one or more of " + String.join(", ", SUPPORTED_ALGORITHMS);
+        String expected = "one or more of " + String.join(", ", JwtVerifier.ALGORITHMS);
         Set<String> algorithms = requiredSet(settings, "algorithms", expected);
-        if (!SUPPORTED_ALGORITHMS.containsAll(algorithms)) {
+        if (!JwtVerifier.ALGORITHMS.containsAll(algorithms)) {
             throw settings.invalid("algorithms", expected);
         }
         return algorithms;
@@ -113,49 +104,14 @@ record IssuerSettings(
     private static String url(ConfigReader settings) {
         String text = settings.getString("jwks.url");
         String key = text.isEmpty() ? "issuer" : "jwks.url";
-        if (!isAllowedUrl(settings.getString(key), settings.getBoolean("jwks.insecure"))) {
+        if (!IssuerMetadata.isAllowedUrl(
+                settings.getString(key), settings.getBoolean("jwks.insecure"))) {
             throw settings.invalid(
                     key,
                     "an https URL (http requires a loopback host or jwks.insecure = true)"
                             + (text.isEmpty() ? ", unless jwks.url is set" : ""));
         }
         return text;
-    }
-
-    private static boolean isAllowedUrl(String text, boolean insecure) {
-        try {
-            URL url = URI.create(text).toURL();
-            return url.getProtocol().equals("https")
-                    || (url.getProtocol().equals("http") && (insecure || isLoopback(url)));
-        } catch (IllegalArgumentException | MalformedURLException e) {
-            return false;
-        }
-    }
-
-    /**
-     * Returns whether a discovered JWKS URL is allowed. It must be at least as secure as the issuer
-     * URL.
-     */
-    boolean allowsJwksUrl(String discoveredUrl) {
-        return isAllowedUrl(discoveredUrl, insecure)
-                && (discoveredUrl.startsWith("https:") || issuer.startsWith("http:"));
-    }
-
-    /**
-     * Accepts only {@code localhost} and literal loopback addresses, because DNS results may
-     * change.
-     */
-    private static boolean isLoopback(URL url) {
-        String host = url.getHost();
-        if (host.equals("localhost")) {
-            return true;
-        }
-        try {
-            return host.matches("[0-9.]+|\\[[0-9a-fA-F:]+]")
-                    && InetAddress.getByName(host).isLoopbackAddress();
-        } catch (UnknownHostException e) {
-            return false;
-        }
     }
 
     private static Map<String, String> rolesMap(ConfigReader settings) {

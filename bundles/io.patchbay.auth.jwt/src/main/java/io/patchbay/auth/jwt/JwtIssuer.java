@@ -3,6 +3,7 @@ package io.patchbay.auth.jwt;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.session.WampException;
+import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -19,6 +20,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -99,8 +101,9 @@ public final class JwtIssuer {
                     TimeUnit.SECONDS,
                     new ArrayBlockingQueue<>(QUEUE_CAPACITY),
                     Thread.ofPlatform().name("patchbay-jwt").daemon().factory());
+    private final BoundedHttpClient http = new BoundedHttpClient(Duration.ofSeconds(10));
     private volatile @Nullable IssuerSettings settings;
-    private volatile @Nullable TokenVerifier verifier;
+    private volatile @Nullable SubjectResolver resolver;
 
     /** Creates the issuer. No realm trusts it until its configuration is valid. */
     @Activate
@@ -117,7 +120,7 @@ public final class JwtIssuer {
                     IssuerSettings.of(ComponentConfig.read(PID, Config.class, properties));
             if (!next.equals(settings)) {
                 settings = next;
-                verifier = null;
+                resolver = null;
             }
         } catch (ConfigException e) {
             String suffix = settings == null ? "" : "; keeping the previous configuration";
@@ -128,6 +131,7 @@ public final class JwtIssuer {
     @Deactivate
     void deactivate() {
         worker.shutdown();
+        http.close();
     }
 
     boolean isTrustedBy(Uri realm) {
@@ -146,23 +150,23 @@ public final class JwtIssuer {
      */
     CompletionStage<Optional<JwtSubject>> verify(String token) {
         try {
-            return CompletableFuture.supplyAsync(() -> verifier().verify(token), worker);
+            return CompletableFuture.supplyAsync(() -> resolver().resolve(token), worker);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedStage(
                     new WampException(WampError.UNAVAILABLE, Payload.EMPTY));
         }
     }
 
-    /** Returns the verifier, which is created lazily because the JWT library is large. */
-    private synchronized TokenVerifier verifier() {
-        TokenVerifier cached = verifier;
+    /** Returns the resolver, which is created lazily because the JWT library is large. */
+    private synchronized SubjectResolver resolver() {
+        SubjectResolver cached = resolver;
         IssuerSettings current = settings;
         if (cached == null) {
             if (current == null) {
                 throw new WampException(WampError.UNAVAILABLE, Payload.EMPTY);
             }
-            cached = new TokenVerifier(current);
-            verifier = cached;
+            cached = new SubjectResolver(http, current);
+            resolver = cached;
         }
         return cached;
     }

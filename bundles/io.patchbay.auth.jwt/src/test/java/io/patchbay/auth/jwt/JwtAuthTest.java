@@ -24,7 +24,6 @@ import com.nimbusds.jwt.SignedJWT;
 import io.patchbay.api.auth.AuthExchange;
 import io.patchbay.api.auth.AuthOutcome;
 import io.patchbay.api.auth.AuthRequest;
-import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
 import io.patchbay.testkit.TestClient;
@@ -226,6 +225,7 @@ class JwtAuthTest {
         assertRejected(signed(claims().audience((String) null)));
         assertRejected(signed(claims().expirationTime(Date.from(now.minusSeconds(60)))));
         assertRejected(signed(claims().expirationTime(null)));
+        assertRejected(signed(claims().expirationTime(null).serializeNullClaims(true)));
         assertRejected(signed(claims().notBeforeTime(Date.from(now.plusSeconds(120)))));
         assertRejected(signed(claims().subject(null)));
         assertRejected(signed(claims().subject("")));
@@ -286,7 +286,16 @@ class JwtAuthTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"", ".", "..", "a.b.c", "e30.e30.", "eyJhbGciOiJFUzI1NiJ9.e30.AAAA", "ÿ"})
+            strings = {
+                "",
+                ".",
+                "..",
+                "a.b.c",
+                "e30.e30.",
+                "bnVsbA.e30.AAAA",
+                "eyJhbGciOiJFUzI1NiJ9.e30.AAAA",
+                "ÿ"
+            })
     void rejectsMalformedTokenWithoutFetchingKeys(String token) {
         addIssuer();
 
@@ -579,23 +588,6 @@ class JwtAuthTest {
         issuer.modified(Map.of("issuer", name, "audience", "nobody", "realms", "realm1"));
 
         assertAccepted(outcome(signed(claims())));
-    }
-
-    @Test
-    void rejectsHttpJwksUrlFromHttpsIssuer() {
-        IssuerSettings settings =
-                IssuerSettings.of(
-                        ComponentConfig.read(
-                                JwtIssuer.PID,
-                                JwtIssuer.Config.class,
-                                Map.of(
-                                        "issuer", "https://id.example.com",
-                                        "audience", "a",
-                                        "realms", "realm1")));
-
-        assertThat(settings.allowsJwksUrl("https://keys.example.com/")).isTrue();
-        assertThat(settings.allowsJwksUrl("http://127.0.0.1:8080/keys")).isFalse();
-        assertThat(settings.allowsJwksUrl("http://keys.example.com/")).isFalse();
     }
 
     @Test

@@ -4,9 +4,9 @@ import io.patchbay.api.auth.FederatedLogins;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.support.jwt.IssuerMetadata;
 import io.patchbay.wamp.Uri;
 
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.LinkedHashMap;
@@ -69,42 +69,38 @@ record CallbackEndpoint(
             HttpRequest request,
             OidcProvider provider,
             PendingLogin pending,
-            Map<String, Object> metadata) {
+            IssuerMetadata metadata) {
         var fields =
                 Map.of(
                         "grant_type", "authorization_code",
                         "code", LoginEndpoint.parameter(request, "code"),
                         "redirect_uri", LoginEndpoint.callbackUri(request, provider),
                         "code_verifier", pending.verifier());
-        CompletionStage<Map<String, Object>> tokenResponse =
-                client.post(uri(metadata, "token_endpoint"), provider, fields);
-        CompletionStage<Map<String, Object>> keys = client.get(uri(metadata, "jwks_uri"), "");
-        return tokenResponse
-                .thenCombine(
-                        keys,
-                        (tokens, jwks) -> {
+        return client.post(metadata.endpoint("token_endpoint"), provider, fields)
+                .thenCompose(
+                        tokens -> {
                             String idToken = String.valueOf(tokens.get("id_token"));
-                            var claims =
-                                    new IdTokenValidator(provider, pending.nonce(), jwks)
-                                            .validate(idToken);
-                            return withUserInfo(provider, metadata, tokens, claims);
-                        })
-                .thenCompose(stage -> stage);
+                            return client.validateIdToken(provider, idToken, pending.nonce())
+                                    .thenCompose(
+                                            claims ->
+                                                    withUserInfo(
+                                                            provider, metadata, tokens, claims));
+                        });
     }
 
     private CompletionStage<Map<String, Object>> withUserInfo(
             OidcProvider provider,
-            Map<String, Object> metadata,
+            IssuerMetadata metadata,
             Map<String, Object> tokens,
             Map<String, Object> claims) {
         boolean hasRequiredClaims =
                 claims.containsKey(provider.authidClaim())
                         && provider.roleClaims().stream().anyMatch(claims::containsKey);
-        if (hasRequiredClaims || !metadata.containsKey("userinfo_endpoint")) {
+        if (hasRequiredClaims || !metadata.has("userinfo_endpoint")) {
             return CompletableFuture.completedStage(claims);
         }
         String token = String.valueOf(tokens.get("access_token"));
-        return client.get(uri(metadata, "userinfo_endpoint"), token)
+        return client.get(metadata.endpoint("userinfo_endpoint"), provider, token)
                 .thenApply(
                         userInfo -> {
                             if (!Objects.equals(claims.get("sub"), userInfo.get("sub"))) {
@@ -117,10 +113,6 @@ record CallbackEndpoint(
                             merged.putAll(claims);
                             return merged;
                         });
-    }
-
-    private static URI uri(Map<String, Object> metadata, String name) {
-        return URI.create(String.valueOf(metadata.get(name)));
     }
 
     /**

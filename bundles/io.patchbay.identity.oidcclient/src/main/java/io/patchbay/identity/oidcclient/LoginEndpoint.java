@@ -3,10 +3,10 @@ package io.patchbay.identity.oidcclient;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.support.jwt.IssuerMetadata;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -40,7 +40,7 @@ record LoginEndpoint(OidcProviders providers, LoginCookies cookies, OidcClient c
             HttpRequest request,
             OidcProvider provider,
             PendingLogin pending,
-            Map<String, Object> metadata) {
+            IssuerMetadata metadata) {
         var query = new LinkedHashMap<String, String>();
         query.put("response_type", "code");
         query.put("client_id", provider.clientId());
@@ -50,7 +50,7 @@ record LoginEndpoint(OidcProviders providers, LoginCookies cookies, OidcClient c
         query.put("nonce", pending.nonce());
         query.put("code_challenge", pending.challenge());
         query.put("code_challenge_method", "S256");
-        String endpoint = String.valueOf(metadata.get("authorization_endpoint"));
+        String endpoint = metadata.endpoint("authorization_endpoint").toString();
         String uri = endpoint + (endpoint.contains("?") ? "&" : "?") + OidcClient.encodeForm(query);
         return cookies.setPendingLogin(redirect(uri), request, pending);
     }

@@ -4,10 +4,10 @@ import io.patchbay.api.auth.FederatedLogins;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
+import io.patchbay.support.jwt.IssuerMetadata;
 import io.patchbay.wamp.Uri;
 
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -50,11 +50,12 @@ record LogoutEndpoint(
     }
 
     private static HttpResponse logoutRedirect(
-            HttpRequest request, OidcProvider provider, Map<String, Object> metadata) {
-        if (!(metadata.get("end_session_endpoint") instanceof String endpoint)) {
+            HttpRequest request, OidcProvider provider, IssuerMetadata metadata) {
+        if (!metadata.has("end_session_endpoint")) {
             String requestedUri = LoginEndpoint.parameter(request, "redirect_uri");
             return LoginEndpoint.redirect(PendingLogin.sanitizeTarget(requestedUri, request));
         }
+        String endpoint = metadata.endpoint("end_session_endpoint").toString();
         var query = new LinkedHashMap<String, String>();
         query.put("client_id", provider.clientId());
         String postLogoutUri = LoginEndpoint.parameter(request, "redirect_uri");

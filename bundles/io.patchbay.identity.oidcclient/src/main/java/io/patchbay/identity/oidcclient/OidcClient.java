@@ -1,58 +1,101 @@
 package io.patchbay.identity.oidcclient;
 
-import io.patchbay.json.InvalidJsonException;
-import io.patchbay.json.Json;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import com.nimbusds.jose.proc.BadJOSEException;
+
+import io.patchbay.support.http.BoundedHttpClient;
+import io.patchbay.support.jwt.IssuerClient;
+import io.patchbay.support.jwt.IssuerMetadata;
+import io.patchbay.support.jwt.JwtVerifier;
 
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** An HTTP client for identity providers. Thread-safe and non-blocking. */
+/**
+ * A client for identity providers that caches their metadata and keys. Thread-safe and
+ * non-blocking.
+ */
 final class OidcClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CACHE_TTL = Duration.ofMinutes(5);
+    private static final Duration JWKS_RATE_LIMIT_INTERVAL = Duration.ofSeconds(30);
+    private static final int CLOCK_SKEW_S = 30;
+    private static final int MAX_CACHED_PROVIDERS = 1000;
 
-    private final HttpClient client = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
+    private record Issuer(IssuerClient client, JwtVerifier verifier) {}
 
-    /** Fetches the provider's metadata (OpenID Connect Discovery, section 4). */
-    CompletionStage<Map<String, Object>> metadata(OidcProvider provider) {
-        String issuer = provider.issuer().toString();
-        String base = issuer.endsWith("/") ? issuer.substring(0, issuer.length() - 1) : issuer;
-        return get(URI.create(base + "/.well-known/openid-configuration"), "")
-                .thenApply(
-                        metadata -> {
-                            if (!issuer.equals(metadata.get("issuer"))) {
-                                throw new OidcLoginException(
-                                        502,
-                                        "The issuer in the provider metadata"
-                                                + " does not match the configured issuer");
-                            }
-                            return metadata;
-                        });
+    private final BoundedHttpClient http = new BoundedHttpClient(TIMEOUT);
+    private final LoadingCache<OidcProvider, Issuer> issuers =
+            Caffeine.newBuilder().maximumSize(MAX_CACHED_PROVIDERS).build(this::newIssuer);
+
+    private Issuer newIssuer(OidcProvider provider) {
+        String url = provider.issuer().toString();
+        boolean allowHttp = url.startsWith("http:"); // requires allow_unsafe_http
+        var client =
+                new IssuerClient(
+                        http,
+                        new IssuerClient.Options(
+                                url, "", allowHttp, TIMEOUT, CACHE_TTL, JWKS_RATE_LIMIT_INTERVAL));
+        return new Issuer(
+                client,
+                new JwtVerifier(
+                        client, JwtVerifier.ALGORITHMS, Set.of(provider.clientId()), CLOCK_SKEW_S));
     }
 
-    /** Fetches a JSON object, sending the token as a bearer token unless it is empty. */
-    CompletionStage<Map<String, Object>> get(URI uri, String token) {
-        HttpRequest.Builder request = request(uri);
-        if (!token.isEmpty()) {
-            request.header("authorization", "Bearer " + token);
+    CompletionStage<IssuerMetadata> metadata(OidcProvider provider) {
+        return issuers.get(provider).client().metadata();
+    }
+
+    /**
+     * Validates an ID token and returns its claims (OpenID Connect Core, section 3.1.3.7). Uses a
+     * virtual thread because fetching keys blocks.
+     */
+    CompletionStage<Map<String, Object>> validateIdToken(
+            OidcProvider provider, String token, String nonce) {
+        return CompletableFuture.supplyAsync(
+                () -> validatedClaims(provider, token, nonce), Thread::startVirtualThread);
+    }
+
+    private Map<String, Object> validatedClaims(OidcProvider provider, String token, String nonce) {
+        try {
+            Map<String, Object> claims =
+                    issuers.get(provider).verifier().verify(token).toJSONObject();
+            if (claims.get("sub") == null
+                    || !nonce.equals(claims.get("nonce"))
+                    || !provider.clientId()
+                            .equals(claims.getOrDefault("azp", provider.clientId()))) {
+                throw new BadJOSEException("The sub, nonce or azp claim is invalid");
+            }
+            return claims;
+        } catch (BadJOSEException e) {
+            throw new OidcLoginException(
+                    502, "The identity provider returned an invalid ID token", e);
         }
-        return send(request.build());
+    }
+
+    /** Fetches a JSON object with a bearer token. */
+    CompletionStage<Map<String, Object>> get(URI uri, OidcProvider provider, String token) {
+        return issuers.get(provider)
+                .client()
+                .fetch(HttpRequest.newBuilder(uri).header("authorization", "Bearer " + token));
     }
 
     /** Posts a form with the router's client credentials for the provider. */
     CompletionStage<Map<String, Object>> post(
             URI uri, OidcProvider provider, Map<String, String> fields) {
         var form = new LinkedHashMap<>(fields);
-        HttpRequest.Builder request = request(uri);
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri);
         if (provider.clientSecret().isEmpty()) {
             form.put("client_id", provider.clientId());
         } else {
@@ -61,36 +104,9 @@ final class OidcClient implements AutoCloseable {
             byte[] bytes = credentials.getBytes(StandardCharsets.UTF_8);
             request.header("authorization", "Basic " + Base64.getEncoder().encodeToString(bytes));
         }
-        return send(
-                request.header("content-type", "application/x-www-form-urlencoded")
-                        .POST(HttpRequest.BodyPublishers.ofString(encodeForm(form)))
-                        .build());
-    }
-
-    private static HttpRequest.Builder request(URI uri) {
-        return HttpRequest.newBuilder(uri).timeout(TIMEOUT).header("accept", "application/json");
-    }
-
-    private CompletionStage<Map<String, Object>> send(HttpRequest request) {
-        return client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
-                .thenApply(OidcClient::parseResponse);
-    }
-
-    private static Map<String, Object> parseResponse(HttpResponse<byte[]> response) {
-        try {
-            if (response.statusCode() == 200
-                    && Json.readUntrusted(response.body()) instanceof Map<?, ?> map) {
-                var object = new LinkedHashMap<String, Object>();
-                map.forEach((key, value) -> object.put(String.valueOf(key), value));
-                return object;
-            }
-        } catch (InvalidJsonException e) {
-            throw new OidcLoginException(502, "The identity provider returned invalid JSON", e);
-        }
-        throw new OidcLoginException(
-                response.statusCode() == 400 ? 403 : 502,
-                "The identity provider returned an unexpected response with status "
-                        + response.statusCode());
+        request.header("content-type", "application/x-www-form-urlencoded")
+                .POST(HttpRequest.BodyPublishers.ofString(encodeForm(form)));
+        return issuers.get(provider).client().fetch(request);
     }
 
     static String encodeForm(Map<String, String> fields) {
@@ -105,6 +121,6 @@ final class OidcClient implements AutoCloseable {
 
     @Override
     public void close() {
-        client.shutdownNow();
+        http.close();
     }
 }

@@ -3,6 +3,7 @@ package io.patchbay.identity.oidcclient;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
+import io.patchbay.support.jwt.IssuerException;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +43,12 @@ final class OidcLoginException extends RuntimeException {
         if (cause instanceof OidcLoginException error) {
             LOG.info("OpenID Connect login failed: {}", error.getMessage(), error.getCause());
             return page(error.status, String.valueOf(error.getMessage()));
+        }
+        if (cause instanceof IssuerException error) {
+            LOG.info("OpenID Connect login failed: {}", error.getMessage());
+            return error.status() == 400
+                    ? page(403, "The identity provider rejected the login")
+                    : page(502, "The request to the identity provider failed");
         }
         LOG.error("OpenID Connect login failed unexpectedly; responding with status 502", cause);
         return page(502, "Login is currently unavailable");

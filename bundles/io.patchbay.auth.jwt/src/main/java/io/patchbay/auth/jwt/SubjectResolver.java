@@ -1,23 +1,14 @@
 package io.patchbay.auth.jwt;
 
-import com.nimbusds.jose.JOSEException;
-import com.nimbusds.jose.JOSEObjectType;
-import com.nimbusds.jose.JWSAlgorithm;
-import com.nimbusds.jose.KeySourceException;
-import com.nimbusds.jose.jwk.source.JWKSetSource;
-import com.nimbusds.jose.jwk.source.JWKSource;
-import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
-import com.nimbusds.jose.jwk.source.RateLimitReachedException;
-import com.nimbusds.jose.jwk.source.URLBasedJWKSetSource;
 import com.nimbusds.jose.proc.BadJOSEException;
-import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
-import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
-import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 
 import io.patchbay.api.session.WampException;
+import io.patchbay.support.http.BoundedHttpClient;
+import io.patchbay.support.jwt.IssuerClient;
+import io.patchbay.support.jwt.IssuerException;
+import io.patchbay.support.jwt.JwtVerifier;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 
@@ -25,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.net.MalformedURLException;
-import java.net.URI;
 import java.text.ParseException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -35,69 +25,43 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 
 /**
- * Verifies the tokens of one issuer against its JWKS. Keys are fetched on demand, cached, and
- * fetched again for an unknown key ID. Because clients choose the key ID, fetches are limited to
- * two per interval. Thread-safe; blocks while fetching keys.
+ * Verifies the tokens of one issuer and maps their claims to a subject. Thread-safe; blocks while
+ * fetching keys.
  */
-final class TokenVerifier {
-    private static final Logger LOG = LoggerFactory.getLogger(TokenVerifier.class);
+final class SubjectResolver {
+    private static final Logger LOG = LoggerFactory.getLogger(SubjectResolver.class);
     private static final int MAX_AUTHID_LENGTH = 254;
     private static final int MAX_ROLES = 100;
 
     private final IssuerSettings settings;
-    private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+    private final JwtVerifier verifier;
 
-    TokenVerifier(IssuerSettings settings) {
+    SubjectResolver(BoundedHttpClient http, IssuerSettings settings) {
         this.settings = settings;
-        Set<JWSAlgorithm> algorithms =
-                settings.algorithms().stream().map(JWSAlgorithm::parse).collect(Collectors.toSet());
-        processor.setJWSTypeVerifier(
-                new DefaultJOSEObjectTypeVerifier<>(
-                        JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
-        processor.setJWSKeySelector(
-                new VerificationKeySelector(algorithms, cachingKeySource(settings)));
-        processor.setJWSVerifierFactory(Ed25519Verifier.factory());
-        var claims =
-                new DefaultJWTClaimsVerifier<>(
+        var options =
+                new IssuerClient.Options(
+                        settings.issuer(),
+                        settings.jwksUrl(),
+                        settings.insecure(),
+                        Duration.ofMillis(settings.fetchTimeoutMs()),
+                        Duration.ofSeconds(settings.jwksCacheTtlS()),
+                        Duration.ofSeconds(settings.jwksRateLimitS()));
+        this.verifier =
+                new JwtVerifier(
+                        new IssuerClient(http, options),
+                        settings.algorithms(),
                         settings.audiences(),
-                        new JWTClaimsSet.Builder().issuer(settings.issuer()).build(),
-                        Set.of("exp"),
-                        Set.of());
-        claims.setMaxClockSkew(settings.clockSkewS());
-        processor.setJWTClaimsSetVerifier(claims);
-    }
-
-    private static JWKSource<SecurityContext> cachingKeySource(IssuerSettings settings) {
-        return JWKSourceBuilder.create(jwksSource(settings))
-                .cache(
-                        TimeUnit.SECONDS.toMillis(settings.jwksCacheTtlS()),
-                        settings.fetchTimeoutMs())
-                .refreshAheadCache(false)
-                .rateLimited(TimeUnit.SECONDS.toMillis(settings.jwksRateLimitS()))
-                .build();
-    }
-
-    private static JWKSetSource<SecurityContext> jwksSource(IssuerSettings settings) {
-        var retriever = new KeyRetriever(settings.fetchTimeoutMs());
-        try {
-            return settings.jwksUrl().isEmpty()
-                    ? new DiscoveryJwksSource(settings, retriever)
-                    : new URLBasedJWKSetSource<>(URI.create(settings.jwksUrl()).toURL(), retriever);
-        } catch (MalformedURLException e) {
-            throw new IllegalStateException(e); // already validated
-        }
+                        settings.clockSkewS());
     }
 
     /** Returns the token's {@code iss} claim without verifying the token. */
     static Optional<String> unverifiedIssuer(String token) {
         try {
             return Optional.ofNullable(SignedJWT.parse(token).getJWTClaimsSet().getIssuer());
-        } catch (ParseException e) {
+        } catch (ParseException | RuntimeException e) {
+            // Nimbus throws unchecked exceptions for some malformed headers.
             return Optional.empty();
         }
     }
@@ -107,22 +71,20 @@ final class TokenVerifier {
      *
      * @throws WampException if the keys cannot be fetched
      */
-    Optional<JwtSubject> verify(String token) {
+    Optional<JwtSubject> resolve(String token) {
         try {
-            return verify(processor.process(token, null));
-        } catch (RateLimitReachedException e) {
-            return Optional.empty(); // unknown key ID; refetch is rate-limited
-        } catch (KeySourceException e) {
+            return subject(verifier.verify(token));
+        } catch (IssuerException e) {
             LOG.warn(
                     "Failed to fetch the JWKS of issuer {}: {}", settings.issuer(), e.getMessage());
             throw new WampException(WampError.UNAVAILABLE, Payload.EMPTY);
-        } catch (ParseException | BadJOSEException | JOSEException e) {
+        } catch (BadJOSEException e) {
             LOG.debug("Rejected a JWT from issuer {}: {}", settings.issuer(), e.getMessage());
             return Optional.empty();
         }
     }
 
-    private Optional<JwtSubject> verify(JWTClaimsSet claims) {
+    private Optional<JwtSubject> subject(JWTClaimsSet claims) {
         if (!(claims.getClaim(settings.authidClaim()) instanceof String authid)
                 || authid.isEmpty()
                 || authid.length() > MAX_AUTHID_LENGTH) {

@@ -1,4 +1,4 @@
-package io.patchbay.auth.jwt;
+package io.patchbay.support.jwt;
 
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;

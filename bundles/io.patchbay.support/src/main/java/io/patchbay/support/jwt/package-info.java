@@ -1,0 +1,9 @@
+/** Verification of JWTs from external issuers, and OpenID Connect Discovery. */
+@NullMarked
+@Export
+@Version("1.0.0")
+package io.patchbay.support.jwt;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
