@@ -1,73 +1,74 @@
 package io.patchbay.http.message;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.compression.JdkZlibEncoder;
+import io.netty.handler.codec.compression.ZlibWrapper;
 import io.patchbay.api.http.HttpResponse;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.GZIPOutputStream;
+import java.util.regex.Pattern;
 
-/** Compresses HTTP response bodies with gzip. Not thread-safe. */
-public final class GzipCompressor {
+/**
+ * Compresses one response body with Netty's gzip encoder. Holds native memory until it is finished
+ * or closed. Not thread-safe.
+ *
+ * <p>{@code HttpContentCompressor} is not used because it compresses bodies of any size on the
+ * event loop and rejects responses without a decoded request, such as 408.
+ */
+public final class GzipCompressor implements AutoCloseable {
     private static final List<String> COMPRESSIBLE_TYPES =
             List.of("text/", "json", "javascript", "xml", "yaml", "wasm");
 
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final GZIPOutputStream gzip;
+    /** Matches a {@code gzip} list element unless its quality is zero. */
+    private static final Pattern ACCEPTS_GZIP =
+            Pattern.compile("(?i)(^|,)\\s*gzip\\s*($|,|;(?!\\s*q=0(\\.0*)?\\s*($|[,;])))");
 
-    public GzipCompressor() {
-        try {
-            gzip = new GZIPOutputStream(out, 512, true);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // in-memory streams do not fail
-        }
-    }
+    private final EmbeddedChannel encoder =
+            new EmbeddedChannel(new JdkZlibEncoder(ZlibWrapper.GZIP));
 
     /**
      * Compresses and flushes a chunk, so that the client can decode it before the next one arrives.
      */
     public byte[] compressChunk(ByteBuffer chunk) {
-        byte[] bytes = new byte[chunk.remaining()];
-        chunk.get(bytes);
-        try {
-            gzip.write(bytes);
-            gzip.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // in-memory streams do not fail
-        }
+        encoder.writeOutbound(Unpooled.wrappedBuffer(chunk));
         return drainOutput();
     }
 
     /** Ends the gzip stream and returns its remaining bytes. */
     public byte[] finish() {
-        try {
-            gzip.finish();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // in-memory streams do not fail
-        }
+        encoder.finish();
         return drainOutput();
     }
 
+    /** Releases the deflater and discards any remaining output. Idempotent. */
+    @Override
+    public void close() {
+        encoder.finishAndReleaseAll();
+    }
+
     private byte[] drainOutput() {
-        byte[] compressed = out.toByteArray();
-        out.reset();
-        return compressed;
+        ByteBuf output = Unpooled.wrappedBuffer(encoder.outboundMessages().toArray(ByteBuf[]::new));
+        encoder.outboundMessages().clear();
+        try {
+            return ByteBufUtil.getBytes(output);
+        } finally {
+            output.release();
+        }
     }
 
     public static byte[] compress(byte[] body) {
-        var compression = new GzipCompressor();
-        try {
-            compression.gzip.write(body);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // in-memory streams do not fail
+        try (var compressor = new GzipCompressor()) {
+            compressor.encoder.writeOutbound(Unpooled.wrappedBuffer(body));
+            return compressor.finish();
         }
-        return compression.finish();
     }
 
     /** Returns whether the size, status and headers of the response allow compression. */
@@ -84,17 +85,7 @@ public final class GzipCompressor {
 
     /** Returns whether the client accepts gzip (RFC 9110 section 12.5.3). */
     static boolean isAccepted(List<String> acceptEncoding) {
-        for (String header : acceptEncoding) {
-            for (String coding : header.toLowerCase(Locale.ROOT).split(",")) {
-                String[] parts = coding.split(";");
-                boolean hasZeroQuality =
-                        parts.length > 1 && parts[1].strip().matches("q=0(\\.0*)?");
-                if (parts[0].strip().equals("gzip") && !hasZeroQuality) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return acceptEncoding.stream().anyMatch(ACCEPTS_GZIP.asPredicate());
     }
 
     /**

@@ -67,9 +67,9 @@ final class ResponseWriter implements OutgoingBody.Callback {
         deadline.set(listenerContext.limits().responseTimeout());
         int minBytes = listenerContext.limits().compressionMinBytes();
         if (minBytes == 0 || !GzipCompressor.isCompressible(response, minBytes)) {
-            transmit(request, response, null, keepOpen);
+            transmit(request, response, false, keepOpen);
         } else if (request.isHead() || !request.acceptsGzip()) {
-            transmit(request, response.withHeader("vary", "accept-encoding"), null, keepOpen);
+            transmit(request, response.withHeader("vary", "accept-encoding"), false, keepOpen);
         } else {
             compress(request, response.withHeader("vary", "accept-encoding"), keepOpen);
         }
@@ -85,10 +85,10 @@ final class ResponseWriter implements OutgoingBody.Callback {
             transmit(
                     request,
                     new HttpResponse(response.status(), headers, response.body(), body),
-                    new GzipCompressor(),
+                    true,
                     keepOpen);
         } else if (response.body().length <= MAX_INLINE_COMPRESSION_BYTES) {
-            transmit(request, compressed(response, headers), null, keepOpen);
+            transmit(request, compressed(response, headers), false, keepOpen);
         } else {
             ChannelMemory memory = ChannelMemory.of(channel);
             memory.adjust(response.body().length);
@@ -101,7 +101,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
                                         () -> {
                                             releaseMemory.run();
                                             memory.adjust(-response.body().length);
-                                            transmit(request, gzipped, null, keepOpen);
+                                            transmit(request, gzipped, false, keepOpen);
                                         });
                     });
         }
@@ -119,11 +119,11 @@ final class ResponseWriter implements OutgoingBody.Callback {
     private void transmit(
             RequestHead request,
             HttpResponse response,
-            @Nullable GzipCompressor compression,
+            boolean compressesStream,
             boolean keepOpen) {
         try {
             if (response.stream().isPresent()) {
-                stream(request, response, response.stream().get(), compression, keepOpen);
+                stream(request, response, response.stream().get(), compressesStream, keepOpen);
             } else {
                 send(
                         ResponseHead.full(
@@ -171,7 +171,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
             RequestHead request,
             HttpResponse response,
             Flow.Publisher<ByteBuffer> body,
-            @Nullable GzipCompressor compression,
+            boolean compressesStream,
             boolean keepOpen) {
         long length = ResponseHead.length(response);
         boolean sendsBody = !request.isHead() && ResponseHead.mayHaveBody(response.status());
@@ -181,10 +181,17 @@ final class ResponseWriter implements OutgoingBody.Callback {
                         request, response, listenerContext.defaultHeaders(), keepAlive);
         listenerContext.counters().responded(head.status().code());
         channel.writeAndFlush(head);
-        stream = new OutgoingBody(channel, this, length, sendsBody, compression);
+        stream =
+                new OutgoingBody(
+                        channel,
+                        this,
+                        length,
+                        sendsBody,
+                        compressesStream ? new GzipCompressor() : null);
         try {
             body.subscribe(stream);
         } catch (RuntimeException | LinkageError e) {
+            cancel();
             onBodyError(e);
         }
     }

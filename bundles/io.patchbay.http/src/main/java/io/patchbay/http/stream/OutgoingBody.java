@@ -43,7 +43,7 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
     private final Channel channel;
     private final Callback callback;
     private final boolean sendsBody;
-    private final @Nullable GzipCompressor compression;
+    private final @Nullable GzipCompressor compressor;
     private long remainingBytes;
     private Flow.@Nullable Subscription subscription;
     private boolean isRequested;
@@ -54,19 +54,19 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
      *
      * @param length the body length in bytes, or -1 if unknown
      * @param sendsBody false if only the message head is sent
-     * @param compression the compressor, or null to send chunks uncompressed
+     * @param compressor the compressor, which this body closes, or null to send chunks uncompressed
      */
     public OutgoingBody(
             Channel channel,
             Callback callback,
             long length,
             boolean sendsBody,
-            @Nullable GzipCompressor compression) {
+            @Nullable GzipCompressor compressor) {
         this.channel = channel;
         this.callback = callback;
         this.remainingBytes = length;
         this.sendsBody = sendsBody;
-        this.compression = compression;
+        this.compressor = compressor;
     }
 
     /** Cancels the body stream of a response that will not be sent. */
@@ -84,7 +84,7 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
 
     /** Cancels the subscription and ignores further chunks. */
     public void cancel() {
-        isTerminated = true;
+        terminate();
         if (subscription != null) {
             subscription.cancel();
         }
@@ -134,9 +134,9 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
     }
 
     private LastHttpContent lastContent() {
-        return compression == null
+        return compressor == null
                 ? LastHttpContent.EMPTY_LAST_CONTENT
-                : new DefaultLastHttpContent(Unpooled.wrappedBuffer(compression.finish()));
+                : new DefaultLastHttpContent(Unpooled.wrappedBuffer(compressor.finish()));
     }
 
     private void write(ByteBuffer chunk) {
@@ -153,9 +153,9 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
         remainingBytes = remainingBytes < 0 ? remainingBytes : remainingBytes - bytes;
         if (bytes > 0) {
             ByteBuf content =
-                    compression == null
+                    compressor == null
                             ? Unpooled.wrappedBuffer(chunk)
-                            : Unpooled.wrappedBuffer(compression.compressChunk(chunk));
+                            : Unpooled.wrappedBuffer(compressor.compressChunk(chunk));
             writeSlices(channel, content, callback);
             channel.flush();
         }
@@ -180,8 +180,15 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
 
     private void fail(Throwable cause) {
         if (!isTerminated) {
-            isTerminated = true;
+            terminate();
             callback.onBodyError(cause);
+        }
+    }
+
+    private void terminate() {
+        isTerminated = true;
+        if (compressor != null) {
+            compressor.close();
         }
     }
 

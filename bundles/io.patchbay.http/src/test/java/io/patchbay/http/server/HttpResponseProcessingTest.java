@@ -114,6 +114,20 @@ class HttpResponseProcessingTest {
                 .contains("vary: accept-encoding");
     }
 
+    @ParameterizedTest
+    @CsvSource({";, false", "';;,GZIP ; q=0.01', true", "gzip; q=0.00, false", "gzipped, false"})
+    void negotiatesUnusualAcceptEncoding(String value, boolean isCompressed) throws IOException {
+        configure("compression.min.bytes", 10);
+        mount(HttpResponse.of(200, "text/plain", "a".repeat(100)));
+
+        String response =
+                fixture.exchange(
+                        "GET /x" + REQUEST_SUFFIX + "accept-encoding: " + value + "\r\n\r\n");
+
+        assertThat(response).startsWith("HTTP/1.1 200 ");
+        assertThat(response.contains("content-encoding: gzip")).isEqualTo(isCompressed);
+    }
+
     @Test
     void addsSecurityHeaders() throws IOException {
         configure("header.content.security.policy", "default-src 'self'", "header.server", "mine");
