@@ -2,24 +2,18 @@ package io.patchbay.gateway.rest;
 
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.gateway.rest.traffic.BodySchema;
-import io.patchbay.json.Json;
+import io.patchbay.support.http.ProblemException;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * A gateway error that is returned to the client as RFC 9457 problem details, with the additional
- * Bondy fields {@code code}, {@code message} and {@code description}. Has no stack trace.
- */
-final class GatewayException extends RuntimeException {
+/** A gateway error that is returned to the client. */
+final class GatewayException extends ProblemException {
     private static final long serialVersionUID = 1;
 
     static final String INVALID_DATA = "bondy.error.invalid_data";
 
-    private final int status;
-    private final String code;
     private final String challenge;
     private final transient List<Object> errors = new ArrayList<>();
 
@@ -28,9 +22,7 @@ final class GatewayException extends RuntimeException {
     }
 
     private GatewayException(int status, String code, String message, String challenge) {
-        super(message, null, false, false);
-        this.status = status;
-        this.code = code;
+        super(status, code, message);
         this.challenge = challenge;
     }
 
@@ -51,17 +43,8 @@ final class GatewayException extends RuntimeException {
     }
 
     HttpResponse toResponse() {
-        var body = new LinkedHashMap<String, Object>();
-        body.put("status", status);
-        body.put("title", String.valueOf(getMessage()));
-        body.put("code", code);
-        body.put("message", String.valueOf(getMessage()));
-        body.put("description", "");
-        if (!errors.isEmpty()) {
-            body.put("errors", errors);
-        }
         HttpResponse response =
-                HttpResponse.of(status, "application/problem+json", Json.write(body));
+                toResponse(CONTENT_TYPE, errors.isEmpty() ? Map.of() : Map.of("errors", errors));
         return challenge.isEmpty() ? response : response.withHeader("www-authenticate", challenge);
     }
 }

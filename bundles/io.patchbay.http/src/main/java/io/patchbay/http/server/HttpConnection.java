@@ -21,7 +21,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.http.message.ProblemResponse;
 import io.patchbay.http.message.RequestHead;
 import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.stream.Deadline;
@@ -340,7 +339,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
             generation++; // ignore the route's response to the aborted body
             abortRequest("Request rejected with status " + status);
             listenerContext.counters().rejected(status.code());
-            respond(ProblemResponse.of(status), false);
+            respond(ResponseWriter.problem(status), false);
         }
     }
 
@@ -350,7 +349,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         if (request.rejection().isPresent()) {
             HttpResponseStatus status = request.rejection().get();
             listenerContext.counters().rejected(status.code());
-            respond(ProblemResponse.of(status), KEEP_ALIVE_REJECTIONS.contains(status));
+            respond(ResponseWriter.problem(status), KEEP_ALIVE_REJECTIONS.contains(status));
             return;
         }
         try {
@@ -404,7 +403,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     private void fail(String path, @Nullable Throwable failure) {
         LOG.error("HTTP route failed to handle a request for {}", path, failure);
         if (phase == Phase.HANDLING) {
-            respond(ProblemResponse.of(HttpResponseStatus.INTERNAL_SERVER_ERROR), true);
+            respond(ResponseWriter.problem(HttpResponseStatus.INTERNAL_SERVER_ERROR), true);
         }
     }
 
@@ -495,7 +494,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         if (result instanceof HttpUpgrade.Rejected rejected) {
             respond(rejected.response(), true);
         } else if (!inboundQueue.isEmpty() || channel instanceof Http2StreamChannel) {
-            respond(ProblemResponse.of(HttpResponseStatus.BAD_REQUEST), false);
+            respond(ResponseWriter.problem(HttpResponseStatus.BAD_REQUEST), false);
         } else if (result instanceof HttpUpgrade.Accepted accepted) {
             listenerContext.counters().upgraded();
             request.complete();

@@ -8,12 +8,12 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.http.message.GzipCompressor;
-import io.patchbay.http.message.ProblemResponse;
 import io.patchbay.http.message.RequestHead;
 import io.patchbay.http.message.ResponseHead;
 import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.OutgoingBody;
 import io.patchbay.net.ChannelMemory;
+import io.patchbay.support.http.ProblemException;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +60,10 @@ final class ResponseWriter implements OutgoingBody.Callback {
         this.listenerContext = listenerContext;
         this.deadline = deadline;
         this.callback = callback;
+    }
+
+    static HttpResponse problem(HttpResponseStatus status) {
+        return ProblemException.response(status.code(), status.reasonPhrase());
     }
 
     /** Sends the response, or a 500 response if it is invalid. */
@@ -136,8 +140,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
                     request.path(),
                     e);
             OutgoingBody.discard(response);
-            HttpResponse errorResponse =
-                    ProblemResponse.of(HttpResponseStatus.INTERNAL_SERVER_ERROR);
+            HttpResponse errorResponse = problem(HttpResponseStatus.INTERNAL_SERVER_ERROR);
             send(
                     ResponseHead.full(
                             request, errorResponse, listenerContext.defaultHeaders(), keepOpen),

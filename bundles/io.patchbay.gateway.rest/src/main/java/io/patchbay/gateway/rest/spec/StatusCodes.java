@@ -1,48 +1,23 @@
 package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.support.http.ErrorStatuses;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
 
 /** Maps WAMP error URIs to HTTP status codes. Immutable. */
 public final class StatusCodes {
+    /** The defaults as JSON values, because expressions can read them. */
     static final Map<String, Object> BUILT_IN =
-            Map.ofEntries(
-                    Map.entry("bondy.error.already_exists", 400L),
-                    Map.entry("bondy.error.not_found", 404L),
-                    Map.entry("bondy.error.bad_gateway", 503L),
-                    Map.entry("bondy.error.http_gateway.invalid_expression", 500L),
-                    Map.entry("bondy.error.timeout", 504L),
-                    Map.entry("bondy.error.too_many_requests", 429L),
-                    Map.entry("wamp.error.authorization_failed", 500L),
-                    Map.entry("wamp.error.canceled", 400L),
-                    Map.entry("wamp.error.cancelled", 502L),
-                    Map.entry("wamp.error.close_realm", 500L),
-                    Map.entry("wamp.error.disclose_me_not_allowed", 400L),
-                    Map.entry("wamp.error.goodbye_and_out", 500L),
-                    Map.entry("wamp.error.invalid_argument", 400L),
-                    Map.entry("wamp.error.invalid_uri", 400L),
-                    Map.entry("wamp.error.net_failure", 502L),
-                    Map.entry("wamp.error.no_eligible_callee", 502L),
-                    Map.entry("wamp.error.no_such_procedure", 501L),
-                    Map.entry("wamp.error.no_such_realm", 502L),
-                    Map.entry("wamp.error.no_such_registration", 502L),
-                    Map.entry("wamp.error.no_such_role", 400L),
-                    Map.entry("wamp.error.no_such_session", 500L),
-                    Map.entry("wamp.error.no_such_subscription", 502L),
-                    Map.entry("wamp.error.not_authorized", 403L),
-                    Map.entry("wamp.error.not_found", 404L),
-                    Map.entry("wamp.error.option_disallowed.disclose_me", 400L),
-                    Map.entry("wamp.error.option_not_allowed", 400L),
-                    Map.entry("wamp.error.payload_size_exceeded", 413L),
-                    Map.entry("wamp.error.procedure_already_exists", 400L),
-                    Map.entry("wamp.error.system_shutdown", 503L),
-                    Map.entry("wamp.error.timeout", 504L),
-                    Map.entry("wamp.error.unavailable", 503L));
+            ErrorStatuses.DEFAULTS.entrySet().stream()
+                    .collect(
+                            Collectors.toUnmodifiableMap(
+                                    Map.Entry::getKey, entry -> entry.getValue().longValue()));
 
     /** Describes a valid status in error messages. */
     public static final String EXPECTED = "a status from 200 to 599";

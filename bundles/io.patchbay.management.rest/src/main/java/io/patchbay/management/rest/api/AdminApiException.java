@@ -2,27 +2,19 @@ package io.patchbay.management.rest.api;
 
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
-import io.patchbay.management.rest.JsonResponse;
+import io.patchbay.support.http.ErrorStatuses;
+import io.patchbay.support.http.ProblemException;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.WampError;
 
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
-/**
- * An admin API error with the HTTP status, code and message to return to the client. Has no stack
- * trace.
- */
-final class AdminApiException extends RuntimeException {
+/** An admin API error that is returned to the client as {@code application/json}. */
+final class AdminApiException extends ProblemException {
     private static final long serialVersionUID = 1;
 
-    private final int status;
-    private final String code;
-
     AdminApiException(int status, String code, String message) {
-        super(message, null, false, false);
-        this.status = status;
-        this.code = code;
+        super(status, code, message);
     }
 
     static AdminApiException missing(String description) {
@@ -48,18 +40,19 @@ final class AdminApiException extends RuntimeException {
                 : args.isEmpty() ? failure.error().toString() : String.valueOf(args.get(0));
     }
 
+    /**
+     * Overrides the shared table where an error concerns the client's own login or the managed
+     * resource instead of an upstream. Only the last URI component is significant.
+     */
     private static int status(String error) {
-        if (error.equals(WampError.NOT_AUTHORIZED.toString())) {
-            return 403;
-        }
-        return switch (error.substring(error.lastIndexOf('.') + 1)) {
+        String name = error.substring(error.lastIndexOf('.') + 1);
+        return switch (name) {
             case "authentication_failed",
                     "authentication_denied",
                     "no_matching_auth_method",
                     "no_such_role" ->
                     401;
-            case "not_found",
-                    "no_such_realm",
+            case "no_such_realm",
                     "no_such_users",
                     "no_such_groups",
                     "no_such_session",
@@ -67,21 +60,17 @@ final class AdminApiException extends RuntimeException {
                     "no_such_subscription" ->
                     404;
             case "already_exists", "active_users" -> 409;
-            case "too_many_requests" -> 429;
-            case "no_such_procedure" -> 501;
-            case "unavailable" -> 503;
-            case "timeout" -> 504;
-            case "internal_error", "runtime_error", "authorization_failed" -> 500;
-            default -> 400;
+            case "internal_error", "runtime_error" -> 500;
+            default ->
+                    ErrorStatuses.DEFAULTS.getOrDefault(
+                            "wamp.error." + name,
+                            ErrorStatuses.DEFAULTS.getOrDefault("bondy.error." + name, 400));
         };
     }
 
     HttpResponse toResponse() {
-        var body = new LinkedHashMap<String, Object>();
-        body.put("code", code);
-        body.put("message", String.valueOf(getMessage()));
-        HttpResponse response = JsonResponse.of(status, body);
-        return status == 401
+        HttpResponse response = toResponse("application/json", Map.of());
+        return response.status() == 401
                 ? response.withHeader(
                         "www-authenticate", "Basic realm=\"Patchbay\", charset=\"UTF-8\"")
                 : response;

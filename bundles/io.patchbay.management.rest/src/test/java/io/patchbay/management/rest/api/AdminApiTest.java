@@ -6,8 +6,10 @@ import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.TargetUri;
+import io.patchbay.api.session.WampException;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,5 +83,27 @@ class AdminApiTest {
 
         assertThat(response.headers())
                 .containsEntry("location", List.of("/realms/a%2Fb/users/c%2Fd%20e"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "bondy.error.already_exists, 409",
+        "wamp.error.no_such_realm, 404",
+        "bondy.error.not_found, 404",
+        "wamp.error.not_authorized, 403",
+        "bondy.error.too_many_requests, 429",
+        "wamp.error.system_shutdown, 503",
+        "bondy.error.invalid_value, 400"
+    })
+    void mapsWampErrorToResponse(String error, int status) {
+        HttpResponse response =
+                AdminApiException.of(new WampException(Uri.of(error), Payload.of("text")))
+                        .toResponse();
+
+        assertThat(response.status()).isEqualTo(status);
+        assertThat(response.headers()).containsEntry("content-type", List.of("application/json"));
+        assertThat(response.body())
+                .asString()
+                .contains("\"code\":\"" + error + "\",\"message\":\"text\"");
     }
 }
