@@ -10,7 +10,6 @@ import io.patchbay.gateway.rest.ApiSpecRepository.SpecRevision;
 import io.patchbay.gateway.rest.openapi.OpenApiExporter;
 import io.patchbay.gateway.rest.route.ApiRouteTable;
 import io.patchbay.gateway.rest.route.Endpoint;
-import io.patchbay.gateway.rest.route.PathPattern;
 import io.patchbay.gateway.rest.spec.Api;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.gateway.rest.spec.ApiVersion;
@@ -18,6 +17,7 @@ import io.patchbay.gateway.rest.spec.Resource;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
+import io.patchbay.support.http.PathPattern;
 import io.patchbay.support.spec.UnknownKeys;
 
 import org.jspecify.annotations.Nullable;

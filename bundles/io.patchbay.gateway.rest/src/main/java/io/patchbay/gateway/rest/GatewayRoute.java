@@ -6,7 +6,6 @@ import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.RequestHandling;
 import io.patchbay.gateway.rest.route.ApiRouteTable;
 
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -25,8 +24,7 @@ record GatewayRoute(Supplier<ApiRouteTable> routeTable) implements HttpRoute {
     @Override
     public RequestHandling handling(HttpRequest head) {
         try {
-            Optional<ApiRouteTable.Match> match =
-                    routeTable.get().find(head.target().host(), head.target().path());
+            var match = routeTable.get().find(head.target().host(), head.target().path());
             if (match.isPresent()) {
                 return match.get().endpoint().accept(head, match.get().bindings());
             }

@@ -1,12 +1,12 @@
 package io.patchbay.gateway.rest.openapi;
 
-import io.patchbay.gateway.rest.route.PathPattern;
 import io.patchbay.gateway.rest.spec.Api;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
 import io.patchbay.gateway.rest.spec.ApiVersion;
 import io.patchbay.gateway.rest.spec.Operation;
 import io.patchbay.gateway.rest.spec.Resource;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
+import io.patchbay.support.http.PathPattern;
 
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +65,7 @@ public final class OpenApiExporter {
         var schemes = new TreeMap<String, Object>();
         for (Resource resource : version.resources()) {
             for (PathPattern pattern : resource.patterns()) {
-                paths.put(template(pattern), path(resource, pattern));
+                paths.put(pattern.toOpenApiPath(), path(resource, pattern));
             }
             for (Operation operation : resource.operations().values()) {
                 SecurityScheme security = operation.requestPolicy().security();
@@ -100,18 +100,6 @@ public final class OpenApiExporter {
         return value instanceof String text ? text : defaultValue;
     }
 
-    private static String template(PathPattern pattern) {
-        var template = new StringBuilder();
-        for (String segment : pattern.segments()) {
-            template.append('/');
-            template.append(
-                    segment.equals(PathPattern.CATCH_ALL)
-                            ? "{path}"
-                            : segment.startsWith(":") ? "{" + segment.substring(1) + "}" : segment);
-        }
-        return template.isEmpty() ? "/" : template.toString();
-    }
-
     private Map<String, Object> path(Resource resource, PathPattern pattern) {
         var path = new LinkedHashMap<String, Object>();
         var parameters = new ArrayList<Object>();
@@ -139,7 +127,7 @@ public final class OpenApiExporter {
                             if (operation.action().isPresent()) {
                                 path.put(
                                         method.toLowerCase(Locale.ROOT),
-                                        operation(resource, operation, template(pattern)));
+                                        operation(resource, operation, pattern.toOpenApiPath()));
                             }
                         });
         return path;

@@ -1,16 +1,14 @@
 package io.patchbay.gateway.rest.route;
 
-import io.patchbay.gateway.rest.route.PathTrie.Leaf;
-import io.patchbay.support.http.PercentEncoding;
+import io.patchbay.support.http.PathPattern;
+import io.patchbay.support.http.PathTrie;
+import io.patchbay.support.http.PathTrie.Match;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Maps hosts and paths to endpoints. Once built, it is read-only and safe to read from any thread;
@@ -19,16 +17,9 @@ import java.util.stream.Stream;
 public final class ApiRouteTable {
     private static final String ANY_HOST = "_";
 
-    private final Map<String, PathTrie> exactHosts = new LinkedHashMap<>();
-    private final Map<Pattern, PathTrie> hostPatterns = new LinkedHashMap<>();
-    private final PathTrie anyHost = new PathTrie();
-
-    /**
-     * The result of a route lookup.
-     *
-     * @param bindings the percent-encoded path parameters
-     */
-    public record Match(Endpoint endpoint, Map<String, String> bindings) {}
+    private final Map<String, PathTrie<Endpoint>> exactHosts = new LinkedHashMap<>();
+    private final Map<Pattern, PathTrie<Endpoint>> hostPatterns = new LinkedHashMap<>();
+    private final PathTrie<Endpoint> anyHost = new PathTrie<>();
 
     /**
      * Adds a route unless an equivalent one exists.
@@ -38,16 +29,16 @@ public final class ApiRouteTable {
      * @return the pattern of the existing route, if any
      */
     public Optional<PathPattern> add(String host, PathPattern path, Endpoint endpoint) {
-        return trieFor(host).add(path, endpoint).map(Leaf::pattern);
+        return trieFor(host).add(path, endpoint);
     }
 
-    private PathTrie trieFor(String host) {
+    private PathTrie<Endpoint> trieFor(String host) {
         String name = withoutOuterDots(host.toLowerCase(Locale.ROOT));
         if (name.equals(ANY_HOST)) {
             return anyHost;
         }
         if (!name.contains(":")) {
-            return exactHosts.computeIfAbsent(name, key -> new PathTrie());
+            return exactHosts.computeIfAbsent(name, key -> new PathTrie<>());
         }
         var regex = new StringBuilder();
         for (String label : name.split("\\.")) {
@@ -60,7 +51,7 @@ public final class ApiRouteTable {
                 .findFirst()
                 .orElseGet(
                         () -> {
-                            var trie = new PathTrie();
+                            var trie = new PathTrie<Endpoint>();
                             hostPatterns.put(Pattern.compile(regex.toString()), trie);
                             return trie;
                         });
@@ -78,37 +69,16 @@ public final class ApiRouteTable {
      * @param path the percent-encoded request path
      * @throws IllegalArgumentException if the percent-encoding is invalid
      */
-    public Optional<Match> find(String host, String path) {
-        String[] rawSegments = PathPattern.split(path);
-        String[] segments =
-                Stream.of(rawSegments).map(PercentEncoding::decode).toArray(String[]::new);
-        PathTrie hostRoutes = exactHosts.get(withoutOuterDots(host));
-        Optional<Match> found =
-                hostRoutes == null ? Optional.empty() : find(hostRoutes, segments, rawSegments);
-        for (Map.Entry<Pattern, PathTrie> pattern : hostPatterns.entrySet()) {
+    public Optional<Match<Endpoint>> find(String host, String path) {
+
+        PathTrie<Endpoint> hostRoutes = exactHosts.get(withoutOuterDots(host));
+        Optional<Match<Endpoint>> found =
+                hostRoutes == null ? Optional.empty() : hostRoutes.find(path);
+        for (Map.Entry<Pattern, PathTrie<Endpoint>> pattern : hostPatterns.entrySet()) {
             if (found.isEmpty() && pattern.getKey().matcher(host).matches()) {
-                found = find(pattern.getValue(), segments, rawSegments);
+                found = pattern.getValue().find(path);
             }
         }
-        return found.isPresent() ? found : find(anyHost, segments, rawSegments);
-    }
-
-    private static Optional<Match> find(PathTrie trie, String[] segments, String[] rawSegments) {
-        var values = new ArrayList<String>(2);
-        Leaf leaf = trie.find(segments, rawSegments, 0, values);
-        return leaf == null
-                ? Optional.empty()
-                : Optional.of(new Match(leaf.endpoint(), bindings(leaf.names(), values)));
-    }
-
-    private static Map<String, String> bindings(List<String> names, List<String> values) {
-        if (names.isEmpty()) {
-            return Map.of();
-        }
-        var bindings = LinkedHashMap.<String, String>newLinkedHashMap(names.size());
-        for (int i = 0; i < names.size(); i++) {
-            bindings.put(names.get(i), values.get(i));
-        }
-        return bindings;
+        return found.isPresent() ? found : anyHost.find(path);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.RequestHandling;
+import io.patchbay.support.http.PathPattern;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,7 +33,7 @@ class ApiRouteTableTest {
     }
 
     private String lookup(String host, String path) {
-        Optional<ApiRouteTable.Match> match = routeTable.find(host, path);
+        var match = routeTable.find(host, path);
         return match.map(
                         result ->
                                 ((NamedEndpoint) result.endpoint()).name()

@@ -8,6 +8,7 @@ import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
 import io.patchbay.http.spi.Credentials;
 import io.patchbay.management.rest.JsonResponse;
+import io.patchbay.support.http.PathTrie.Match;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -19,9 +20,10 @@ import org.osgi.service.component.annotations.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -75,17 +77,12 @@ public final class AdminApi implements HttpRoute {
                             GenericCallRequest.of(ArgumentBinder.parseBody(request))
                                     .execute(session));
         }
-        List<AdminOperation> pathMatches =
-                AdminOperations.ALL.stream()
-                        .filter(candidate -> candidate.path().match(path).isPresent())
-                        .toList();
-        Optional<AdminOperation> selected =
-                pathMatches.stream()
-                        .filter(candidate -> candidate.method().equals(request.method()))
-                        .findFirst();
-        return selected.isPresent()
-                ? serve(selected.get(), path, request)
-                : CompletableFuture.completedStage(handleUnmatched(request, path, pathMatches));
+        Map<String, Match<AdminOperation>> matches = AdminOperations.find(path);
+        Match<AdminOperation> match = matches.get(request.method());
+        return match != null
+                ? serve(match, request)
+                : CompletableFuture.completedStage(
+                        handleUnmatched(request, path, matches.keySet()));
     }
 
     /**
@@ -100,13 +97,13 @@ public final class AdminApi implements HttpRoute {
     }
 
     private static HttpResponse handleUnmatched(
-            HttpRequest request, String path, List<AdminOperation> pathMatches) {
+            HttpRequest request, String path, Set<String> operationMethods) {
         Stream<String> methods =
                 path.equals(GenericCallRequest.PATH)
                         ? Stream.of("POST")
                         : path.equals(AdminOpenApi.PATH)
                                 ? Stream.of("GET")
-                                : pathMatches.stream().map(AdminOperation::method);
+                                : operationMethods.stream();
         var allowed = new TreeSet<>(methods.toList());
         if (allowed.isEmpty()) {
             return new AdminApiException(
@@ -123,10 +120,11 @@ public final class AdminApi implements HttpRoute {
         return response.withHeader("allow", String.join(", ", allowed));
     }
 
-    private CompletionStage<HttpResponse> serve(
-            AdminOperation operation, String path, HttpRequest request) {
+    private CompletionStage<HttpResponse> serve(Match<AdminOperation> match, HttpRequest request) {
         Credentials credentials = credentials(request);
-        Map<String, String> bindings = operation.path().match(path).orElseThrow();
+        AdminOperation operation = match.endpoint();
+        var bindings = new HashMap<>(match.bindings());
+        bindings.replaceAll((name, value) -> PercentEncoding.decode(value));
         Uri procedure = Uri.of(operation.procedure());
         return runInSession(
                 request,

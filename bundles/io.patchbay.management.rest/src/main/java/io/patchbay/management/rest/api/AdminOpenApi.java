@@ -78,7 +78,7 @@ final class AdminOpenApi {
             var methods =
                     (Map<String, Object>)
                             paths.computeIfAbsent(
-                                    operation.path().text(),
+                                    operation.path().toOpenApiPath(),
                                     path -> new LinkedHashMap<String, Object>());
             methods.put(operation.method().toLowerCase(Locale.ROOT), describe(operation));
         }
@@ -124,7 +124,7 @@ final class AdminOpenApi {
      */
     private static String operationId(AdminOperation operation) {
         return operation.method().toLowerCase(Locale.ROOT)
-                + operation.path().text().replaceAll("[{}]", "").replace('/', '_');
+                + operation.path().toOpenApiPath().replaceAll("[{}]", "").replace('/', '_');
     }
 
     private static List<Object> parameters(AdminOperation operation) {

@@ -6,6 +6,7 @@ import io.patchbay.management.rest.api.ArgumentSource.PathParam;
 import io.patchbay.management.rest.api.ArgumentSource.PathParamAsId;
 import io.patchbay.management.rest.api.ArgumentSource.PathParamAsList;
 import io.patchbay.management.rest.api.ArgumentSource.QueryParam;
+import io.patchbay.support.http.PathPattern;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ import java.util.TreeMap;
  */
 record AdminOperation(
         String method,
-        PathTemplate path,
+        PathPattern path,
         String procedure,
         String summary,
         List<ArgumentSource> inputs,
@@ -36,11 +37,10 @@ record AdminOperation(
 
     /** Creates an operation whose leading arguments are its path parameters. */
     static AdminOperation of(String method, String path, String procedure, String summary) {
-        var template = new PathTemplate(path);
+        PathPattern pattern = PathPattern.parse(path).getFirst();
         List<ArgumentSource> inputs =
-                template.parameterNames().stream().<ArgumentSource>map(PathParam::new).toList();
-        return new AdminOperation(
-                method, template, procedure, summary, inputs, Map.of(), null, 200);
+                pattern.parameterNames().stream().<ArgumentSource>map(PathParam::new).toList();
+        return new AdminOperation(method, pattern, procedure, summary, inputs, Map.of(), null, 200);
     }
 
     /** Returns a copy that passes the entire body as the next argument. */

@@ -1,17 +1,46 @@
 package io.patchbay.management.rest.api;
 
+import io.patchbay.support.http.PathTrie;
+import io.patchbay.support.http.PathTrie.Match;
+
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The table of all admin API operations. */
 final class AdminOperations {
-    private static final String REALM = "/realms/{realm}";
-    private static final String USER = REALM + "/users/{user}";
-    private static final String GROUP = REALM + "/groups/{group}";
+    private static final String REALM = "/realms/:realm";
+    private static final String USER = REALM + "/users/:user";
+    private static final String GROUP = REALM + "/groups/:group";
 
     static final List<AdminOperation> ALL = all();
 
+    private static final Map<String, PathTrie<AdminOperation>> BY_METHOD = new HashMap<>();
+
+    static {
+        for (AdminOperation operation : ALL) {
+            BY_METHOD
+                    .computeIfAbsent(operation.method(), method -> new PathTrie<>())
+                    .add(operation.path(), operation);
+        }
+    }
+
     private AdminOperations() {}
+
+    /**
+     * Returns the operations at a percent-encoded path, by method. A path with an empty segment has
+     * none, so that an empty parameter cannot select another resource.
+     */
+    static Map<String, Match<AdminOperation>> find(String path) {
+        var matches = new HashMap<String, Match<AdminOperation>>();
+        if (!path.contains("//") && !path.endsWith("/")) {
+            BY_METHOD.forEach(
+                    (method, trie) ->
+                            trie.find(path).ifPresent(match -> matches.put(method, match)));
+        }
+        return matches;
+    }
 
     private static List<AdminOperation> all() {
         var all = new ArrayList<AdminOperation>();
@@ -85,11 +114,11 @@ final class AdminOperations {
                 post(USER + "/aliases", "bondy.user.add_alias", "Add a user alias")
                         .bodyField("alias")
                         .schema("Alias"),
-                put(USER + "/aliases/{alias}", "bondy.user.add_alias", "Add a user alias"),
-                delete(USER + "/aliases/{alias}", "bondy.user.remove_alias", "Remove a user alias"),
-                put(USER + "/groups/{group}", "bondy.user.add_group", "Add a user to a group"),
+                put(USER + "/aliases/:alias", "bondy.user.add_alias", "Add a user alias"),
+                delete(USER + "/aliases/:alias", "bondy.user.remove_alias", "Remove a user alias"),
+                put(USER + "/groups/:group", "bondy.user.add_group", "Add a user to a group"),
                 delete(
-                        USER + "/groups/{group}",
+                        USER + "/groups/:group",
                         "bondy.user.remove_group",
                         "Remove a user from a group"),
                 get(USER + "/grants", "bondy.user.grants", "List the grants of a user"),
@@ -136,22 +165,22 @@ final class AdminOperations {
                 post(clients, "bondy.oauth2.client.add", "Add an OAuth2 client")
                         .body("User")
                         .created(),
-                put(clients + "/{client}", "bondy.oauth2.client.update", "Update an OAuth2 client")
+                put(clients + "/:client", "bondy.oauth2.client.update", "Update an OAuth2 client")
                         .body("User"),
                 delete(
-                        clients + "/{client}",
+                        clients + "/:client",
                         "bondy.oauth2.client.delete",
                         "Delete an OAuth2 client"),
                 post(owners, "bondy.oauth2.resource_owner.add", "Add an OAuth2 resource owner")
                         .body("User")
                         .created(),
                 put(
-                                owners + "/{owner}",
+                                owners + "/:owner",
                                 "bondy.oauth2.resource_owner.update",
                                 "Update an OAuth2 resource owner")
                         .body("User"),
                 delete(
-                        owners + "/{owner}",
+                        owners + "/:owner",
                         "bondy.oauth2.resource_owner.delete",
                         "Delete an OAuth2 resource owner"));
     }
@@ -168,19 +197,19 @@ final class AdminOperations {
                         "bondy.registration.summary",
                         "Count the registrations"),
                 get(
-                                registrations + "/{registration}",
+                                registrations + "/:registration",
                                 "bondy.registration.get",
                                 "Get a registration")
                         .lastAsId(),
                 get(
-                                registrations + "/{registration}/callees",
+                                registrations + "/:registration/callees",
                                 "bondy.registration.callee.list",
                                 "List the callees of a registration")
                         .lastAsId(),
                 get(callees, "bondy.registration.callee.list", "List the callees of a realm")
                         .keyword("limit", "integer"),
                 get(
-                                callees + "/{session}",
+                                callees + "/:session",
                                 "bondy.registration.callee.get",
                                 "Get the registrations of a callee")
                         .lastAsId()
@@ -192,7 +221,7 @@ final class AdminOperations {
                         "bondy.subscription.summary",
                         "Count the subscriptions"),
                 get(
-                                subscriptions + "/{subscription}",
+                                subscriptions + "/:subscription",
                                 "bondy.subscription.get",
                                 "Get a subscription")
                         .lastAsId());
@@ -200,7 +229,7 @@ final class AdminOperations {
 
     private static List<AdminOperation> apis() {
         String apis = "/api_specs";
-        String api = apis + "/{api}";
+        String api = apis + "/:api";
         String load = "bondy.http_gateway.api.load";
         return List.of(
                 get(apis, "bondy.http_gateway.api.list", "List the APIs"),
@@ -223,7 +252,7 @@ final class AdminOperations {
                         "bondy.http_gateway.api.history",
                         "List the revisions of an API"),
                 put(
-                                api + "/revision/{revision}",
+                                api + "/revision/:revision",
                                 "bondy.http_gateway.api.rollback",
                                 "Roll back an API to an earlier revision")
                         .lastAsId());
@@ -257,7 +286,7 @@ final class AdminOperations {
                         .bodyField("address")
                         .schema("Address"),
                 delete(
-                        "/cluster/members/{node}",
+                        "/cluster/members/:node",
                         "bondy.cluster.forget",
                         "Remove a dead node from the cluster"),
                 post("/services/leave_cluster", "bondy.cluster.leave", "Leave the cluster"));
@@ -265,8 +294,8 @@ final class AdminOperations {
 
     private static List<AdminOperation> bridges() {
         String links = "/bridge_links";
-        String link = links + "/{link}";
-        String mapping = "/bridges/{mapping}";
+        String link = links + "/:link";
+        String mapping = "/bridges/:mapping";
         String deadLetters = mapping + "/dead_letters";
         return List.of(
                 get(links, "bondy.bridge.link.list", "List the broker links"),

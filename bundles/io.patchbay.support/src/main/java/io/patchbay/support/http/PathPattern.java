@@ -1,11 +1,12 @@
-package io.patchbay.gateway.rest.route;
+package io.patchbay.support.http;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A URL path pattern.
+ * A URL path pattern, matched by {@link PathTrie}. Immutable.
  *
  * @param segments literals, {@code :name} parameters that match one segment, or a trailing {@link
  *     #CATCH_ALL}
@@ -62,8 +63,19 @@ public record PathPattern(List<String> segments) {
     public List<String> parameterNames() {
         return segments.stream()
                 .filter(PathPattern::isParameter)
-                .map(segment -> segment.equals(CATCH_ALL) ? "path" : segment.substring(1))
+                .map(PathPattern::parameterName)
                 .toList();
+    }
+
+    /** Returns the pattern in OpenAPI syntax, such as {@code /items/{id}}. */
+    public String toOpenApiPath() {
+        return segments.stream()
+                .map(segment -> isParameter(segment) ? "{" + parameterName(segment) + "}" : segment)
+                .collect(Collectors.joining("/", "/", ""));
+    }
+
+    private static String parameterName(String segment) {
+        return segment.equals(CATCH_ALL) ? "path" : segment.substring(1);
     }
 
     static boolean isParameter(String segment) {

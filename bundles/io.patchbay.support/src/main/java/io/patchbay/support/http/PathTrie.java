@@ -1,0 +1,117 @@
+package io.patchbay.support.http;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A trie of path segments, so that lookup cost depends on the path length rather than the number of
+ * routes. Literals take precedence over parameters, and parameters over the catch-all. Must be
+ * fully built before it is read.
+ */
+public final class PathTrie<T> {
+    private final Map<String, PathTrie<T>> literalChildren = new HashMap<>();
+    private @Nullable PathTrie<T> parameterChild;
+    private @Nullable Leaf<T> catchAll;
+    private @Nullable Leaf<T> leaf;
+
+    private record Leaf<T>(PathPattern pattern, List<String> names, T endpoint) {}
+
+    /**
+     * The result of a lookup.
+     *
+     * @param bindings the percent-encoded path parameters by name
+     */
+    public record Match<T>(T endpoint, Map<String, String> bindings) {}
+
+    /**
+     * Adds a route unless an equivalent one exists.
+     *
+     * @return the pattern of the existing route, if any
+     */
+    public Optional<PathPattern> add(PathPattern pattern, T endpoint) {
+        PathTrie<T> node = this;
+        var added = new Leaf<>(pattern, pattern.parameterNames(), endpoint);
+        for (String segment : pattern.segments()) {
+            if (segment.equals(PathPattern.CATCH_ALL)) {
+                Leaf<T> existing = node.catchAll;
+                node.catchAll = existing == null ? added : existing;
+                return Optional.ofNullable(existing).map(Leaf::pattern);
+            }
+            node = node.child(segment);
+        }
+        Leaf<T> existing = node.leaf;
+        node.leaf = existing == null ? added : existing;
+        return Optional.ofNullable(existing).map(Leaf::pattern);
+    }
+
+    private PathTrie<T> child(String segment) {
+        if (!PathPattern.isParameter(segment)) {
+            return literalChildren.computeIfAbsent(segment, key -> new PathTrie<>());
+        }
+        if (parameterChild == null) {
+            parameterChild = new PathTrie<>();
+        }
+        return parameterChild;
+    }
+
+    /**
+     * Finds the most specific route for a percent-encoded path. Empty segments are ignored.
+     *
+     * @throws IllegalArgumentException if the percent-encoding is invalid
+     */
+    public Optional<Match<T>> find(String path) {
+        String[] rawSegments = PathPattern.split(path);
+        String[] segments =
+                Stream.of(rawSegments).map(PercentEncoding::decode).toArray(String[]::new);
+        var values = new ArrayList<String>(2);
+        Leaf<T> found = find(segments, rawSegments, 0, values);
+        if (found == null) {
+            return Optional.empty();
+        }
+        var bindings = LinkedHashMap.<String, String>newLinkedHashMap(values.size());
+        for (int i = 0; i < values.size(); i++) {
+            bindings.put(found.names.get(i), values.get(i));
+        }
+        return Optional.of(new Match<>(found.endpoint, bindings));
+    }
+
+    /**
+     * Finds the most specific route by backtracking, or returns {@code null}.
+     *
+     * @param rawSegments the percent-encoded segments
+     * @param values receives the percent-encoded parameter values
+     */
+    private @Nullable Leaf<T> find(
+            String[] path, String[] rawSegments, int index, List<String> values) {
+        if (index == path.length) {
+            return leaf == null && catchAll != null
+                    ? matchCatchAll(rawSegments, index, values)
+                    : leaf;
+        }
+        PathTrie<T> exact = literalChildren.get(path[index]);
+        Leaf<T> found = exact == null ? null : exact.find(path, rawSegments, index + 1, values);
+        if (found == null && parameterChild != null) {
+            int previousSize = values.size();
+            values.add(rawSegments[index]);
+            found = parameterChild.find(path, rawSegments, index + 1, values);
+            if (found == null) {
+                values.subList(previousSize, values.size()).clear();
+            }
+        }
+        return found == null && catchAll != null
+                ? matchCatchAll(rawSegments, index, values)
+                : found;
+    }
+
+    private @Nullable Leaf<T> matchCatchAll(String[] rawSegments, int index, List<String> values) {
+        values.add(String.join("/", List.of(rawSegments).subList(index, rawSegments.length)));
+        return catchAll;
+    }
+}
