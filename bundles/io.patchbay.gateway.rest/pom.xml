@@ -21,6 +21,7 @@
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.expression</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.http</artifactId></dependency>
     <dependency><groupId>dev.harrel</groupId><artifactId>json-schema</artifactId></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>

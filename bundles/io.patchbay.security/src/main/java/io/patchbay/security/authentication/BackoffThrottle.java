@@ -1,5 +1,7 @@
 package io.patchbay.security.authentication;
 
+import io.patchbay.security.cache.LruMap;
+
 import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -35,7 +37,7 @@ final class BackoffThrottle {
         this.threshold = threshold;
         this.maxDelayNanos = TimeUnit.SECONDS.toNanos(maxDelayS);
         this.nanoTime = nanoTime;
-        this.entries = new LruMap<>(maxEntries);
+        this.entries = new LruMap<>(() -> maxEntries);
     }
 
     /** Returns the throttle key for an address. */

@@ -3,6 +3,7 @@ package io.patchbay.security.authentication;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.transport.ConnectionInfo;
+import io.patchbay.security.cache.LruMap;
 import io.patchbay.security.dynamic.DynamicAuthenticator;
 import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.password.PasswordHashExecutor;
@@ -95,7 +96,7 @@ public final class LoginService implements LoginAttemptFactory {
                         nanoTime);
         this.successfulLogins =
                 Collections.synchronizedSet(
-                        Collections.newSetFromMap(new LruMap<>(settings.maxEntries())));
+                        Collections.newSetFromMap(new LruMap<>(settings::maxEntries)));
         this.authidThrottle =
                 new BackoffThrottle(
                         settings.maxFailuresPerAuthid(),

@@ -4,6 +4,7 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.RealmSecurity;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.WampException;
+import io.patchbay.security.cache.LruMap;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Payload;
@@ -79,15 +80,8 @@ public final class DynamicAuthorizer {
         this.procedureClient = procedureClient;
         this.cacheSettings = cacheSettings;
         this.nanoTime = nanoTime;
-        this.cache =
-                new LinkedHashMap<>(16, 0.75f, true) {
-                    private static final long serialVersionUID = 1;
-
-                    @Override
-                    protected boolean removeEldestEntry(Map.Entry<CacheKey, CacheEntry> eldest) {
-                        return size() > DynamicAuthorizer.this.cacheSettings.maxEntries();
-                    }
-                };
+        // A new decision must survive from prepare() to allows(), or the action is denied.
+        this.cache = new LruMap<>(() -> this.cacheSettings.maxEntries());
     }
 
     public void setCacheSettings(CacheSettings newSettings) {

@@ -1,14 +1,15 @@
 package io.patchbay.security.password;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+
 import io.patchbay.json.Json;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.crypto.RandomSecrets;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 
 import javax.crypto.Mac;
@@ -22,9 +23,8 @@ public final class VerifiedPasswordCache {
     private static final int KEY_BYTES = 32;
 
     private final Limits limits;
-    private final LongSupplier nanoTime;
     private final byte[] key = RandomSecrets.bytes(KEY_BYTES);
-    private final Map<ByteBuffer, Long> expiryByMac = new LinkedHashMap<>();
+    private final Cache<ByteBuffer, Boolean> verified;
 
     /**
      * The limits of the cache.
@@ -38,43 +38,29 @@ public final class VerifiedPasswordCache {
 
     public VerifiedPasswordCache(Limits limits, LongSupplier nanoTime) {
         this.limits = limits;
-        this.nanoTime = nanoTime;
+        this.verified =
+                Caffeine.newBuilder()
+                        .executor(Runnable::run)
+                        .ticker(nanoTime::getAsLong)
+                        .maximumSize(limits.maxEntries())
+                        .expireAfterWrite(Duration.ofSeconds(limits.ttlS()))
+                        .build();
     }
 
     /** Returns whether the password was recently verified against the record. */
     boolean contains(PasswordRecord record, String password) {
-        if (limits.maxEntries() == 0) {
-            return false;
-        }
-        ByteBuffer mac = mac(record, password);
-        synchronized (expiryByMac) {
-            Long expiry = expiryByMac.get(mac);
-            return expiry != null && nanoTime.getAsLong() - expiry < 0;
-        }
+        return limits.maxEntries() > 0 && verified.getIfPresent(mac(record, password)) != null;
     }
 
-    /** Caches a successful verification, evicting the oldest entry if the cache is full. */
+    /** Caches a successful verification. */
     void add(PasswordRecord record, String password) {
-        if (limits.maxEntries() == 0) {
-            return;
-        }
-        ByteBuffer mac = mac(record, password);
-        long now = nanoTime.getAsLong();
-        synchronized (expiryByMac) {
-            expiryByMac.remove(mac);
-            Iterator<Long> oldest = expiryByMac.values().iterator();
-            while (oldest.hasNext()
-                    && (now - oldest.next() >= 0 || expiryByMac.size() >= limits.maxEntries())) {
-                oldest.remove();
-            }
-            expiryByMac.put(mac, now + limits.ttlS() * 1_000_000_000L);
+        if (limits.maxEntries() > 0) {
+            verified.put(mac(record, password), true);
         }
     }
 
-    int size() {
-        synchronized (expiryByMac) {
-            return expiryByMac.size();
-        }
+    long size() {
+        return verified.estimatedSize();
     }
 
     private ByteBuffer mac(PasswordRecord record, String password) {

@@ -1,8 +1,9 @@
 package io.patchbay.gateway.rest.traffic;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -14,7 +15,11 @@ public final class CircuitBreakers {
     private static final int MAX_TRACKED_UPSTREAMS = 1_000;
 
     private final LongSupplier clock;
-    private final SequencedMap<String, FailureState> failuresByUpstream = new LinkedHashMap<>();
+    private final Cache<String, FailureState> failuresByUpstream =
+            Caffeine.newBuilder()
+                    .executor(Runnable::run)
+                    .maximumSize(MAX_TRACKED_UPSTREAMS)
+                    .build();
 
     /**
      * The threshold and cooldown that an operation applies.
@@ -35,7 +40,7 @@ public final class CircuitBreakers {
 
     /** Returns whether a request may proceed. Report its result with {@link #recordResult}. */
     public synchronized boolean allowRequest(String upstream, Policy policy) {
-        FailureState state = failuresByUpstream.get(upstream);
+        FailureState state = failuresByUpstream.getIfPresent(upstream);
         if (state == null || state.consecutiveFailures < policy.failureThreshold()) {
             return true;
         }
@@ -47,21 +52,13 @@ public final class CircuitBreakers {
         return true;
     }
 
-    /**
-     * Records the result of a request. If more than 1,000 upstreams are failing, the oldest entry
-     * is evicted.
-     */
+    /** Records the result of a request. At most 1,000 failing upstreams are tracked. */
     public synchronized void recordResult(String upstream, boolean isFailure) {
         if (!isFailure) {
-            failuresByUpstream.remove(upstream);
+            failuresByUpstream.invalidate(upstream);
             return;
         }
-        if (failuresByUpstream.size() >= MAX_TRACKED_UPSTREAMS
-                && !failuresByUpstream.containsKey(upstream)) {
-            failuresByUpstream.pollFirstEntry();
-        }
-        FailureState state =
-                failuresByUpstream.computeIfAbsent(upstream, key -> new FailureState());
+        FailureState state = failuresByUpstream.get(upstream, key -> new FailureState());
         state.consecutiveFailures++;
         state.cooldownStartNanos = clock.getAsLong();
     }

@@ -1,8 +1,11 @@
 package io.patchbay.gateway.rest.traffic;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Expiry;
+
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -11,7 +14,7 @@ import java.util.function.LongSupplier;
  * (GCRA). It allows a burst up to the quota and refills at a constant rate. Thread-safe.
  */
 public final class RateLimiter {
-    private static final int MAX_BUCKETS = 100_000;
+    static final int MAX_BUCKETS = 100_000;
 
     /** The key of the bucket that new clients share once the bucket limit is reached. */
     private static final String OVERFLOW_KEY = "\0others";
@@ -22,8 +25,11 @@ public final class RateLimiter {
     private final IntSupplier nodeCount;
     private final LongSupplier clock;
 
-    /** The time at which each bucket will be full again, in nanoseconds. */
-    private final Map<String, Long> refillTimes = new ConcurrentHashMap<>();
+    /**
+     * The time at which each bucket will be full again, in nanoseconds. Entries expire at that
+     * time. They are never evicted by size, which would reset a client's limit.
+     */
+    private final Cache<String, Long> refillTimes;
 
     /** Determines which requests share a bucket. */
     public enum Scope {
@@ -57,6 +63,14 @@ public final class RateLimiter {
         this.scope = scope;
         this.nodeCount = nodeCount;
         this.clock = clock;
+        Expiry<String, Long> whenFull =
+                Expiry.writing((key, time) -> Duration.ofNanos(time - clock.getAsLong()));
+        this.refillTimes =
+                Caffeine.newBuilder()
+                        .executor(Runnable::run)
+                        .ticker(clock::getAsLong)
+                        .expireAfter(whenFull)
+                        .build();
     }
 
     public Scope scope() {
@@ -65,14 +79,12 @@ public final class RateLimiter {
 
     /** Takes a token from the client's bucket if one is available. */
     public Decision tryAcquire(String clientKey) {
-        String key =
-                refillTimes.size() < MAX_BUCKETS || refillTimes.containsKey(clientKey)
-                        ? clientKey
-                        : evictOrOverflow(clientKey);
+        String key = bucketKey(clientKey);
         long now = clock.getAsLong();
         long interval = Math.max(1, windowNanos / localQuota());
         var decision = new Decision[1];
-        refillTimes.compute(
+        Map<String, Long> buckets = refillTimes.asMap();
+        buckets.compute(
                 key,
                 (ignored, refillTime) -> {
                     long base = refillTime == null || refillTime - now < 0 ? now : refillTime;
@@ -94,10 +106,13 @@ public final class RateLimiter {
         return Math.max(1, requests / nodeCount.getAsInt());
     }
 
-    private String evictOrOverflow(String clientKey) {
-        long now = clock.getAsLong();
-        refillTimes.values().removeIf(refillTime -> refillTime - now < 0);
-        return refillTimes.size() < MAX_BUCKETS ? clientKey : OVERFLOW_KEY;
+    private String bucketKey(String clientKey) {
+        if (refillTimes.estimatedSize() < MAX_BUCKETS
+                || refillTimes.asMap().containsKey(clientKey)) {
+            return clientKey;
+        }
+        refillTimes.cleanUp(); // advances a timer wheel; amortized constant time
+        return refillTimes.estimatedSize() < MAX_BUCKETS ? clientKey : OVERFLOW_KEY;
     }
 
     private static long seconds(long nanos) {
@@ -105,8 +120,7 @@ public final class RateLimiter {
     }
 
     /**
-     * Returns the value of the {@code RateLimiter-Policy} header (IETF HTTPAPI working group
-     * draft).
+     * Returns the value of the {@code RateLimit-Policy} header (IETF HTTPAPI working group draft).
      */
     public String policyHeader() {
         return "\"default\";q=" + localQuota() + ";w=" + seconds(windowNanos);

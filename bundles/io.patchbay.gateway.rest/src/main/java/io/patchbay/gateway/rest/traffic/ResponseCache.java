@@ -1,18 +1,18 @@
 package io.patchbay.gateway.rest.traffic;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.support.crypto.Hashes;
 
 import org.jspecify.annotations.Nullable;
 
-import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 
 /**
  * Caching for GET responses. Adds {@code Cache-Control} (RFC 9111) and {@code ETag} (RFC 9110
- * section 8.8.3) headers, and stores responses that are the same for all clients in an LRU cache.
- * Thread-safe.
+ * section 8.8.3) headers, and stores responses that are the same for all clients in a bounded
+ * cache. Thread-safe.
  */
 public final class ResponseCache {
     private static final int MAX_ENTRIES = 1000;
@@ -31,20 +31,7 @@ public final class ResponseCache {
 
     private final Duration maxAge;
     private final boolean isShared;
-    private final LongSupplier clock;
-
-    private final Map<String, CacheEntry> entries =
-            new LinkedHashMap<>(16, 0.75f, true) {
-                private static final long serialVersionUID = 1;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, CacheEntry> eldest) {
-                    return size() > MAX_ENTRIES;
-                }
-            };
-
-    /** Unauthenticated clients can fill the cache, so the JVM must be able to reclaim responses. */
-    private record CacheEntry(SoftReference<HttpResponse> response, long expiresAtNanos) {}
+    private final Cache<String, HttpResponse> responses;
 
     /**
      * @param isShared whether responses are the same for all clients
@@ -52,20 +39,20 @@ public final class ResponseCache {
     public ResponseCache(Duration maxAge, boolean isShared, LongSupplier clock) {
         this.maxAge = maxAge;
         this.isShared = isShared;
-        this.clock = clock;
+        // Unauthenticated clients can fill the cache, so the JVM must be able to reclaim responses.
+        this.responses =
+                Caffeine.newBuilder()
+                        .executor(Runnable::run)
+                        .ticker(clock::getAsLong)
+                        .maximumSize(MAX_ENTRIES)
+                        .expireAfterWrite(maxAge)
+                        .softValues()
+                        .build();
     }
 
     /** Returns the cached response, or {@code null} if it is absent or expired. */
     public @Nullable HttpResponse get(HttpRequest request) {
-        if (!isShared || maxAge.isZero()) {
-            return null;
-        }
-        synchronized (entries) {
-            CacheEntry entry = entries.get(key(request));
-            return entry != null && clock.getAsLong() - entry.expiresAtNanos < 0
-                    ? entry.response.get()
-                    : null;
-        }
+        return isShared && !maxAge.isZero() ? responses.getIfPresent(key(request)) : null;
     }
 
     private static String key(HttpRequest request) {
@@ -97,12 +84,7 @@ public final class ResponseCache {
                             (isPublic ? "public" : "private") + ", max-age=" + maxAge.toSeconds());
         }
         if (isPublic && !maxAge.isZero() && response.body().length <= MAX_BODY_BYTES) {
-            synchronized (entries) {
-                entries.put(
-                        key(request),
-                        new CacheEntry(
-                                new SoftReference<>(tagged), clock.getAsLong() + maxAge.toNanos()));
-            }
+            responses.put(key(request), tagged);
         }
         return tagged;
     }

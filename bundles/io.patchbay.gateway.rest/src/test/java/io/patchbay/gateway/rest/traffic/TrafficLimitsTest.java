@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 class TrafficLimitsTest {
     private static final long SECOND = 1_000_000_000;
@@ -29,6 +30,33 @@ class TrafficLimitsTest {
         assertThat(limit.tryAcquire("joe").isAllowed()).isTrue();
         assertThat(limit.tryAcquire("joe").isAllowed()).isFalse();
         assertThat(limit.policyHeader()).isEqualTo("\"default\";q=3;w=30");
+    }
+
+    /** Scanning the full table for each new client would take ten billion steps here. */
+    @Test
+    void fullRateLimiterSharesOneBucketUntilEntriesExpire() {
+        var limit = new RateLimiter(1, Duration.ofSeconds(30), Scope.ADDRESS, () -> 1, () -> now);
+
+        long allowed =
+                IntStream.range(0, 2 * RateLimiter.MAX_BUCKETS)
+                        .filter(i -> limit.tryAcquire("client " + i).isAllowed())
+                        .count();
+
+        assertThat(allowed).isEqualTo(RateLimiter.MAX_BUCKETS + 1);
+        assertThat(limit.tryAcquire("client 0").isAllowed()).isFalse();
+        now += 32 * SECOND;
+        assertThat(limit.tryAcquire("joe").isAllowed()).isTrue();
+        assertThat(limit.tryAcquire("ann").isAllowed()).isTrue();
+    }
+
+    @Test
+    void rateLimiterKeepsBucketUntilRefilled() {
+        var limit = new RateLimiter(10, Duration.ofSeconds(1), Scope.ADDRESS, () -> 1, () -> now);
+        IntStream.range(0, 10).forEach(i -> limit.tryAcquire("joe"));
+
+        now += SECOND / 2;
+
+        assertThat(limit.tryAcquire("joe").remaining()).isEqualTo(4);
     }
 
     @Test
@@ -75,7 +103,7 @@ class TrafficLimitsTest {
     }
 
     @Test
-    void circuitBreakerEvictsOldestUpstreamAtCapacity() {
+    void circuitBreakerBoundsTrackedUpstreams() {
         var breakers = new CircuitBreakers(() -> now);
         var limit = new CircuitBreakers.Policy(1, Duration.ofSeconds(10));
 
@@ -83,9 +111,9 @@ class TrafficLimitsTest {
             breakers.recordResult("procedure " + i, true);
         }
 
-        assertThat(breakers.allowRequest("procedure 0", limit)).isTrue();
-        assertThat(breakers.allowRequest("procedure 1", limit)).isFalse();
-        assertThat(breakers.allowRequest("procedure 1000", limit)).isFalse();
+        assertThat(IntStream.rangeClosed(0, 1_000))
+                .filteredOn(i -> !breakers.allowRequest("procedure " + i, limit))
+                .hasSize(1_000);
     }
 
     @Test
