@@ -18,7 +18,13 @@ record Readiness(BundleContext system) {
 
     /** Returns the reasons why the router is not ready, or an empty list if it is ready. */
     List<String> waitingFor() {
-        return checks().map(this::evaluate).flatMap(Optional::stream).sorted().toList();
+        List<ServiceReference<?>> evaluated = checks().toList();
+        List<String> pending =
+                evaluated.stream().map(this::evaluate).flatMap(Optional::stream).sorted().toList();
+        // A check may have passed only because another one was registered in the meantime.
+        return pending.isEmpty() && !checks().allMatch(evaluated::contains)
+                ? waitingFor()
+                : pending;
     }
 
     private Stream<ServiceReference<?>> checks() {
@@ -32,7 +38,13 @@ record Readiness(BundleContext system) {
 
     private Optional<String> evaluate(ServiceReference<?> reference) {
         if (!(system.getService(reference) instanceof Supplier<?> check)) {
-            return Optional.empty(); // the service was unregistered
+            // The bundle is null if the service was unregistered.
+            return Optional.ofNullable(reference.getBundle())
+                    .map(
+                            bundle ->
+                                    "a component of "
+                                            + bundle.getSymbolicName()
+                                            + " has not started");
         }
         try {
             return ((Optional<?>) check.get()).map(String::valueOf);

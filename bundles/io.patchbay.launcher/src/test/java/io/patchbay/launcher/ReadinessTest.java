@@ -82,6 +82,17 @@ class ReadinessTest {
     }
 
     @Test
+    void includesCheckRegisteredDuringEvaluation() {
+        register(
+                () -> {
+                    register(() -> Optional.of("late"));
+                    return Optional.empty();
+                });
+
+        assertThat(new Readiness(system).waitingFor()).containsExactly("late");
+    }
+
+    @Test
     void isNotReadyWhenCheckThrows() {
         register(
                 () -> {

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 class AdminRoutesTest {
-    private final ReadyRoute ready = new ReadyRoute();
+    private final ReadyRoute ready = new ReadyRoute(count -> true);
 
     @Test
     void pingReturns204() {
@@ -61,6 +61,16 @@ class AdminRoutesTest {
         waiting.set(Optional.empty());
 
         assertThat(send(ready, "GET").status()).isEqualTo(204);
+    }
+
+    @Test
+    void isNotReadyUntilEveryRegisteredCheckIsBound() {
+        var route = new ReadyRoute(count -> count == 2);
+        route.bind(Optional::empty);
+        assertThat(send(route, "GET").status()).isEqualTo(503);
+
+        route.bind(Optional::empty);
+        assertThat(send(route, "GET").status()).isEqualTo(204);
     }
 
     @Test

@@ -202,7 +202,16 @@ public final class ReplicationComponent
     public Optional<String> waitingFor() {
         return replication == null
                 ? Optional.of("the store is waiting for the cluster service")
-                : currentReplication().flatMap(Replication::waitingFor);
+                : currentReplication()
+                        .flatMap(Replication::waitingFor)
+                        .or(this::pendingRegistration);
+    }
+
+    /** The store's consumers register their own checks while the store is being registered. */
+    private Optional<String> pendingRegistration() {
+        return registration.get() == null
+                ? Optional.of("the components that use the store are starting")
+                : Optional.empty();
     }
 
     @Override
