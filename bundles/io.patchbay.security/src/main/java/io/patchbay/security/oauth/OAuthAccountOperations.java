@@ -50,6 +50,17 @@ public record OAuthAccountOperations(
                 users, groups, OWNERS_GROUP, "username", "password", false);
     }
 
+    /** See {@link UserOperations#forCaller}. */
+    public OAuthAccountOperations forCaller(long session, Uri realm) {
+        return new OAuthAccountOperations(
+                users.forCaller(session, realm),
+                groups,
+                group,
+                idField,
+                secretField,
+                generatesCredentials);
+    }
+
     /** Adds an account. A generated secret is returned only in this result. */
     public CompletionStage<Map<String, Object>> add(Uri realm, Map<String, Object> data) {
         var fields = new LinkedHashMap<>(data);

@@ -112,6 +112,7 @@ public final class RealmOperations {
             transaction.put(RecordId.group(uri, group.name()), group.toJson());
         }
         for (UserDefinition user : tree.users()) {
+            UserOperations.checkNewSsoLink(transaction, uri, user);
             Uri sso = user.user().ssoRealmUri();
             Map<String, Object> password = hashes.getOrDefault(user.user().username(), Map.of());
             new UserChanges(transaction, (username, clearText, targetRealm, previous) -> password)

@@ -42,6 +42,7 @@ public final class UserOperations {
     private final long callerSessionId;
     private final @Nullable Uri callerRealm;
 
+    /** Creates operations that cannot change existing SSO credentials; see {@link #forCaller}. */
     public UserOperations(OperationExecutor executor, AsyncPasswordHasher hasher) {
         this(executor, hasher, 0, null);
     }
@@ -68,31 +69,44 @@ public final class UserOperations {
         return new UserOperations(executor, hasher, session, realm);
     }
 
-    private void checkSsoCredentialAccess(RecordTransaction transaction, UserDefinition user) {
+    /** Returns whether the name is in use in the SSO realm and the caller may not write it. */
+    private boolean isProtected(
+            RecordTransaction transaction, Uri realm, Uri sso, String username) {
+        return !Objects.equals(callerRealm, sso)
+                && !Objects.equals(callerRealm, RealmRecord.MASTER)
+                && (transaction.hasUser(sso, username)
+                        || transaction.alias(sso, username).isPresent()
+                        || isLinkedByOtherRealm(transaction, realm, sso, username));
+    }
+
+    /**
+     * Rejects a new link that specifies credentials for an existing SSO user. The caller expects a
+     * new account, but the existing one may have other credentials, set by another tenant.
+     */
+    static void checkNewSsoLink(RecordView records, Uri realm, UserDefinition user) {
         Uri sso = user.user().ssoRealmUri();
+        String name = user.user().username();
         if (sso != null
-                && callerRealm != null
-                && !callerRealm.equals(sso)
-                && !callerRealm.equals(RealmRecord.MASTER)
                 && user.hasCredentials()
-                && (transaction.hasUser(sso, user.user().username())
-                        || isLinkedByOtherRealm(transaction, sso, user.user().username()))) {
+                && records.hasUser(sso, name)
+                && records.findUser(realm, name).map(UserRecord::ssoRealmUri).isEmpty()) {
             throw new OperationRejectedException(
-                    OperationRejectedException.NOT_ALLOWED,
-                    "the credentials of '"
-                            + user.user().username()
-                            + "' are stored in SSO realm "
+                    OperationRejectedException.ALREADY_EXISTS,
+                    "user '"
+                            + name
+                            + "' already exists in SSO realm "
                             + sso
-                            + " and can be changed only there");
+                            + "; verify its owner, then link it without credentials");
         }
     }
 
     /** A link outlives a deleted SSO user, so recreating that user would take over the link. */
-    private boolean isLinkedByOtherRealm(RecordTransaction transaction, Uri sso, String username) {
+    private static boolean isLinkedByOtherRealm(
+            RecordTransaction transaction, Uri ownRealm, Uri sso, String username) {
         var realms = new ArrayList<Uri>();
         transaction.forEach(RecordId.REALMS, "", (id, value) -> realms.add(id.realm()));
         return realms.stream()
-                .filter(realm -> !Objects.equals(realm, callerRealm))
+                .filter(realm -> !realm.equals(ownRealm))
                 .flatMap(realm -> transaction.findUser(realm, username).stream())
                 .anyMatch(user -> Objects.equals(sso, user.ssoRealmUri()));
     }
@@ -116,8 +130,12 @@ public final class UserOperations {
                                                         OperationRejectedException.ALREADY_EXISTS,
                                                         "user '" + name + "' already exists");
                                             }
-                                            checkSsoCredentialAccess(transaction, user);
-                                            put(transaction, realm, user, passwordHash);
+                                            put(
+                                                    transaction,
+                                                    realm,
+                                                    user,
+                                                    passwordHash,
+                                                    user.hasCredentials());
                                             events.add(
                                                     new SecurityEvent(realm, ADDED, List.of(name)));
                                             return checkDerived(
@@ -191,8 +209,12 @@ public final class UserOperations {
         previous.aliases().stream()
                 .filter(alias -> !user.user().aliases().contains(alias))
                 .forEach(alias -> transaction.remove(RecordId.alias(realm, alias)));
-        checkSsoCredentialAccess(transaction, user);
-        put(transaction, realm, user, passwordHash);
+        put(
+                transaction,
+                realm,
+                user,
+                passwordHash,
+                user.hasCredentials() || changesCredentials(data));
     }
 
     /** Returns the stored fields that are valid input for an update. */
@@ -228,7 +250,7 @@ public final class UserOperations {
         if (oldPassword == null) {
             return update(realm, username, data).thenApply(user -> null);
         }
-        var authorized = new UserOperations(executor, hasher, callerSessionId, null);
+        var authorized = new UserOperations(executor, hasher, callerSessionId, RealmRecord.MASTER);
         return verifyOldPassword(realm, username, oldPassword)
                 .thenCompose(unchanged -> authorized.update(realm, username, data, unchanged))
                 .thenApply(user -> null);
@@ -456,22 +478,41 @@ public final class UserOperations {
         return new RealmReader(records).user(OperationExecutor.requireRealm(records, realm), data);
     }
 
+    /** Writes a user. This is the only method that writes to the SSO realm, so it checks access. */
     private void put(
             RecordTransaction transaction,
             Uri realm,
             UserDefinition user,
-            Map<String, Object> passwordHash) {
+            Map<String, Object> passwordHash,
+            boolean setsCredentials) {
         Uri sso = user.user().ssoRealmUri();
-        new UserChanges(
-                        transaction,
-                        (username, password, targetRealm, previous) -> passwordHash,
-                        UUID.randomUUID().toString(),
-                        callerSessionId)
-                .build(
-                        OperationExecutor.requireRealm(transaction, realm),
-                        user,
-                        sso == null ? null : OperationExecutor.requireRealm(transaction, sso))
-                .forEach(transaction::put);
+        String name = user.user().username();
+        Map<RecordId, byte[]> records =
+                new UserChanges(
+                                transaction,
+                                (username, password, targetRealm, previous) -> passwordHash,
+                                UUID.randomUUID().toString(),
+                                callerSessionId)
+                        .build(
+                                OperationExecutor.requireRealm(transaction, realm),
+                                user,
+                                sso == null
+                                        ? null
+                                        : OperationExecutor.requireRealm(transaction, sso));
+        if (sso != null && isProtected(transaction, realm, sso, name)) {
+            if (setsCredentials) {
+                throw new OperationRejectedException(
+                        OperationRejectedException.NOT_ALLOWED,
+                        "the credentials of '"
+                                + name
+                                + "' are stored in SSO realm "
+                                + sso
+                                + " and can be changed only there");
+            }
+            records.remove(RecordId.user(sso, name)); // do not recreate a deleted SSO user
+        }
+        checkNewSsoLink(transaction, realm, user);
+        records.forEach(transaction::put);
     }
 
     private SecurityEvent event(Uri realm, String eventType, String name) {

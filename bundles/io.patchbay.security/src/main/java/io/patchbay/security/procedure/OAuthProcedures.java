@@ -51,16 +51,18 @@ final class OAuthProcedures {
                         prefix + "add",
                         call ->
                                 ProcedureResults.fromStage(
-                                        accounts.add(call.realm(), call.dictArg("data"))),
+                                        forCaller(accounts, call)
+                                                .add(call.realm(), call.dictArg("data"))),
                         "data"),
                 inRealm(
                         prefix + "update",
                         call ->
                                 ProcedureResults.fromStage(
-                                        accounts.update(
-                                                call.realm(),
-                                                call.stringArg(idArgument),
-                                                call.dictArg("data"))),
+                                        forCaller(accounts, call)
+                                                .update(
+                                                        call.realm(),
+                                                        call.stringArg(idArgument),
+                                                        call.dictArg("data"))),
                         idArgument,
                         "data"),
                 inRealm(
@@ -76,6 +78,11 @@ final class OAuthProcedures {
                                         accounts.get(call.realm(), call.stringArg(idArgument))),
                         idArgument),
                 inRealm(prefix + "list", call -> list(call, accounts)));
+    }
+
+    private static OAuthAccountOperations forCaller(
+            OAuthAccountOperations accounts, ManagementCall call) {
+        return accounts.forCaller(call.caller().id(), call.caller().realm());
     }
 
     private static CompletionStage<Payload> list(

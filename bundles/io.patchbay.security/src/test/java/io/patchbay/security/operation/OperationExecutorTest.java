@@ -7,6 +7,7 @@ import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.RealmFixture;
+import io.patchbay.security.oauth.OAuthAccountOperations;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.wamp.Dict;
@@ -181,7 +182,12 @@ class OperationExecutorTest {
                                 .passwordHash())
                 .containsEntry("kept", "battery staple");
 
-        join(users.update(REALM, "jane", Map.of("password", "other secret", "meta", Map.of())));
+        join(
+                users.forCaller(1, RealmRecord.MASTER)
+                        .update(
+                                REALM,
+                                "jane",
+                                Map.of("password", "other secret", "meta", Map.of())));
         assertThat(
                         fixture.repository()
                                 .findUser(Uri.of("com.sso"), "jane")
@@ -619,5 +625,78 @@ class OperationExecutorTest {
         join(memberRealmUsers.changePassword(REALM, "jane", "battery staple", "correct horse"));
         join(users.forCaller(1, sso).changePassword(REALM, "jane", "another one", null));
         assertThat(stored(RecordId.user(sso, "jane"))).isNotEqualTo(ssoUser);
+    }
+
+    @Test
+    void oauthAccountsCannotOverwriteSsoCredentials() {
+        Uri sso = Uri.of("com.sso");
+        join(users.add(sso, Map.of("username", "jane", "password", "correct horse")));
+        byte[] ssoUser = stored(RecordId.user(sso, "jane"));
+        var clients = OAuthAccountOperations.clients(users, groups);
+        var owners = OAuthAccountOperations.owners(users, groups);
+        Map<String, Object> password = Map.of("password", "battery staple");
+
+        assertRejected(
+                () ->
+                        join(
+                                clients.add(
+                                        REALM,
+                                        Map.of("client_id", "jane", "sso_realm_uri", "com.sso"))),
+                "not_authorized",
+                "com.sso");
+        join(owners.add(REALM, Map.of("username", "jane", "sso_realm_uri", "com.sso")));
+        assertRejected(
+                () -> join(owners.update(REALM, "jane", password)), "not_authorized", "com.sso");
+        assertRejected(
+                () -> join(owners.update(REALM, "jane", Map.of("authorized_keys", List.of()))),
+                "not_authorized",
+                "com.sso");
+        assertThat(stored(RecordId.user(sso, "jane"))).isEqualTo(ssoUser);
+
+        join(owners.forCaller(1, RealmRecord.MASTER).update(REALM, "jane", password));
+        assertThat(stored(RecordId.user(sso, "jane"))).isNotEqualTo(ssoUser);
+    }
+
+    @Test
+    void addingWithCredentialsNeverLinksAnExistingSsoUser() {
+        join(
+                users.add(
+                        Uri.of("com.sso"),
+                        Map.of("username", "jane", "authorized_keys", List.of("17".repeat(32)))));
+        Map<String, Object> jane =
+                Map.of("username", "jane", "sso_realm_uri", "com.sso", "password", "very secret");
+        Map<String, Object> realm =
+                Map.of("uri", "com.b", "sso_realm_uri", "com.sso", "users", List.of(jane));
+
+        assertRejected(
+                () -> join(users.forCaller(1, RealmRecord.MASTER).add(REALM, jane)),
+                "already_exists",
+                "com.sso");
+        assertRejected(() -> join(realms.create(realm)), "already_exists", "com.sso");
+    }
+
+    @Test
+    void tenantCannotReviveAnSsoUserOrShadowAnSsoAlias() {
+        Uri sso = Uri.of("com.sso");
+        Map<String, Object> jane = Map.of("username", "jane", "sso_realm_uri", "com.sso");
+        join(
+                realms.create(
+                        Map.of(
+                                "uri",
+                                "com.b",
+                                "sso_realm_uri",
+                                "com.sso",
+                                "users",
+                                List.of(jane))));
+        join(users.remove(sso, "jane"));
+        join(users.add(sso, Map.of("username", "fred", "aliases", List.of("freddy"))));
+        UserOperations tenant = users.forCaller(1, REALM);
+
+        join(tenant.add(REALM, jane));
+        join(tenant.enable(REALM, "jane"));
+        join(tenant.add(REALM, Map.of("username", "freddy", "sso_realm_uri", "com.sso")));
+
+        assertThat(fixture.repository().hasUser(sso, "jane")).isFalse();
+        assertThat(fixture.repository().hasUser(sso, "freddy")).isFalse();
     }
 }
