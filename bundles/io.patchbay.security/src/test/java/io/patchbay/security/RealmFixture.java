@@ -17,7 +17,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.UUID;
 
 /** A test fixture that loads realms from a temporary realm file. */
 public final class RealmFixture {
@@ -92,7 +91,7 @@ public final class RealmFixture {
             String username, String password, RealmRecord realm, Map<String, Object> previous) {
         return password.equals(previous.get("kept"))
                 ? previous
-                : Map.of("kept", password, "salt", UUID.randomUUID().toString());
+                : Map.of("kept", password, "salt", realm.uri() + username);
     }
 
     public MemoryStore store() {

@@ -8,7 +8,7 @@ public enum WriteOrigin {
      */
     GENERATED,
 
-    /** Imported from a configuration file that is imported again whenever the store opens. */
+    /** Imported from a configuration file. Does not prevent the node from joining a cluster. */
     FILE,
 
     /**

@@ -12,9 +12,13 @@ import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserChanges;
 import io.patchbay.security.record.UserDefinition;
+import io.patchbay.security.record.UserLookup;
+import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,36 +29,68 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Computes the changes that reconcile the store with the static realm file. Records removed from
- * the file are deleted, records created by other means are kept, and unchanged records are not
- * rewritten.
+ * Computes the changes that apply the edits of the static realm file since this node last loaded
+ * it. A record is written only if its declaration changed, so an unchanged file never reverts other
+ * changes. Records removed from the file are deleted.
  */
 final class RealmFileDiff {
+    private static final Logger LOG = LoggerFactory.getLogger(RealmFileDiff.class);
+    private static final int MAX_LOGGED_RECORDS = 10;
+
     private final SecurityRepository repository;
     private final UserChanges userChanges;
+    private final UserChanges userDeclarations;
+
+    /** The records as declared in the file, independent of the store. */
+    private final Map<RecordId, byte[]> declarations = new HashMap<>();
+
+    /** The declarations, completed with the stored keys and credentials that they omit. */
     private final Map<RecordId, byte[]> desired = new LinkedHashMap<>();
+
     private final Set<RecordId> previousIds = new HashSet<>();
     private final Map<Uri, RealmRecord> realms = new HashMap<>();
 
     private RealmFileDiff(SecurityRepository repository, BlockingPasswordHasher hasher) {
         this.repository = repository;
-        this.userChanges = new UserChanges(repository, hasher);
+        var hashes = new HashMap<List<Object>, Map<String, Object>>();
+        BlockingPasswordHasher caching =
+                (username, password, realm, previous) -> {
+                    Map<String, Object> hash =
+                            hashes.computeIfAbsent(
+                                    List.of(realm.uri(), username, password),
+                                    key ->
+                                            hasher.hashBlocking(
+                                                    username, password, realm, Map.of()));
+                    return previous.isEmpty() || previous.equals(hash)
+                            ? hash
+                            : hasher.hashBlocking(username, password, realm, previous);
+                };
+        this.userChanges = new UserChanges(repository, caching);
+        this.userDeclarations = new UserChanges(UserLookup.NO_USERS, caching);
     }
 
-    /** Computes the changes. Blocks while hashing the passwords in the file. */
+    /**
+     * Computes the changes. Blocks while hashing the passwords in the file.
+     *
+     * @param baselineOnly whether to record the declarations without applying them
+     */
     static List<Change> of(
-            SecurityRepository repository, BlockingPasswordHasher hasher, List<RealmTree> trees) {
+            SecurityRepository repository,
+            BlockingPasswordHasher hasher,
+            List<RealmTree> trees,
+            boolean baselineOnly) {
         var diff = new RealmFileDiff(repository, hasher);
         diff.previousIds.addAll(repository.fileRecordIds());
         trees.forEach(tree -> diff.realms.put(tree.realm().uri(), tree.realm()));
         trees.forEach(diff::addDesired);
-        return diff.changes();
+        return diff.changes(baselineOnly);
     }
 
     private void addDesired(RealmTree tree) {
         RealmRecord realm = tree.realm();
         Uri uri = realm.uri();
         addDesired(RecordId.realm(uri), withStoredKeys(realm).toJson());
+        declarations.put(RecordId.realm(uri), JsonTree.write(realm.toJson()));
         for (GroupRecord group : tree.groups()) {
             addDesired(RecordId.group(uri, group.name()), group.toJson());
         }
@@ -71,7 +107,16 @@ final class RealmFileDiff {
 
     private void addDesired(RealmRecord realm, UserDefinition user) {
         Uri sso = user.user().ssoRealmUri();
-        userChanges.build(realm, user, realm(sso)).forEach(desired::putIfAbsent);
+        userDeclarations
+                .build(realm, user, user.hasCredentials() ? realm(sso) : null)
+                .forEach(declarations::putIfAbsent);
+        Map<RecordId, byte[]> records = userChanges.build(realm, user, realm(sso));
+        if (!user.hasCredentials()
+                && !isEdited(RecordId.user(realm.uri(), user.user().username()))) {
+            // An unchanged link does not recreate a deleted SSO user.
+            records.keySet().removeIf(id -> !id.realm().equals(realm.uri()));
+        }
+        records.forEach(desired::putIfAbsent);
         if (sso != null) {
             RecordId ssoUserId = RecordId.user(sso, user.user().username());
             repository
@@ -82,7 +127,17 @@ final class RealmFileDiff {
     }
 
     private void addDesired(RecordId id, Map<String, Object> json) {
-        desired.put(id, JsonTree.write(json));
+        byte[] value = JsonTree.write(json);
+        desired.put(id, value);
+        declarations.put(id, value);
+    }
+
+    private byte[] digest(RecordId id) {
+        return Hashes.sha256(declarations.getOrDefault(id, new byte[0]));
+    }
+
+    private boolean isEdited(RecordId id) {
+        return !repository.hasValue(id.fileMarker(), digest(id));
     }
 
     /** Preserves the realm's stored keys if the file specifies none. */
@@ -106,23 +161,45 @@ final class RealmFileDiff {
         return declared == null ? repository.realm(uri).orElse(null) : declared;
     }
 
-    private List<Change> changes() {
+    private List<Change> changes(boolean baselineOnly) {
         var changes = new ArrayList<Change>();
         for (RecordId id : previousIds) {
             if (!desired.containsKey(id)) {
-                changes.add(SecurityRepository.unmarkInFile(id));
+                changes.add(id.fileMarker().remove());
                 changes.addAll(removal(id));
             }
         }
+        var newRealms = new HashSet<Uri>(); // an edit in a missing realm creates the whole realm
+        for (RecordId id : desired.keySet()) {
+            if (isEdited(id)) {
+                changes.add(id.fileMarker().put(digest(id)));
+                if (repository.bytes(RecordId.realm(id.realm())).isEmpty()) {
+                    newRealms.add(id.realm());
+                }
+            }
+        }
+        var skipped = new ArrayList<RecordId>();
         desired.forEach(
                 (id, value) -> {
-                    if (!previousIds.contains(id)) {
-                        changes.add(SecurityRepository.markInFile(id));
+                    if (repository.hasValue(id, value)) {
+                        return;
                     }
-                    if (!repository.hasValue(id, value)) {
+                    if (!baselineOnly
+                            && (isEdited(id)
+                                    || newRealms.contains(id.realm())
+                                    || repository.corruptIds(id.map()).contains(id))) {
                         changes.add(id.put(value));
+                    } else {
+                        skipped.add(id);
                     }
                 });
+        if (!skipped.isEmpty()) {
+            LOG.warn(
+                    "{} records in the realm file differ from the store and are not applied until"
+                            + " they are edited in the file, including {}",
+                    skipped.size(),
+                    skipped.stream().limit(MAX_LOGGED_RECORDS).toList());
+        }
         return changes;
     }
 

@@ -33,11 +33,18 @@ public final class RealmFileWatcher {
     private final BlockingPasswordHasher hasher;
     private volatile BiConsumer<Uri, String> listener = (realm, username) -> {};
 
+    /** Whether the store was initialized by another node and this node has no baseline yet. */
+    private boolean isJoining;
+
     public RealmFileWatcher(
             Path file, SecurityRepository repository, BlockingPasswordHasher hasher) {
 
         this.repository = repository;
         this.hasher = hasher;
+        this.isJoining =
+                repository.bytes(RecordId.MASTER_CREATED).isPresent()
+                        && repository.bytes(RecordId.FILE_BASELINE).isEmpty()
+                        && repository.fileRecordIds().isEmpty();
         this.reloader = new FileReloader(file, this::load);
     }
 
@@ -61,15 +68,27 @@ public final class RealmFileWatcher {
     private void load(Path file) {
         if (Files.notExists(file)) {
             LOG.error("Realm file {} does not exist; realms are unchanged", file);
+            markBaseline();
             return;
+        }
+        if (!isJoining) {
+            markBaseline(); // even if the file is invalid, so that its correction is applied
         }
         var lookup = new NonFileRecords(repository, repository.fileRecordIds());
         List<RealmTree> trees = new RealmFile(file).read(lookup);
-        apply(RealmFileDiff.of(repository, hasher, trees));
+        apply(RealmFileDiff.of(repository, hasher, trees, isJoining));
+        markBaseline();
         LOG.info(
                 "Loaded realm file {}: {}",
                 file,
                 trees.stream().map(tree -> tree.realm().uri()).toList());
+    }
+
+    private void markBaseline() {
+        if (repository.bytes(RecordId.FILE_BASELINE).isEmpty()) {
+            apply(List.of(RecordId.FILE_BASELINE.put(new byte[] {'1'})));
+        }
+        isJoining = false;
     }
 
     private void apply(List<Change> changes) {

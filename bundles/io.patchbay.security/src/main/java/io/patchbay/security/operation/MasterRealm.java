@@ -25,7 +25,7 @@ public final class MasterRealm {
     public static final String ADMINISTRATOR = "admin";
 
     private static final String ADMIN_GROUP = "bondy.administrators";
-    private static final RecordId CREATED_MARKER = RecordId.internal("master");
+
     private static final List<String> METHODS =
             List.of("password", "wampcra", "wamp-scram", "cryptosign", "ticket");
     private static final List<String> PERMISSIONS =
@@ -51,7 +51,7 @@ public final class MasterRealm {
     }
 
     public boolean isCreated() {
-        return executor.records().bytes(CREATED_MARKER).isPresent();
+        return executor.records().bytes(RecordId.MASTER_CREATED).isPresent();
     }
 
     /** Returns the stored master realm, or its initial definition if it does not exist yet. */
@@ -71,11 +71,11 @@ public final class MasterRealm {
         return executor.submitGenerated(
                 (transaction, events) -> {
                     boolean hadAdministrator =
-                            transaction.bytes(CREATED_MARKER).isPresent()
+                            transaction.bytes(RecordId.MASTER_CREATED).isPresent()
                                     || transaction.hasUser(RealmRecord.MASTER, ADMINISTRATOR);
-                    if (transaction.bytes(CREATED_MARKER).isEmpty()) {
+                    if (transaction.bytes(RecordId.MASTER_CREATED).isEmpty()) {
                         create(transaction, initialTree(transaction), passwordHash);
-                        transaction.put(CREATED_MARKER, new byte[] {'1'});
+                        transaction.put(RecordId.MASTER_CREATED, new byte[] {'1'});
                     }
                     return !hadAdministrator;
                 });

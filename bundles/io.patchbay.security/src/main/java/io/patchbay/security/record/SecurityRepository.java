@@ -21,8 +21,6 @@ import java.util.concurrent.CompletionStage;
 public final class SecurityRepository implements RecordView {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityRepository.class);
 
-    private static final byte[] MARKER = {'1'};
-
     private final Store store;
 
     public SecurityRepository(Store store) {
@@ -85,13 +83,5 @@ public final class SecurityRepository implements RecordView {
         store.map(RecordId.FILE_MARKERS)
                 .forEach("", (key, value) -> ids.add(RecordId.ofFileKey(key)));
         return ids;
-    }
-
-    public static Change markInFile(RecordId id) {
-        return id.fileMarker().put(MARKER);
-    }
-
-    public static Change unmarkInFile(RecordId id) {
-        return id.fileMarker().remove();
     }
 }

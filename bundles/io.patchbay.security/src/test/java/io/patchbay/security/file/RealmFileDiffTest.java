@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
+import io.patchbay.api.store.Change;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
@@ -12,12 +13,14 @@ import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.JsonTree;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.testkit.MemoryStore;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -172,5 +175,61 @@ class RealmFileDiffTest {
 
         fixture.repository().commit(List.of(id.put(intact)));
         assertThat(fixture.directory().find(REALM)).isPresent();
+    }
+
+    /** Returns the store of an empty node after it has copied the cluster's records. */
+    private MemoryStore joinedStore() {
+        var copy = new ArrayList<Change>(List.of(RecordId.MASTER_CREATED.put(new byte[] {'1'})));
+        var maps = new ArrayList<>(RecordId.REALM_CONTENT_MAPS);
+        maps.add(RecordId.REALMS);
+        for (String map : maps) {
+            fixture.repository().forEach(map, "", (id, value) -> copy.add(id.put(value)));
+        }
+        var store = new MemoryStore();
+        store.commit(copy);
+        return store;
+    }
+
+    @Test
+    void joiningAndRestartingApplyOnlyLaterEdits() {
+        UserRecord jane = user(SSO, "jane").withPassword(Map.of("kept", "changed by API"));
+        fixture.repository()
+                .commit(
+                        List.of(
+                                RecordId.user(REALM, "joe").remove(),
+                                RecordId.user(SSO, "jane").put(JsonTree.write(jane.toJson()))));
+
+        for (MemoryStore store : List.of(joinedStore(), fixture.store())) {
+            new RealmFixture(REALMS, store);
+            var restarted = new RealmFixture(REALMS, store);
+            restarted.loadRealms(REALMS.replace("[{\"name\"", "[{\"name\": \"staff\"}, {\"name\""));
+
+            assertThat(restarted.repository().groups(REALM)).containsKey("staff");
+            assertThat(restarted.repository().hasUser(REALM, "joe")).isFalse();
+            assertThat(restarted.repository().findUser(SSO, "jane")).contains(jane);
+
+            restarted.loadRealms(REALMS.replace("battery staple", "edited in file"));
+            assertThat(restarted.repository().findUser(SSO, "jane").orElseThrow().passwordHash())
+                    .containsEntry("kept", "edited in file");
+        }
+    }
+
+    @Test
+    void joiningAddsNoRealmUntilItIsEdited() {
+        var joined = new RealmFixture("[{\"uri\": \"realm1\"}]", joinedStore());
+        assertThat(joined.directory().find(Uri.of("realm1"))).isEmpty();
+
+        joined.loadRealms("[{\"uri\": \"realm1\", \"groups\": [{\"name\": \"ops\"}]}]");
+        assertThat(joined.directory().find(Uri.of("realm1"))).isPresent();
+    }
+
+    @Test
+    void firstNodeAppliesAFileThatWasEmptyOrInvalidAtFirstStart() {
+        for (String initial : List.of("[]", "[")) {
+            MemoryStore store = new RealmFixture(initial).store();
+            store.commit(List.of(RecordId.MASTER_CREATED.put(new byte[] {'1'})));
+
+            assertThat(new RealmFixture(REALMS, store).directory().find(REALM)).isPresent();
+        }
     }
 }
