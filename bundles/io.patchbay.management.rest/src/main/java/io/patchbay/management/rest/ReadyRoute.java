@@ -8,6 +8,7 @@ import io.patchbay.api.http.HttpRoute;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -21,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.IntPredicate;
+import java.util.function.BooleanSupplier;
 
 /**
  * Readiness probe. Responds to {@code GET /ready} with 204 if every {@link ReadyCheck} passes,
@@ -30,30 +31,40 @@ import java.util.function.IntPredicate;
 @Component(property = HttpRoute.LISTENER + "=admin")
 public final class ReadyRoute implements HttpRoute {
     private final Set<ReadyCheck> checks = ConcurrentHashMap.newKeySet();
-    private final IntPredicate isComplete;
+    private final BooleanSupplier registeredChecksPass;
 
     @Activate
     public ReadyRoute(BundleContext bundle) {
-        this(count -> isComplete(bundle, count));
+        this(() -> registeredChecksPass(bundle));
+    }
+
+    ReadyRoute(BooleanSupplier registeredChecksPass) {
+        this.registeredChecksPass = registeredChecksPass;
     }
 
     /**
-     * @param isComplete tests whether the given number of checks is all that there are
+     * Confirms readiness with the service registry, because a check may be bound here only after
+     * its dependents are ready. Blocks while a check is being activated.
      */
-    ReadyRoute(IntPredicate isComplete) {
-        this.isComplete = isComplete;
-    }
-
-    /**
-     * A check is registered before its dependents start, but may be bound here after they are
-     * ready. Only counts the services, because getting one blocks while it is being activated.
-     */
-    private static boolean isComplete(BundleContext bundle, int count) {
+    private static boolean registeredChecksPass(BundleContext bundle) {
+        if (bundle.getBundle(0).getState() != Bundle.ACTIVE) {
+            return false;
+        }
         try {
-            return bundle.getBundle(0).getState() == Bundle.ACTIVE
-                    && bundle.getServiceReferences(ReadyCheck.class, null).size() == count;
+            var references = bundle.getServiceReferences(ReadyCheck.class, null);
+            return references.stream().allMatch(reference -> passes(bundle, reference))
+                    && references.containsAll(bundle.getServiceReferences(ReadyCheck.class, null));
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e); // impossible without a filter
+        }
+    }
+
+    private static boolean passes(BundleContext bundle, ServiceReference<ReadyCheck> reference) {
+        ReadyCheck check = bundle.getService(reference);
+        try {
+            return check != null && waitingFor(check).isEmpty();
+        } finally {
+            bundle.ungetService(reference);
         }
     }
 
@@ -73,19 +84,20 @@ public final class ReadyRoute implements HttpRoute {
 
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
-        return CompletableFuture.completedStage(
-                ReadOnlyCheck.rejection(request).orElseGet(this::readinessResponse));
+        return CompletableFuture.supplyAsync(
+                () -> ReadOnlyCheck.rejection(request).orElseGet(this::readinessResponse),
+                Thread::startVirtualThread);
     }
 
     private HttpResponse readinessResponse() {
-        List<ReadyCheck> evaluated = List.copyOf(checks);
+
         List<String> pending =
-                evaluated.stream()
+                checks.stream()
                         .map(ReadyRoute::waitingFor)
                         .flatMap(Optional::stream)
                         .sorted()
                         .toList();
-        if (pending.isEmpty() && !isComplete.test(evaluated.size())) {
+        if (pending.isEmpty() && !registeredChecksPass.getAsBoolean()) {
             pending = List.of("not all components have started");
         }
         var notReady = new LinkedHashMap<String, Object>();

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 class AdminRoutesTest {
-    private final ReadyRoute ready = new ReadyRoute(count -> true);
+    private final ReadyRoute ready = new ReadyRoute(() -> true);
 
     @Test
     void pingReturns204() {
@@ -64,12 +64,13 @@ class AdminRoutesTest {
     }
 
     @Test
-    void isNotReadyUntilEveryRegisteredCheckIsBound() {
-        var route = new ReadyRoute(count -> count == 2);
+    void isNotReadyUntilUnboundChecksPass() {
+        var unboundPass = new AtomicReference<>(false);
+        var route = new ReadyRoute(unboundPass::get);
         route.bind(Optional::empty);
         assertThat(send(route, "GET").status()).isEqualTo(503);
 
-        route.bind(Optional::empty);
+        unboundPass.set(true);
         assertThat(send(route, "GET").status()).isEqualTo(204);
     }
 
