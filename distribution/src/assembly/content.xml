@@ -62,11 +62,13 @@
       </includes>
     </dependencySet>
     <dependencySet>
-      <!-- The launcher has its own JSON parser for features, so that the one in system/ can be replaced. -->
+      <!-- The launcher has its own JSON parser and configuration reader, so that those in system/ can be replaced. -->
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
         <include>com.fasterxml.jackson.core:jackson-core</include>
+        <include>io.patchbay:io.patchbay.api</include>
+        <include>io.patchbay:io.patchbay.wamp</include>
       </includes>
     </dependencySet>
     <dependencySet>

@@ -144,7 +144,7 @@ public final class BridgeComponent
             @Reference EventTaps taps) {
         this.bundle = bundle;
         this.base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
-        this.settings = readSettings(properties, base);
+        this.settings = BridgeSettings.of(properties, base);
         this.reloader = new FileReloader(settings.file(), this::loadFile);
         this.specs = new BridgeSpecRepository(settings.directory());
         String agent = "Patchbay-" + bundle.getBundle().getVersion();
@@ -230,15 +230,6 @@ public final class BridgeComponent
     @Override
     public void run() {
         bridges.stopSources();
-    }
-
-    private static BridgeSettings readSettings(Map<String, Object> properties, Path base) {
-        try {
-            return BridgeSettings.of(properties, base);
-        } catch (ConfigException e) {
-            LOG.error("{}; using the default configuration", e.getMessage());
-            return BridgeSettings.of(Map.of(), base);
-        }
     }
 
     /**

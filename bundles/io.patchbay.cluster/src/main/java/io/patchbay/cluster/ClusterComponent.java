@@ -7,6 +7,7 @@ import io.patchbay.api.cluster.Node;
 import io.patchbay.api.cluster.NodeRemovalListener;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.metrics.MetricSource;
@@ -143,7 +144,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     private final Runnable shutdownAction;
     private final List<String> joinedSeeds = new ArrayList<>();
     private final List<NodeRemovalListener> removalListeners = new CopyOnWriteArrayList<>();
-    private Map<String, Object> properties = Map.of();
+
     private @Nullable ClusterSettings settings;
     private volatile @Nullable Membership membership;
     private volatile boolean isStandalone;
@@ -170,11 +171,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
         this.loops = loops;
         this.timerLoop = loops.next();
         this.base = base;
-        String name = ComponentConfig.read(PID, Config.class, properties).getString("node.name");
-        this.self =
-                new Node(
-                        name.isEmpty() ? HostName.get() : name,
-                        new SecureRandom().nextLong(Long.MAX_VALUE));
+        this.self = new Node(nodeName(properties), new SecureRandom().nextLong(Long.MAX_VALUE));
         this.listeners = new MembershipListeners(timerLoop, new View(Set.of(self), true, true));
         modified(properties);
     }
@@ -183,34 +180,64 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
      * Applies a configuration. If it fails validation, logs the error and keeps the previous one.
      */
     @Modified
-    synchronized void modified(Map<String, Object> changed) {
-        properties = changed;
+    synchronized void modified(Map<String, Object> properties) {
         try {
-            var next =
-                    ClusterSettings.of(ComponentConfig.read(PID, Config.class, properties), base);
-            ClusterSettings previous = settings;
-            settings = next;
-            if (membership != null && previous != null && next.differsInSeedsOnly(previous)) {
-                membership.updateSeeds(next.seeds().plus(joinedSeeds));
-                return;
+            ConfigReader reader = ComponentConfig.read(PID, Config.class, properties);
+            if (!nodeName(properties).equals(self.name())) {
+                throw reader.invalid("node.name", self.name() + " (a new name requires a restart)");
             }
-            if (membership != null) {
-                membership.close();
-                membership = null;
-            }
-            isStandalone = false;
-            currentError = "";
-            next.listener()
-                    .ifPresentOrElse(
-                            listener -> open(next.withSeeds(joinedSeeds), listener),
-                            this::runStandalone);
+            apply(ClusterSettings.of(reader, base));
         } catch (ConfigException e) {
-            LOG.error("{}", e.getMessage());
+            reportConfigError(e);
+        }
+    }
+
+    private static String nodeName(Map<String, Object> properties) {
+        String name = properties.getOrDefault("node.name", "").toString().strip();
+        return name.isEmpty() ? HostName.get() : name;
+    }
+
+    private void reportConfigError(ConfigException e) {
+        boolean isRunning = membership != null || isStandalone;
+        LOG.error("{}{}", e.getMessage(), isRunning ? "; keeping the previous configuration" : "");
+        if (!isRunning) {
             currentError = e.getMessage();
         }
     }
 
-    private void open(ClusterSettings settings, ListenerSettings listener) {
+    /** Applies valid settings, and restores the previous ones if the listener cannot be opened. */
+    private void apply(ClusterSettings next) {
+        ClusterSettings previous = settings;
+        Membership running = membership;
+        if (running == null || previous == null) {
+            start(next, true);
+        } else if (next.differsInSeedsOnly(previous)) {
+            settings = next;
+            running.updateSeeds(next.seeds().plus(joinedSeeds));
+        } else {
+            running.close();
+            membership = null;
+            try {
+                start(next, false);
+            } catch (ConfigException e) {
+                start(previous, true);
+                throw e;
+            }
+        }
+    }
+
+    private void start(ClusterSettings next, boolean allowStandalone) {
+        next.listener()
+                .ifPresentOrElse(
+                        listener -> open(next.withSeeds(joinedSeeds), listener, allowStandalone),
+                        this::runStandalone);
+        isStandalone = membership == null;
+        settings = next;
+        currentError = "";
+    }
+
+    private void open(
+            ClusterSettings settings, ListenerSettings listener, boolean allowStandalone) {
         try {
             membership =
                     new Membership(
@@ -230,7 +257,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                     !settings.seeds().entries().isEmpty()
                             || settings.quorum().nodes() > 1
                             || !new KnownNodes(dataDirectory().resolve("nodes")).read().isEmpty();
-            if (expectsPeers) {
+            if (expectsPeers || !allowStandalone) {
                 throw e;
             }
             // Another router may be using the port, and a standalone node does not need it.
@@ -280,7 +307,13 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     /** Adds a seed address until the router stops. */
     synchronized void join(String address) {
         joinedSeeds.add(address);
-        modified(properties);
+        try {
+            if (settings != null) {
+                apply(settings);
+            }
+        } catch (ConfigException e) {
+            reportConfigError(e);
+        }
     }
 
     /**

@@ -50,6 +50,27 @@ class ClusterTest {
     }
 
     @Test
+    void staysReadyWhenReloadIsInvalid() {
+        ClusterNodeFixture node = start("n1");
+
+        node.modify("nodes.min", "many");
+        assertThat(node.cluster().waitingFor()).isEmpty();
+        node.modify("nodes.min", "0");
+        assertThat(node.cluster().waitingFor()).isEmpty();
+    }
+
+    @Test
+    void restoresListenerWhenNewPortIsInUse() {
+        ClusterNodeFixture a = start("a");
+        ClusterNodeFixture b = start("b");
+
+        b.modify("port", a.address().substring(a.address().lastIndexOf(':') + 1));
+
+        assertThat(b.cluster().waitingFor()).isEmpty();
+        start("c", "seeds", b.address()).awaitReachable(b);
+    }
+
+    @Test
     void discoversAllNodesThroughOneSeed() {
         ClusterNodeFixture b = start("b");
         ClusterNodeFixture c = start("c", "seeds", b.address());

@@ -134,16 +134,13 @@ public final class Router {
             new ConcurrentHashMap<>();
     private final Map<Cluster, ListenerRegistration> clusters = new ConcurrentHashMap<>();
 
-    /**
-     * Creates the router, falling back to the defaults if the configuration is invalid. An
-     * exception would be thrown and logged again on every service lookup.
-     */
+    /** Creates the router. Fails if the configuration is invalid. */
     @Activate
     public Router(BundleContext bundle, Map<String, Object> properties) {
         this.handshakeService =
                 new HandshakeService(realms, "Patchbay-" + bundle.getBundle().getVersion());
         this.connections = new ClientConnections(context, handshakeService);
-        configure(properties, "using the default configuration");
+        context.setSettings(CoreSettings.of(properties));
     }
 
     /**
@@ -152,18 +149,11 @@ public final class Router {
      */
     @Modified
     void modified(Map<String, Object> properties) {
-        if (configure(properties, "keeping the previous configuration")) {
-            LOG.info("Configuration changed");
-        }
-    }
-
-    private boolean configure(Map<String, Object> properties, String fallback) {
         try {
             context.setSettings(CoreSettings.of(properties));
-            return true;
+            LOG.info("Configuration changed");
         } catch (ConfigException e) {
-            LOG.error("{}; {}", e.getMessage(), fallback);
-            return false;
+            LOG.error("{}; keeping the previous configuration", e.getMessage());
         }
     }
 

@@ -6,26 +6,27 @@ import org.osgi.framework.BundleListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Refreshes the deploy and resolve reports on a dedicated thread. */
+/** Refreshes the deploy, resolve and configuration file reports on a dedicated thread. */
 final class BundleMonitor implements BundleListener {
     private static final Logger LOG = LoggerFactory.getLogger(BundleMonitor.class);
 
     private final BundleContext system;
     private final ResolveReport resolveReport;
     private final DeployReport deployReport;
+    private final ConfigFiles configFiles;
     private final Duration interval;
     private final AtomicBoolean changed = new AtomicBoolean();
     private final Thread thread =
             Thread.ofPlatform().daemon().name("patchbay-watch").unstarted(this::poll);
 
-    BundleMonitor(BundleContext system, Path deploy, Duration interval) {
+    BundleMonitor(BundleContext system, DirectoryLayout layout, Duration interval) {
         this.system = system;
         this.resolveReport = new ResolveReport(system);
-        this.deployReport = new DeployReport(deploy);
+        this.deployReport = new DeployReport(layout.deploy());
+        this.configFiles = new ConfigFiles(layout.etc(), layout.deploy());
         this.interval = interval;
     }
 
@@ -53,6 +54,7 @@ final class BundleMonitor implements BundleListener {
                     resolveReport.refresh();
                 }
                 deployReport.refresh();
+                configFiles.refresh();
             }
         } catch (InterruptedException e) {
             LOG.debug("Bundle monitor stopped");

@@ -38,13 +38,14 @@ final class Kernel {
     private final Framework framework;
     private final BundleMonitor monitor;
 
-    private Kernel(Framework framework, Path deploy, Duration watchInterval) {
+    private Kernel(Framework framework, DirectoryLayout layout, Duration watchInterval) {
         this.framework = framework;
-        this.monitor = new BundleMonitor(framework.getBundleContext(), deploy, watchInterval);
+        this.monitor = new BundleMonitor(framework.getBundleContext(), layout, watchInterval);
     }
 
     /** Creates the framework and installs the bundles without running them. */
     static Kernel install(DirectoryLayout layout, LauncherSettings settings) {
+        new ConfigFiles(layout.etc(), layout.deploy()).validate();
         Map<Path, Integer> bundles = featureBundles(layout, settings);
         try {
             var properties = new HashMap<>(properties(layout, settings));
@@ -52,7 +53,7 @@ final class Kernel {
             Framework framework = newFramework(properties);
             framework.init(Kernel::logFrameworkEvent);
             FILE_INSTALL.setFilter(Kernel::shouldLog);
-            var kernel = new Kernel(framework, layout.deploy(), settings.watchInterval());
+            var kernel = new Kernel(framework, layout, settings.watchInterval());
             for (var bundle : bundles.entrySet()) {
                 kernel.install(bundle.getKey(), bundle.getValue());
             }
@@ -207,6 +208,9 @@ final class Kernel {
                 !pending.isEmpty();
                 pending = readiness.waitingFor()) {
             boolean late = System.nanoTime() - start > NOT_READY_WARNING_DELAY.toNanos();
+            if (late) {
+                checkActivation();
+            }
             if (late && !pending.equals(lastLogged)) {
                 LOG.warn("Patchbay is not ready: {}", String.join("; ", pending));
                 lastLogged = pending;
@@ -215,8 +219,15 @@ final class Kernel {
                 return false;
             }
         }
+        checkActivation();
         // A stopping framework has no pending checks either.
         return framework.getState() == Bundle.ACTIVE;
+    }
+
+    private void checkActivation() {
+        if (framework.getState() == Bundle.ACTIVE) {
+            ActivationFailures.check(context());
+        }
     }
 
     private boolean hasStopped(Duration timeout) throws InterruptedException {

@@ -1,5 +1,7 @@
 package io.patchbay.launcher;
 
+import io.patchbay.api.config.ConfigException;
+
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
@@ -27,7 +29,7 @@ public final class Main {
                                         : 1);
                 default -> throw new StartupException(command + ": expected run or check");
             }
-        } catch (StartupException e) {
+        } catch (StartupException | ConfigException e) {
             System.err.println("Patchbay failed to start: " + e.getMessage());
             LoggerFactory.getLogger(Main.class).debug("Startup failed", e);
             System.exit(1);

@@ -3,6 +3,8 @@ package io.patchbay.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.api.config.ConfigException;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,13 +70,13 @@ class LauncherSettingsTest {
                 "watch.interval.ms = 1  | watch.interval.ms = 1: expected an integer from 50",
                 "features = a b         | features = a b: expected names separated by commas",
                 "features = ../a/b      | features = ../a/b: expected names",
-                "timeout = 1            | timeout = 1: expected one of the keys",
-                "features = $[env:X]    | features = $[env:X]: expected the variable to be set",
+                "timeout = 1            | timeout is an unknown key",
+                "features = $[env:X]    | features refers to the unset environment variable X",
                 "features = \\u12       | cannot be read"
             })
     void reportsInvalidSetting(String line, String message) {
         assertThatThrownBy(() -> read(line))
-                .isInstanceOf(StartupException.class)
+                .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("patchbay.properties: ")
                 .hasMessageContaining(message);
     }

@@ -86,13 +86,14 @@ public final class EventLoops implements MetricSource {
 
     @Activate
     public EventLoops(Map<String, Object> properties) {
-        ConfigReader config = settingsOrDefaults(properties);
+        ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
+        settings = values(config);
         int count = config.getInt(LOOPS, 0, LOOPS_MAX);
         transport = transport(config);
         group = group(count == 0 ? Runtime.getRuntime().availableProcessors() : count, transport);
         group.forEach(
                 executor -> loops.put(executor, new NettyLoop((EventLoop) executor, loops.size())));
-        settings = values(config);
+
         unauthenticatedBudget =
                 new MemoryBudget(UNAUTHENTICATED_LIMIT, unauthenticatedLimit(config));
         LOG.info("Started {} event loops using {}", loops.size(), transport.name());
@@ -100,8 +101,8 @@ public final class EventLoops implements MetricSource {
 
     @Modified
     void modified(Map<String, Object> properties) {
-        ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
         try {
+            ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
             if (!settings.equals(values(config))) {
                 LOG.warn("{}: event loop changes take effect after a restart", config.source());
             }
@@ -210,22 +211,6 @@ public final class EventLoops implements MetricSource {
                     "Event loop does not belong to this group: " + eventLoop);
         }
         return loop;
-    }
-
-    /**
-     * Falls back to the defaults if the settings are invalid, because the router cannot run without
-     * event loops.
-     */
-    private static ConfigReader settingsOrDefaults(Map<String, Object> properties) {
-        ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
-        try {
-            values(config);
-            transport(config);
-            return config;
-        } catch (ConfigException e) {
-            LOG.error("{}; using the default event loop configuration", e.getMessage());
-            return ComponentConfig.read(PID, Config.class, Map.of());
-        }
     }
 
     private static Map<String, Object> values(ConfigReader config) {

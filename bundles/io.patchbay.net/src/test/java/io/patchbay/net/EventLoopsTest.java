@@ -65,14 +65,11 @@ class EventLoopsTest {
     }
 
     @Test
-    void fallsBackToDefaultsOnInvalidSettings() {
-        var loops = new EventLoops(Map.of("io.threads", "many"));
-        var invalidTransport = new EventLoops(Map.of("io.threads", "1", "io.transport", "kqueue"));
-
-        assertThat(loops.count()).isEqualTo(Runtime.getRuntime().availableProcessors());
-        assertThat(invalidTransport.count()).isEqualTo(Runtime.getRuntime().availableProcessors());
-        loops.close();
-        invalidTransport.close();
+    void rejectsInvalidSettings() {
+        assertThatThrownBy(() -> new EventLoops(Map.of("io.threads", "many")))
+                .hasMessageContaining("io.threads = many");
+        assertThatThrownBy(() -> new EventLoops(Map.of("io.transport", "kqueue")))
+                .hasMessageContaining("io.transport = kqueue");
     }
 
     @Test

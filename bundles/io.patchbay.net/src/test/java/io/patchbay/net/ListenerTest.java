@@ -87,7 +87,7 @@ class ListenerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"epoll", "nio"})
+    @ValueSource(strings = {"auto", "nio"})
     void releasesPortOnStop(String transport) throws IOException {
         int port;
         try (var socket = new ServerSocket(0)) {

@@ -1,6 +1,7 @@
 package io.patchbay.relay;
 
 import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.management.ManagementProcedure;
@@ -93,7 +94,12 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
 
     @Modified
     void modified(Map<String, Object> properties) {
-        specs.configure(FILE, () -> RelayConfigParser.parse(properties));
+        specs.configure(
+                FILE,
+                () ->
+                        RelayConfigParser.parse(
+                                ComponentConfig.read(PID, Map.of(), properties, "bridge.")
+                                        .asMap()));
         reconcile();
     }
 

@@ -225,19 +225,18 @@ public final class SecurityComponent
             policyOption = ReferencePolicyOption.GREEDY)
     private volatile @Nullable ManagementEvents events;
 
-    /** Activates the component, using the defaults if the configuration is invalid. */
+    /** Activates the component. Fails if the configuration is invalid. */
     @Activate
     public SecurityComponent(
             BundleContext bundle, Map<String, Object> properties, @Reference Store store) {
+        this.settings = SecuritySettings.of(properties);
         this.store = store;
         this.repository = new SecurityRepository(store);
         this.baseDir =
                 Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
         this.dummyRecords = new DummyPasswordRecords(loadOrCreateDummyKey());
         this.executor = new OperationExecutor(repository);
-        this.settings =
-                readSettings(properties, "using the default configuration")
-                        .orElseGet(() -> SecuritySettings.of(Map.of()));
+
         this.procedureClient = new AuthProcedureClient(settings.dynamicAuth());
         this.authenticator = new DynamicAuthenticator(procedureClient);
         this.authorizer =
@@ -280,8 +279,13 @@ public final class SecurityComponent
     @Modified
     void modified(Map<String, Object> properties) {
         SecuritySettings previous = settings;
-        SecuritySettings newSettings =
-                readSettings(properties, "keeping the previous configuration").orElse(previous);
+        SecuritySettings newSettings;
+        try {
+            newSettings = SecuritySettings.of(properties);
+        } catch (ConfigException e) {
+            LOG.error("{}; keeping the previous configuration", e.getMessage());
+            return;
+        }
         if (newSettings.equals(previous)) {
             return;
         }
@@ -304,16 +308,6 @@ public final class SecurityComponent
     private void onCommit(List<Change> changes) {
         executor.remoteCredentialChanges(changes)
                 .forEach(user -> sessionCloser.credentialsChanged(user.realm(), user.name()));
-    }
-
-    private static Optional<SecuritySettings> readSettings(
-            Map<String, Object> properties, String fallbackMessage) {
-        try {
-            return Optional.of(SecuritySettings.of(properties));
-        } catch (ConfigException e) {
-            LOG.error("{}; {}", e.getMessage(), fallbackMessage);
-            return Optional.empty();
-        }
     }
 
     /**

@@ -35,7 +35,7 @@ class DocumentationTest {
                 "io.patchbay.store.StoreComponent$Config",
                 "io.patchbay.cluster.ClusterComponent$Config",
                 "io.patchbay.bridge.config.BridgeSettings$Config",
-                "io.patchbay.gateway.rest.Gateway$Config"
+                "io.patchbay.gateway.rest.GatewayConfiguration$Config"
             })
     void everySettingIsDocumented(String definition) throws Exception {
         String page = Files.readString(DOCS.resolve("configuration.md"));

@@ -1,15 +1,44 @@
 package io.patchbay.api.config;
 
+import org.jspecify.annotations.Nullable;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.StringReader;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Creates a {@link ConfigReader} for the properties of a Declarative Services component. */
+/**
+ * Creates a {@link ConfigReader} for the properties of a Declarative Services component. May block
+ * on file I/O.
+ *
+ * <p>A component must not fall back to defaults if its configuration is invalid. On activation, it
+ * either reports that it is not ready or throws the {@link ConfigException}, which makes a starting
+ * router exit. On modification, it logs the error and keeps its previous configuration.
+ */
 public final class ComponentConfig {
     private static final String FILE = "felix.fileinstall.filename";
     private static final String SERVICE_PID = "service.pid";
+
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\[env:(\\w+)");
+
+    /** Properties that are set by the framework or in a component description. */
+    private static final Pattern FRAMEWORK_KEY =
+            Pattern.compile(
+                    "(service|component|felix|osgi)\\..+|[^.]+\\.target|patchbay\\.(ready|shutdown)");
 
     private ComponentConfig() {}
 
@@ -18,19 +47,81 @@ public final class ComponentConfig {
      *
      * @param pid the source name for error messages, if the properties contain no file name or PID
      * @param definition the annotation type that declares the keys and defaults
+     * @param prefixes the prefixes of further keys, which the caller validates
+     * @throws ConfigException if a key is unknown or set twice, or refers to an unset variable
      */
     public static ConfigReader read(
-            String pid, Class<? extends Annotation> definition, Map<String, ?> properties) {
-        var values = new TreeMap<String, String>();
+            String pid,
+            Class<? extends Annotation> definition,
+            Map<String, ?> properties,
+            String... prefixes) {
+        var defaults = new TreeMap<String, Object>();
         for (Method key : definition.getDeclaredMethods()) {
-            String name = propertyName(key.getName());
-            Object value =
-                    properties.containsKey(name) ? properties.get(name) : key.getDefaultValue();
-            if (value != null) {
-                values.put(name, text(value));
+            defaults.put(
+                    propertyName(key.getName()),
+                    Objects.requireNonNullElse(key.getDefaultValue(), ""));
+        }
+        return read(pid, defaults, properties, prefixes);
+    }
+
+    /** Like {@link #read(String, Class, Map, String...)}, with the keys and defaults in a map. */
+    public static ConfigReader read(
+            String pid, Map<String, ?> defaults, Map<String, ?> properties, String... prefixes) {
+        // Configuration Admin keeps only the last of duplicate keys, so the file is read again.
+        if (properties.get(FILE) instanceof String file && file.matches("file:/.*\\.cfg")) {
+            load(new File(URI.create(file)).toPath());
+        }
+        var values = new TreeMap<String, String>();
+        defaults.forEach((key, value) -> values.put(key, text(value)));
+        properties.forEach((key, value) -> values.put(key, text(value)));
+        values.keySet()
+                .removeIf(
+                        key -> !defaults.containsKey(key) && FRAMEWORK_KEY.matcher(key).matches());
+        var reader = new ConfigReader(source(pid, properties), "", values, true);
+        var known = new HashSet<>(defaults.keySet());
+        for (String prefix : prefixes) {
+            known.add(prefix + "*");
+            values.keySet().stream().filter(key -> key.startsWith(prefix)).forEach(known::add);
+        }
+        reader.rejectUnknownKeys(known);
+        for (var entry : values.entrySet()) {
+            Matcher variable = VARIABLE.matcher(entry.getValue());
+            if (variable.find()) {
+                throw reader.get(entry.getKey())
+                        .error("refers to the unset environment variable " + variable.group(1));
             }
         }
-        return new ConfigReader(source(pid, properties), "", values, true);
+        return reader;
+    }
+
+    /**
+     * Reads a properties file. A missing file has no keys.
+     *
+     * @throws ConfigException if the file cannot be read or sets a key more than once
+     */
+    public static Map<String, String> load(Path file) {
+        var values = new TreeMap<String, String>();
+        var parser =
+                new Properties() {
+                    private static final long serialVersionUID = 1;
+
+                    @Override
+                    public synchronized @Nullable Object put(Object key, Object value) {
+                        if (values.put(key.toString(), value.toString()) != null) {
+                            throw new ConfigException(file + ": " + key + " is set more than once");
+                        }
+                        return null;
+                    }
+                };
+        try {
+            parser.load(
+                    new StringReader(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)));
+        } catch (NoSuchFileException e) {
+            return values;
+        } catch (IOException | IllegalArgumentException e) {
+            throw new ConfigException(file + ": cannot be read: " + e);
+        }
+        return values;
     }
 
     /**

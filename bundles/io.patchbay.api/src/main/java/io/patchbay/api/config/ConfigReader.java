@@ -465,8 +465,8 @@ public final class ConfigReader {
         }
     }
 
-    /** Counts insertions and deletions, so a transposition costs as much as one substitution. */
-    private static int editDistance(String from, String to) {
+    /** Returns the number of single-character insertions and deletions between two names. */
+    public static int editDistance(String from, String to) {
         int[] row = IntStream.rangeClosed(0, to.length()).toArray();
         for (int i = 0; i < from.length(); i++) {
             int[] previous = row.clone();

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -75,10 +77,24 @@ class ComponentConfigTest {
     }
 
     @Test
-    void rejectsUndeclaredKey() {
-        assertThatThrownBy(() -> settings().getString("colour"))
-                .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("colour");
+    void rejectsUnknownKey() {
+        assertThatThrownBy(() -> settings("component.id", 1L, "fodler", "x"))
+                .hasMessage(
+                        PID + ": fodler is an unknown key; the closest valid key is \"folder\"");
+    }
+
+    @Test
+    void rejectsDuplicateKey(@TempDir Path etc) throws Exception {
+        Path file = Files.writeString(etc.resolve(PID + ".cfg"), "folder = a\nfolder: b");
+
+        assertThatThrownBy(() -> settings(FILE, file.toUri().toString(), "folder", "b"))
+                .hasMessage(file + ": folder is set more than once");
+    }
+
+    @Test
+    void rejectsUnsetVariable() {
+        assertThatThrownBy(() -> settings("folder", "$[env:DIR]"))
+                .hasMessageEndingWith("folder refers to the unset environment variable DIR");
     }
 
     @ParameterizedTest

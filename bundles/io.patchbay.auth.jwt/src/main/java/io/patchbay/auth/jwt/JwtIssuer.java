@@ -2,6 +2,7 @@ package io.patchbay.auth.jwt;
 
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.wamp.Payload;
@@ -38,9 +39,9 @@ import java.util.concurrent.TimeUnit;
         name = JwtIssuer.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         immediate = true,
-        service = JwtIssuer.class)
+        service = {JwtIssuer.class, ReadyCheck.class})
 @Designate(ocd = JwtIssuer.Config.class, factory = true)
-public final class JwtIssuer {
+public final class JwtIssuer implements ReadyCheck {
     static final String PID = "io.patchbay.auth.jwt";
     private static final Logger LOG = LoggerFactory.getLogger(JwtIssuer.class);
     private static final int QUEUE_CAPACITY = 1000;
@@ -104,6 +105,7 @@ public final class JwtIssuer {
     private final BoundedHttpClient http = new BoundedHttpClient(Duration.ofSeconds(10));
     private volatile @Nullable IssuerSettings settings;
     private volatile @Nullable SubjectResolver resolver;
+    private volatile String configError = "";
 
     /** Creates the issuer. No realm trusts it until its configuration is valid. */
     @Activate
@@ -123,9 +125,15 @@ public final class JwtIssuer {
                 resolver = null;
             }
         } catch (ConfigException e) {
+            configError = e.getMessage();
             String suffix = settings == null ? "" : "; keeping the previous configuration";
             LOG.error("{}{}", e.getMessage(), suffix);
         }
+    }
+
+    @Override
+    public Optional<String> waitingFor() {
+        return settings == null ? Optional.of(configError) : Optional.empty();
     }
 
     @Deactivate

@@ -54,7 +54,7 @@ public record BridgeSettings(
     private static final String PREFIX = "broker_bridge.";
 
     public static BridgeSettings of(Map<String, Object> properties, Path base) {
-        ConfigReader settings = ComponentConfig.read(PID, Config.class, properties);
+        ConfigReader settings = ComponentConfig.read(PID, Config.class, properties, PREFIX);
         return new BridgeSettings(
                 base.resolve(settings.getPath("file").orElse(Path.of("etc/bridges.json"))),
                 base.resolve(settings.getPath("data.dir").orElse(Path.of("data/bridge"))),

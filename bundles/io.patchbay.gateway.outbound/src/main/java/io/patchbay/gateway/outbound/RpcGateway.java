@@ -1,5 +1,6 @@
 package io.patchbay.gateway.outbound;
 
+import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.SecretProvider;
 import io.patchbay.api.health.ReadyCheck;
@@ -116,7 +117,12 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     }
 
     private void configure(Map<String, Object> properties) {
-        specs.configure(PID + ".cfg", () -> DottedKeys.toTree(properties, PREFIX));
+        specs.configure(
+                PID + ".cfg",
+                () ->
+                        DottedKeys.toTree(
+                                ComponentConfig.read(PID, Map.of(), properties, PREFIX).asMap(),
+                                PREFIX));
     }
 
     @Override

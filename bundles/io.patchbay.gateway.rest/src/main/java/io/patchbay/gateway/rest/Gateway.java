@@ -1,9 +1,6 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.cluster.Cluster;
-import io.patchbay.api.config.ComponentConfig;
-import io.patchbay.api.config.ConfigException;
-import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.gateway.ActionType;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
@@ -33,14 +30,10 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Hashtable;
 import java.util.List;
@@ -57,35 +50,11 @@ import java.util.concurrent.TimeUnit;
  * management procedures.
  */
 @Component(
-        name = Gateway.PID,
         immediate = true,
-        service = {ManagementProcedures.class, MetricSource.class, ReadyCheck.class},
-        property = HttpRoute.LISTENER + "=public")
-@Designate(ocd = Gateway.Config.class)
+        service = {ManagementProcedures.class, MetricSource.class, ReadyCheck.class})
 public final class Gateway implements ManagementProcedures, MetricSource, ReadyCheck {
-    static final String PID = "io.patchbay.gateway.rest";
+
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
-
-    /** Configuration from {@code etc/io.patchbay.gateway.rest.cfg}. */
-    @ObjectClassDefinition(name = "Patchbay API gateway")
-    @interface Config {
-        @AttributeDefinition(
-                description =
-                        "File with the API specifications to load, relative to the base directory")
-        String apis_file() default "etc/apis.json";
-
-        @AttributeDefinition(
-                description =
-                        "Allowed hosts for the forward action; if empty, any constant host in"
-                                + " an API specification is allowed")
-        String forward_hosts() default "";
-
-        @AttributeDefinition(
-                description =
-                        "Time in seconds for which an authenticated session is reused for"
-                                + " further requests")
-        int session_cache_ttl_s() default 30;
-    }
 
     private final ScheduledExecutorService worker =
             Executors.newSingleThreadScheduledExecutor(
@@ -96,7 +65,7 @@ public final class Gateway implements ManagementProcedures, MetricSource, ReadyC
     private final Collection<LoginEndpoints> loginProviders = new CopyOnWriteArrayList<>();
     private final GatewayMetrics metrics = new GatewayMetrics();
     private final BundleContext bundle;
-    private final Object listener;
+    private final List<String> listener;
     private final SessionPool sessionPool;
     private final RealmTracker realmTracker;
     private final ApiRegistry registry;
@@ -110,17 +79,17 @@ public final class Gateway implements ManagementProcedures, MetricSource, ReadyC
     @Activate
     public Gateway(
             BundleContext bundle,
-            Map<String, Object> properties,
+            @Reference GatewayConfiguration.Settings settings,
             @Reference LocalSessions sessions,
             @Reference Store store,
             @Reference HttpClient http) {
         this.bundle = bundle;
-        this.listener = properties.getOrDefault(HttpRoute.LISTENER, "public");
+        this.listener = settings.listeners();
         Path base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
-        ConfigReader settings = ComponentConfig.read(PID, Config.class, properties);
-        sessionPool = new SessionPool(sessions, sessionTtl(settings), System::nanoTime);
+
+        sessionPool = new SessionPool(sessions, settings.sessionTtl(), System::nanoTime);
         realmTracker = new RealmTracker(sessions);
-        var forward = new ForwardAction(settings.getStringList("forward.hosts"), http::send);
+        var forward = new ForwardAction(settings.forwardHosts(), http::send);
         for (ActionType type :
                 List.of(
                         new WampCallAction(),
@@ -148,22 +117,11 @@ public final class Gateway implements ManagementProcedures, MetricSource, ReadyC
         registry.refresh(false);
         apiFile =
                 new FileReloader(
-                        base.resolve(settings.getString("apis.file")),
+                        base.resolve(settings.apisFile()),
                         new ApiFileLoader(registry, repository, procedures));
         worker.scheduleWithFixedDelay(apiFile::poll, 0, 1, TimeUnit.SECONDS);
         worker.scheduleWithFixedDelay(
                 () -> runLoggingErrors(sessionPool::evictExpired), 1, 1, TimeUnit.SECONDS);
-    }
-
-    private static Duration sessionTtl(ConfigReader settings) {
-        try {
-            return Duration.ofSeconds(settings.getInt("session.cache.ttl.s", 0, 3600));
-        } catch (ConfigException e) {
-            LOG.error(
-                    "{}; session reuse is disabled, so every request authenticates separately",
-                    e.getMessage());
-            return Duration.ZERO;
-        }
     }
 
     private void onCommit(List<Change> committed) {

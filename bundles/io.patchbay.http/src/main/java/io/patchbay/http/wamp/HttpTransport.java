@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The shared implementation of WAMP transports based on HTTP requests (WAMP specification, "HTTP
@@ -83,8 +84,9 @@ public final class HttpTransport {
     /**
      * Applies a configuration. If it is invalid, logs the error once and keeps the previous one.
      */
-    public synchronized void configure(ConfigReader next) {
+    public synchronized void configure(Supplier<ConfigReader> configuration) {
         try {
+            ConfigReader next = configuration.get();
             apply(EndpointSettings.of(next), deliveryModeFactory.apply(next));
         } catch (ConfigException e) {
             if (settings == null) {

@@ -3,6 +3,7 @@ package io.patchbay.identity.endpoints;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.LoginEndpoints;
 import io.patchbay.wamp.Uri;
@@ -14,6 +15,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
@@ -39,9 +41,9 @@ import java.util.Optional;
         configurationPid = LoginMount.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         immediate = true,
-        service = {})
+        service = ReadyCheck.class)
 @Designate(ocd = LoginMount.Config.class, factory = true)
-public final class LoginMount {
+public final class LoginMount implements ReadyCheck {
     static final String PID = "io.patchbay.identity.endpoints";
 
     private static final Logger LOG = LoggerFactory.getLogger(LoginMount.class);
@@ -63,7 +65,8 @@ public final class LoginMount {
     }
 
     private final BundleContext bundle;
-    private final @Nullable Mount mount;
+    private volatile @Nullable Mount mount;
+    private volatile String configError = "";
     private final List<LoginEndpoints> providers = new ArrayList<>();
     private @Nullable ServiceRegistration<HttpRoute> registration;
 
@@ -96,15 +99,22 @@ public final class LoginMount {
     @Activate
     public LoginMount(BundleContext bundle, Map<String, Object> properties) {
         this.bundle = bundle;
-        this.mount = read(properties).orElse(null);
+        modified(properties);
     }
 
-    private static Optional<Mount> read(Map<String, Object> properties) {
+    /** Applies a configuration. If it is invalid, logs the error and keeps the previous one. */
+    @Modified
+    synchronized void modified(Map<String, Object> properties) {
         try {
-            return Optional.of(Mount.of(properties));
+            mount = Mount.of(properties);
+            close();
+            update();
         } catch (ConfigException e) {
-            LOG.error("Cannot mount login endpoints: {}", e.getMessage());
-            return Optional.empty();
+            configError = e.getMessage();
+            LOG.error(
+                    "{}{}",
+                    configError,
+                    mount == null ? "" : "; keeping the previous configuration");
         }
     }
 
@@ -125,6 +135,11 @@ public final class LoginMount {
         update();
     }
 
+    @Override
+    public Optional<String> waitingFor() {
+        return mount == null ? Optional.of(configError) : Optional.empty();
+    }
+
     @Deactivate
     synchronized void close() {
         if (registration != null) {
@@ -134,13 +149,14 @@ public final class LoginMount {
     }
 
     private void update() {
-        if (mount == null || registration != null) {
+        Mount current = mount;
+        if (current == null || registration != null) {
             return;
         }
         providers.stream()
-                .filter(provider -> provider.type().equals(mount.type))
+                .filter(provider -> provider.type().equals(current.type))
                 .findFirst()
-                .ifPresent(provider -> register(mount, provider));
+                .ifPresent(provider -> register(current, provider));
     }
 
     private void register(Mount config, LoginEndpoints provider) {

@@ -73,7 +73,7 @@ public final class LongPollTransport implements MetricSource, ReadyCheck {
         transport =
                 new HttpTransport(
                         HttpTransport.RouteRegistrar.of(bundle), loops, acceptor, LongPoll::of);
-        transport.configure(settings(properties));
+        transport.configure(() -> settings(properties));
     }
 
     static ConfigReader settings(Map<String, Object> properties) {
@@ -82,7 +82,7 @@ public final class LongPollTransport implements MetricSource, ReadyCheck {
 
     @Modified
     void modified(Map<String, Object> properties) {
-        transport.configure(settings(properties));
+        transport.configure(() -> settings(properties));
     }
 
     @Deactivate

@@ -53,7 +53,7 @@ final class LongPollTestServer implements AutoCloseable {
         for (int i = 0; i < settings.length; i += 2) {
             properties.put(settings[i], settings[i + 1]);
         }
-        transport.configure(LongPollTransport.settings(properties));
+        transport.configure(() -> LongPollTransport.settings(properties));
     }
 
     HttpRoute route() {

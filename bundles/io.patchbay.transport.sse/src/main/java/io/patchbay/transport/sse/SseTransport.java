@@ -74,7 +74,7 @@ public final class SseTransport implements MetricSource, ReadyCheck {
                         loops,
                         acceptor,
                         ServerSentEvents::of);
-        transport.configure(settings(properties));
+        transport.configure(() -> settings(properties));
     }
 
     static ConfigReader settings(Map<String, Object> properties) {
@@ -83,7 +83,7 @@ public final class SseTransport implements MetricSource, ReadyCheck {
 
     @Modified
     void modified(Map<String, Object> properties) {
-        transport.configure(settings(properties));
+        transport.configure(() -> settings(properties));
     }
 
     @Deactivate

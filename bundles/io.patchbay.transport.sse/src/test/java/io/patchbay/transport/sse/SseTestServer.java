@@ -42,7 +42,7 @@ final class SseTestServer implements AutoCloseable {
         for (int i = 0; i < settings.length; i += 2) {
             properties.put(settings[i], settings[i + 1]);
         }
-        transport.configure(SseTransport.settings(properties));
+        transport.configure(() -> SseTransport.settings(properties));
     }
 
     HttpTransport transport() {

@@ -1,0 +1,101 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.config.ComponentConfig;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.http.HttpRoute;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Publishes the last valid gateway settings as a service. {@link Gateway} depends on that service,
+ * so it restarts after a valid change and keeps running after an invalid one.
+ */
+@Component(
+        name = GatewayConfiguration.PID,
+        immediate = true,
+        service = {})
+@Designate(ocd = GatewayConfiguration.Config.class)
+public final class GatewayConfiguration {
+    static final String PID = "io.patchbay.gateway.rest";
+    private static final Logger LOG = LoggerFactory.getLogger(GatewayConfiguration.class);
+
+    /** Configuration from {@code etc/io.patchbay.gateway.rest.cfg}. */
+    @ObjectClassDefinition(name = "Patchbay API gateway")
+    @interface Config {
+        @AttributeDefinition(
+                description =
+                        "File with the API specifications to load, relative to the base directory")
+        String apis_file() default "etc/apis.json";
+
+        @AttributeDefinition(
+                description =
+                        "Allowed hosts for the forward action; if empty, any constant host in"
+                                + " an API specification is allowed")
+        String forward_hosts() default "";
+
+        @AttributeDefinition(
+                description =
+                        "Time in seconds for which an authenticated session is reused for"
+                                + " further requests")
+        int session_cache_ttl_s() default 30;
+
+        @AttributeDefinition(description = "Names of the HTTP listeners that serve the APIs")
+        String patchbay_http_listener() default "public";
+    }
+
+    /** The validated settings. */
+    public record Settings(
+            String apisFile,
+            List<String> forwardHosts,
+            Duration sessionTtl,
+            List<String> listeners) {}
+
+    private final BundleContext bundle;
+    private ServiceRegistration<Settings> registration;
+
+    @Activate
+    public GatewayConfiguration(BundleContext bundle, Map<String, Object> properties) {
+        this.bundle = bundle;
+        this.registration = bundle.registerService(Settings.class, read(properties), null);
+    }
+
+    @Modified
+    synchronized void modified(Map<String, Object> properties) {
+        try {
+            Settings next = read(properties);
+            registration.unregister();
+            registration = bundle.registerService(Settings.class, next, null);
+        } catch (ConfigException e) {
+            LOG.error("{}; keeping the previous configuration", e.getMessage());
+        }
+    }
+
+    @Deactivate
+    synchronized void deactivate() {
+        registration.unregister();
+    }
+
+    private static Settings read(Map<String, Object> properties) {
+        ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
+        return new Settings(
+                config.getString("apis.file"),
+                config.getStringList("forward.hosts"),
+                Duration.ofSeconds(config.getInt("session.cache.ttl.s", 0, 3600)),
+                config.getStringList(HttpRoute.LISTENER));
+    }
+}
