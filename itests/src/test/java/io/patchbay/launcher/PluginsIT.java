@@ -29,8 +29,9 @@ class PluginsIT {
     @MethodSource("plugins")
     void resolvesWithoutOtherPlugins(Path plugin) throws Exception {
         DirectoryLayout layout = DirectoryLayout.of(HOME, base);
-        Kernel kernel =
-                Kernel.install(layout, LauncherSettings.read(layout.settings(), System::getenv));
+        EmbeddedFramework kernel =
+                EmbeddedFramework.install(
+                        layout, LauncherSettings.read(layout.settings(), System::getenv));
         try {
             assertThat(kernel.check(List.of(plugin))).isZero();
         } finally {

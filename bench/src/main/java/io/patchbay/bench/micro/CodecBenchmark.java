@@ -3,7 +3,7 @@ package io.patchbay.bench.micro;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 
 import org.openjdk.jmh.annotations.Benchmark;
@@ -51,7 +51,7 @@ public class CodecBenchmark {
 
     @Setup
     public void prepare() throws IOException {
-        codec = new Codecs().of(wire.serializer());
+        codec = new CodecCache().of(wire.serializer());
         library = wire.baselineCodec();
         call =
                 wire.format()

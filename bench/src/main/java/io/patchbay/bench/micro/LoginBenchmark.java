@@ -4,7 +4,7 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.auth.cryptosign.CryptosignAuth;
 import io.patchbay.auth.ticket.TicketAuth;
 import io.patchbay.security.operation.OperationExecutor;
-import io.patchbay.security.operation.SigningKeys;
+import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.ticket.TicketIssuer;
@@ -81,7 +81,7 @@ public class LoginBenchmark {
                         router.directory(),
                         operationExecutor,
                         repository,
-                        new SigningKeys(router.directory(), operationExecutor),
+                        new SigningKeyProvider(router.directory(), operationExecutor),
                         new TicketSettings(Set.of("cryptosign"), 86_400, 10),
                         InstantSource.system());
         router.addAuthMethod("ticket", new TicketAuth());

@@ -1,6 +1,6 @@
 package io.patchbay.bench.micro;
 
-import io.patchbay.core.registry.Registry;
+import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 
@@ -174,8 +174,8 @@ public class MatchBenchmark {
 
     @Param public Mix mix = Mix.MIXED;
 
-    private final Registry<Uri> small = new Registry<>(Uri.of("realm1"));
-    private final Registry<Uri> large = new Registry<>(Uri.of("realm1"));
+    private final UriRegistry<Uri> small = new UriRegistry<>(Uri.of("realm1"));
+    private final UriRegistry<Uri> large = new UriRegistry<>(Uri.of("realm1"));
     private final SplittableRandom random = new SplittableRandom(1);
     private final StringBuilder text = new StringBuilder();
 
@@ -185,7 +185,7 @@ public class MatchBenchmark {
         fill(large, LARGE_SIZE);
     }
 
-    private void fill(Registry<Uri> registry, int entries) {
+    private void fill(UriRegistry<Uri> registry, int entries) {
         for (int i = 0; i < entries; i++) {
             PatternShape shape = mix.shape(i);
             Uri pattern = shape.pattern.uri(i, text);
@@ -208,7 +208,7 @@ public class MatchBenchmark {
                 best(large, LARGE_SIZE, blackhole));
     }
 
-    private long best(Registry<Uri> registry, int entries, Blackhole blackhole) {
+    private long best(UriRegistry<Uri> registry, int entries, Blackhole blackhole) {
         long start = System.nanoTime();
         for (int i = 0; i < BATCH_SIZE; i++) {
             blackhole.consume(registry.bestMatch(uri(entries)) != null);
@@ -225,7 +225,7 @@ public class MatchBenchmark {
                 all(large, LARGE_SIZE, blackhole));
     }
 
-    private long all(Registry<Uri> registry, int entries, Blackhole blackhole) {
+    private long all(UriRegistry<Uri> registry, int entries, Blackhole blackhole) {
         long start = System.nanoTime();
         for (int i = 0; i < BATCH_SIZE; i++) {
             registry.forEachMatch(uri(entries), entry -> blackhole.consume(entry != null));

@@ -11,10 +11,10 @@ import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.connection.WampConnectionHandler;
 import io.patchbay.core.meta.MetaApi;
 import io.patchbay.core.meta.MetaEvents;
-import io.patchbay.core.realm.Realms;
-import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
+import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.SessionContext;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmPasswordHasher;
@@ -54,8 +54,8 @@ final class MemoryRouter implements SessionContext {
                 {"usernames": "anonymous", "authmethod": "anonymous", "cidr": "127.0.0.0/8"}]}]
             """;
 
-    private final Limits limits =
-            new Limits(
+    private final SessionLimits limits =
+            new SessionLimits(
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(2),
                     4 << 20,
@@ -70,8 +70,8 @@ final class MemoryRouter implements SessionContext {
     private final Identity identity;
     private final StoredRealmDirectory directory;
     private final RouterCounters counters = new RouterCounters();
-    private final Realms realms =
-            new Realms(
+    private final RealmRegistry realms =
+            new RealmRegistry(
                     new EventHistoryStore(List::of),
                     new PeerNodes(this::realms),
                     MetaEvents::new,
@@ -178,7 +178,7 @@ final class MemoryRouter implements SessionContext {
     }
 
     @Override
-    public Limits limits() {
+    public SessionLimits limits() {
         return limits;
     }
 
@@ -197,7 +197,7 @@ final class MemoryRouter implements SessionContext {
         return false;
     }
 
-    private Realms realms() {
+    private RealmRegistry realms() {
         return realms;
     }
 }

@@ -27,10 +27,10 @@ import io.patchbay.bridge.config.LinkSecretResolver;
 import io.patchbay.bridge.convert.ConversionException;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
-import io.patchbay.bridge.mapping.Mapping;
+import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.mapping.ShardAssignment;
 import io.patchbay.bridge.queue.FormatLookup;
-import io.patchbay.bridge.spec.BridgeFile;
+import io.patchbay.bridge.spec.BridgeSpecFile;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.spec.SpecNames;
@@ -38,7 +38,7 @@ import io.patchbay.expression.InvalidExpressionException;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.support.reload.FileReloader;
-import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.secret.SecretReferences;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -104,7 +104,7 @@ public final class BridgeComponent
             Executors.newSingleThreadScheduledExecutor(
                     task -> Thread.ofPlatform().name("patchbay-bridge").daemon().unstarted(task));
     private final Map<String, Serializer> serializers = new ConcurrentHashMap<>();
-    private final Secrets secrets = new Secrets();
+    private final SecretReferences secrets = new SecretReferences();
     private final DedicatedEventLoop diskLoop = new DedicatedEventLoop("patchbay-bridge-replicas");
     private final ShardAssignment shardAssignment = new ShardAssignment();
     private final MappingStatePublisher stateEvents = new MappingStatePublisher();
@@ -121,7 +121,7 @@ public final class BridgeComponent
     private final SpecValidator validator;
     private volatile BridgeSettings settings;
     private volatile FileReloader reloader;
-    private volatile BridgeFile file = BridgeFile.EMPTY;
+    private volatile BridgeSpecFile file = BridgeSpecFile.EMPTY;
 
     /** An error in the configuration in force that a connector found when it was installed. */
     private volatile Optional<String> connectorError = Optional.empty();
@@ -171,7 +171,7 @@ public final class BridgeComponent
         this.validator = new SpecValidator(bridges, new LinkSecretResolver(secrets), this::dryRun);
         this.procedures = new BridgeProcedures(this, task -> Thread.ofVirtual().start(task));
         reloader.poll();
-        if (reloader.waitingFor().isPresent()) {
+        if (reloader.unmetCondition().isPresent()) {
             applyConfiguration(); // the stored mappings still queue their events
         }
         worker.scheduleWithFixedDelay(this::runMaintenance, 1, 1, TimeUnit.SECONDS);
@@ -218,7 +218,7 @@ public final class BridgeComponent
     private boolean passes(ServiceReference<ReadyCheck> reference) {
         ReadyCheck check = bundle.getService(reference);
         try {
-            return check != null && check.waitingFor().isEmpty();
+            return check != null && check.unmetCondition().isEmpty();
         } finally {
             bundle.ungetService(reference);
         }
@@ -273,10 +273,10 @@ public final class BridgeComponent
     }
 
     private void loadFile(Path path) throws IOException, InvalidJsonException {
-        BridgeFile loaded =
+        BridgeSpecFile loaded =
                 Files.notExists(path)
-                        ? BridgeFile.EMPTY
-                        : BridgeFile.read(Files.readAllBytes(path));
+                        ? BridgeSpecFile.EMPTY
+                        : BridgeSpecFile.read(Files.readAllBytes(path));
         validate(loaded, true);
         if (!loaded.equals(file)) {
             LOG.info("Loaded bridge file {} with {} mappings", path, loaded.mappings().size());
@@ -285,7 +285,7 @@ public final class BridgeComponent
         applyConfiguration();
     }
 
-    private void validate(BridgeFile candidate, boolean checkTemplates) {
+    private void validate(BridgeSpecFile candidate, boolean checkTemplates) {
         var links = new HashMap<>(specs.linkRepository().all());
         for (LinkSpec link :
                 Stream.concat(settings.links().stream(), candidate.links().stream()).toList()) {
@@ -319,7 +319,7 @@ public final class BridgeComponent
     }
 
     private Optional<String> configurationError() {
-        return reloader.waitingFor().or(() -> connectorError);
+        return reloader.unmetCondition().or(() -> connectorError);
     }
 
     private void applyConfiguration() {
@@ -335,7 +335,7 @@ public final class BridgeComponent
             reloader.poll();
             replicator.tick();
             stateEvents.publishChanges(bridges, events);
-            for (Mapping mapping : bridges.mappings()) {
+            for (RunningMapping mapping : bridges.mappings()) {
                 errorLogger.update(
                         mapping.spec().name(), mapping.currentOrRecentError(), System.nanoTime());
             }
@@ -513,7 +513,7 @@ public final class BridgeComponent
 
     /** Requires a valid configuration, and no errors in the mappings that set {@code ready}. */
     @Override
-    public Optional<String> waitingFor() {
+    public Optional<String> unmetCondition() {
         Optional<String> error = configurationError();
         if (error.isPresent()) {
             return error;

@@ -2,7 +2,7 @@ package io.patchbay.bridge;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.bridge.failover.QueueReplicator;
-import io.patchbay.bridge.mapping.Mapping;
+import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.support.MappingStats;
 
 import java.util.Map;
@@ -27,7 +27,7 @@ final class BridgeMetrics {
                                         name));
     }
 
-    private static void collect(Mapping mapping, Sink sink) {
+    private static void collect(RunningMapping mapping, Sink sink) {
         String name = mapping.spec().name();
         MappingStats stats = mapping.stats;
         counter(
@@ -72,7 +72,7 @@ final class BridgeMetrics {
                         "at_most_once", stats.droppedAtMostOnce)
                 .forEach((reason, count) -> dropped(sink, name, reason, count.sum()));
         dropped(sink, name, "dead_letter_overflow", mapping.deadLetters.dropped());
-        Mapping.QueueDepth depth = mapping.queueDepth();
+        RunningMapping.QueueDepth depth = mapping.queueDepth();
         gauge(sink, "patchbay_bridge_queue_events", "Number of queued events", depth.size(), name);
         gauge(
                 sink,
@@ -86,7 +86,7 @@ final class BridgeMetrics {
                 "Records on the broker that the mapping has not consumed yet",
                 mapping.lag(),
                 name);
-        double age = Mapping.ageMillis(depth.oldestTimestamp()) / MILLIS_PER_SECOND;
+        double age = RunningMapping.ageMillis(depth.oldestTimestamp()) / MILLIS_PER_SECOND;
         gauge(
                 sink,
                 "patchbay_bridge_oldest_event_age_seconds",

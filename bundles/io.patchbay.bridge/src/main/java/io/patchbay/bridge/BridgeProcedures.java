@@ -9,12 +9,12 @@ import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.store.Store;
 import io.patchbay.bridge.config.BridgeSpecRepository;
 import io.patchbay.bridge.convert.ConversionException;
-import io.patchbay.bridge.mapping.Mapping;
+import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.expression.InvalidExpressionException;
-import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
 
@@ -121,7 +121,7 @@ final class BridgeProcedures {
 
     private CompletionStage<Payload> updateLink(ManagementCall call) {
         LinkSpec previous = requireLinkSpec(call);
-        var json = Secrets.restoreRedacted(call.dictArg(LINK), previous.toJson());
+        var json = SecretReferences.restoreRedacted(call.dictArg(LINK), previous.toJson());
         json.put(NAME, previous.name());
         LinkSpec spec = readLink(json);
         return apply(
@@ -143,7 +143,7 @@ final class BridgeProcedures {
     }
 
     private Map<String, Object> describeLink(LinkSpec spec) {
-        Map<String, Object> view = Secrets.redact(spec.toJson());
+        Map<String, Object> view = SecretReferences.redact(spec.toJson());
         String error = control.bridges().linkError(spec.name());
         view.put(ERROR, error == null ? "" : error);
         return view;
@@ -198,10 +198,11 @@ final class BridgeProcedures {
     private CompletionStage<Payload> status(ManagementCall call) {
         return call.has(NAME)
                 ? result(runningMapping(call).status())
-                : result(control.bridges().mappings().stream().map(Mapping::status).toList());
+                : result(
+                        control.bridges().mappings().stream().map(RunningMapping::status).toList());
     }
 
-    private Mapping runningMapping(ManagementCall call) {
+    private RunningMapping runningMapping(ManagementCall call) {
         String name = call.stringArg(NAME);
         return control.bridges().mapping(name).orElseThrow(() -> mappings.notFound(name));
     }
@@ -223,7 +224,7 @@ final class BridgeProcedures {
     }
 
     private CompletionStage<Payload> listDeadLetters(ManagementCall call) {
-        Mapping mapping = runningMapping(call);
+        RunningMapping mapping = runningMapping(call);
         int limit = (int) call.longKwarg("limit", MAX_PAGE_SIZE, 100);
         long after = call.longKwarg("after", Long.MAX_VALUE, 0) - 1;
         return runAsync(
@@ -242,13 +243,13 @@ final class BridgeProcedures {
     }
 
     private CompletionStage<Payload> replay(ManagementCall call) {
-        Mapping mapping = runningMapping(call);
+        RunningMapping mapping = runningMapping(call);
         List<Long> ids = ids(call);
         return runAsync(() -> (long) mapping.replay(ids));
     }
 
     private CompletionStage<Payload> purge(ManagementCall call) {
-        Mapping mapping = runningMapping(call);
+        RunningMapping mapping = runningMapping(call);
         List<Long> ids = ids(call);
         return runAsync(() -> (long) mapping.deadLetters.remove(mapping.selectDeadLetterIds(ids)));
     }

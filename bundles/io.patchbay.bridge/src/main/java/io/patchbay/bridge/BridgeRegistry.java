@@ -5,8 +5,8 @@ import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.inbound.InboundMapping;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
-import io.patchbay.bridge.mapping.Mapping;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
+import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.outbound.MappingSubscription;
 import io.patchbay.bridge.outbound.OutboundMapping;
 import io.patchbay.bridge.spec.LinkSpec;
@@ -47,7 +47,7 @@ final class BridgeRegistry implements AutoCloseable {
     private final UnaryOperator<Map<String, Object>> secretResolver;
     private final Map<String, BridgeConnector> connectors = new ConcurrentHashMap<>();
     private final Map<String, ConnectionSupervisor> links = new ConcurrentSkipListMap<>();
-    private final Map<String, Mapping> mappings = new ConcurrentSkipListMap<>();
+    private final Map<String, RunningMapping> mappings = new ConcurrentSkipListMap<>();
 
     /**
      * Taps of outbound mappings that failed to start. They reject events until the next attempt.
@@ -91,7 +91,7 @@ final class BridgeRegistry implements AutoCloseable {
         mappingSpecs.forEach(spec -> byName.put(spec.name(), spec));
         var specs = new HashMap<String, LinkSpec>();
         linkSpecs.forEach(spec -> specs.put(spec.name(), spec));
-        List<Mapping> obsolete =
+        List<RunningMapping> obsolete =
                 mappings.values().stream()
                         .filter(mapping -> isObsolete(mapping, byName, specs))
                         .toList();
@@ -122,10 +122,10 @@ final class BridgeRegistry implements AutoCloseable {
     private record PendingMapping(MappingStats stats, @Nullable MappingSubscription subscription) {}
 
     private Map<String, PendingMapping> prepare(
-            Collection<MappingSpec> mappingSpecs, List<Mapping> obsolete) {
+            Collection<MappingSpec> mappingSpecs, List<RunningMapping> obsolete) {
         var starting = new HashMap<String, PendingMapping>();
         for (MappingSpec spec : mappingSpecs) {
-            Mapping running = mappings.get(spec.name());
+            RunningMapping running = mappings.get(spec.name());
             if (running == null || obsolete.contains(running)) {
                 MappingStats stats = running == null ? new MappingStats() : running.stats;
                 starting.put(
@@ -136,11 +136,12 @@ final class BridgeRegistry implements AutoCloseable {
         return starting;
     }
 
-    private void closeObsolete(List<Mapping> obsolete, Map<String, MappingSpec> mappingSpecs) {
+    private void closeObsolete(
+            List<RunningMapping> obsolete, Map<String, MappingSpec> mappingSpecs) {
         rejecting.forEach(MappingSubscription::close);
         rejecting.clear();
-        obsolete.forEach(Mapping::beforeStop);
-        for (Mapping mapping : obsolete) {
+        obsolete.forEach(RunningMapping::beforeStop);
+        for (RunningMapping mapping : obsolete) {
             if (mappingSpecs.containsKey(mapping.spec().name())) {
                 mapping.close();
                 mapping.stats.clearOngoingError(); // the new specification may have fixed the error
@@ -152,7 +153,7 @@ final class BridgeRegistry implements AutoCloseable {
 
     /** Returns whether the mapping must be removed or restarted. */
     private static boolean isObsolete(
-            Mapping mapping,
+            RunningMapping mapping,
             Map<String, MappingSpec> mappingSpecs,
             Map<String, LinkSpec> linkSpecs) {
         MappingSpec spec = mappingSpecs.get(mapping.spec().name());
@@ -163,7 +164,8 @@ final class BridgeRegistry implements AutoCloseable {
     }
 
     /** Stops the sources that are obsolete or being paused, and waits until they have settled. */
-    private void stopChangedSources(List<Mapping> obsolete, Map<String, MappingSpec> mappingSpecs) {
+    private void stopChangedSources(
+            List<RunningMapping> obsolete, Map<String, MappingSpec> mappingSpecs) {
         for (InboundMapping source : sources()) {
             MappingSpec spec = mappingSpecs.get(source.spec().name());
             if (spec == null || obsolete.contains(source)) {
@@ -217,7 +219,7 @@ final class BridgeRegistry implements AutoCloseable {
         MappingSubscription subscription = pending.subscription();
         try {
             ConnectionSupervisor link = getOrCreateLink(spec.link());
-            Mapping started =
+            RunningMapping started =
                     subscription == null
                             ? new InboundMapping(spec, link, context, stats)
                             : new OutboundMapping(spec, link, context, stats, subscription);
@@ -242,7 +244,7 @@ final class BridgeRegistry implements AutoCloseable {
      * missed. Returns {@code null} for an inbound mapping.
      */
     private @Nullable MappingSubscription acquireSubscription(
-            @Nullable Mapping running, MappingSpec spec, MappingStats stats) {
+            @Nullable RunningMapping running, MappingSpec spec, MappingStats stats) {
         MappingSpec.Match match = spec.match();
         if (match == null) {
             return null;
@@ -256,7 +258,7 @@ final class BridgeRegistry implements AutoCloseable {
     }
 
     private void removeMapping(String name) {
-        Mapping removed = mappings.remove(name);
+        RunningMapping removed = mappings.remove(name);
         if (removed == null) {
             return;
         }
@@ -293,11 +295,11 @@ final class BridgeRegistry implements AutoCloseable {
         }
     }
 
-    Collection<Mapping> mappings() {
+    Collection<RunningMapping> mappings() {
         return mappings.values();
     }
 
-    Optional<Mapping> mapping(String name) {
+    Optional<RunningMapping> mapping(String name) {
         return Optional.ofNullable(mappings.get(name));
     }
 
@@ -342,12 +344,12 @@ final class BridgeRegistry implements AutoCloseable {
     public synchronized void close() {
         stopSources();
         rejecting.forEach(MappingSubscription::suspend);
-        for (Mapping mapping : mappings.values()) {
+        for (RunningMapping mapping : mappings.values()) {
             if (mapping instanceof OutboundMapping sink) {
                 sink.suspend();
             }
         }
-        mappings.values().parallelStream().forEach(Mapping::close);
+        mappings.values().parallelStream().forEach(RunningMapping::close);
         mappings.clear();
         links.values().parallelStream().forEach(ConnectionSupervisor::close);
         links.clear();

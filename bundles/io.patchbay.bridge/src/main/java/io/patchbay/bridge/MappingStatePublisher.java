@@ -2,7 +2,7 @@ package io.patchbay.bridge;
 
 import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.bridge.mapping.Mapping;
+import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -33,7 +33,7 @@ final class MappingStatePublisher {
         if (events == null) {
             return;
         }
-        for (Mapping mapping : bridges.mappings()) {
+        for (RunningMapping mapping : bridges.mappings()) {
             String name = mapping.spec().name();
             String state = mapping.state();
             String previous = publishedStates.put(name, state);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.bridge.BridgeConnector;
 import io.patchbay.api.bridge.BrokerConnection;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.bridge.mapping.Mapping;
+import io.patchbay.bridge.mapping.RunningMapping;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,12 +76,12 @@ class BridgeComponentTest {
         var component = new BridgeComponent(context(), Map.of(), realm, realm);
         try {
             component.addConnector(new UrlConnector(), Map.of(BridgeConnector.NAME, "erp"));
-            assertThat(component.waitingFor().orElseThrow()).contains("bridges.json");
+            assertThat(component.unmetCondition().orElseThrow()).contains("bridges.json");
 
             reload(component, "{`links`: [{`name`: `erp`, `url`: `valid`}]}");
             reload(component, invalid);
 
-            assertThat(component.waitingFor()).isEmpty();
+            assertThat(component.unmetCondition()).isEmpty();
             assertThat(component.specs().linkRepository().require("erp").settings())
                     .isEqualTo(Map.of("url", "valid"));
         } finally {
@@ -102,7 +102,7 @@ class BridgeComponentTest {
         var realm = new FakeRealm();
         var component = new BridgeComponent(context(), Map.of(), realm, realm);
         try {
-            Mapping before = component.bridges().mapping("orders").orElseThrow();
+            RunningMapping before = component.bridges().mapping("orders").orElseThrow();
 
             component.modified(Map.of("broker_bridge.erp.url", "http://localhost"));
             component.reconcile().toCompletableFuture().join();

@@ -18,7 +18,7 @@ import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -147,7 +147,7 @@ class BridgeRegistryTest {
 
     private void apply(MappingSpec... mappings) {
         bridges.apply(
-                List.of(new LinkSpec("list", "list", Map.of(), UnknownKeys.REJECT)),
+                List.of(new LinkSpec("list", "list", Map.of(), UnknownKeyPolicy.REJECT)),
                 List.of(mappings));
     }
 

@@ -15,9 +15,9 @@ import io.patchbay.cluster.config.HostName;
 import io.patchbay.cluster.link.KnownNodes;
 import io.patchbay.cluster.link.Link;
 import io.patchbay.cluster.membership.ClusterSettings;
-import io.patchbay.cluster.membership.Membership;
 import io.patchbay.cluster.membership.MembershipListeners;
 import io.patchbay.cluster.membership.MembershipListeners.View;
+import io.patchbay.cluster.membership.MembershipRuntime;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.ListenerSettings;
 import io.patchbay.net.NettyLoop;
@@ -90,7 +90,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
                         "Time to wait for another node before serving standalone, in milliseconds")
         int discovery_timeout_ms() default 30_000;
 
-        @AttributeDefinition(description = "Initialise a new cluster even if seeds are unreachable")
+        @AttributeDefinition(description = "Initialize a new cluster even if seeds are unreachable")
         boolean bootstrap_force() default false;
 
         @AttributeDefinition(
@@ -146,7 +146,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     private final List<NodeRemovalListener> removalListeners = new CopyOnWriteArrayList<>();
 
     private @Nullable ClusterSettings settings;
-    private volatile @Nullable Membership membership;
+    private volatile @Nullable MembershipRuntime membership;
     private volatile boolean isStandalone;
     private final AtomicReference<@Nullable ClusterIdentity> identity = new AtomicReference<>();
     private volatile String currentError = "";
@@ -208,7 +208,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     /** Applies valid settings, and restores the previous ones if the listener cannot be opened. */
     private void apply(ClusterSettings next) {
         ClusterSettings previous = settings;
-        Membership running = membership;
+        MembershipRuntime running = membership;
         if (running == null || previous == null) {
             start(next, true);
         } else if (next.differsInSeedsOnly(previous)) {
@@ -240,7 +240,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
             ClusterSettings settings, ListenerSettings listener, boolean allowStandalone) {
         try {
             membership =
-                    new Membership(
+                    new MembershipRuntime(
                             loops,
                             timerLoop,
                             self,
@@ -386,7 +386,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     @Override
     public Optional<String> bootstrapBlocker(Set<String> emptyNodes) {
-        Membership running = membership;
+        MembershipRuntime running = membership;
         if (running != null) {
             return running.links().bootstrapBlocker(emptyNodes);
         }
@@ -395,7 +395,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
 
     @Override
     public void announceIdentity() {
-        Membership running = membership;
+        MembershipRuntime running = membership;
         if (running != null) {
             running.links().announceBootstrapState();
         }
@@ -466,7 +466,7 @@ public final class ClusterComponent implements Cluster, MetricSource, ReadyCheck
     }
 
     @Override
-    public Optional<String> waitingFor() {
+    public Optional<String> unmetCondition() {
         if (!currentError.isEmpty()) {
             return Optional.of("the cluster: " + currentError);
         }

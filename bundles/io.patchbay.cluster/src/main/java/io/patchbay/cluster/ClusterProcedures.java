@@ -10,7 +10,7 @@ import io.patchbay.api.management.ManagementEvents;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.realm.RealmDirectory;
-import io.patchbay.cluster.config.Addresses;
+import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.link.Link;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -115,7 +115,7 @@ public final class ClusterProcedures implements ManagementProcedures {
 
     private CompletionStage<Payload> join(ManagementCall call) {
         String address = call.stringArg(ADDRESS);
-        if (!Addresses.isValid(address)) {
+        if (!HostPortFormat.isValid(address)) {
             throw ManagementError.exception(
                     ManagementError.INVALID_VALUE,
                     "argument '" + ADDRESS + "' must have the form HOST:PORT",

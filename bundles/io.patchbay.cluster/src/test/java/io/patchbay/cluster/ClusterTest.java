@@ -46,7 +46,7 @@ class ClusterTest {
 
         assertThat(standalone.reachableNames()).containsExactly("n1");
         assertThat(standalone.cluster().isDiscovering()).isFalse();
-        assertThat(standalone.cluster().waitingFor()).isEmpty();
+        assertThat(standalone.cluster().unmetCondition()).isEmpty();
     }
 
     @Test
@@ -54,9 +54,9 @@ class ClusterTest {
         ClusterNodeFixture node = start("n1");
 
         node.modify("nodes.min", "many");
-        assertThat(node.cluster().waitingFor()).isEmpty();
+        assertThat(node.cluster().unmetCondition()).isEmpty();
         node.modify("nodes.min", "0");
-        assertThat(node.cluster().waitingFor()).isEmpty();
+        assertThat(node.cluster().unmetCondition()).isEmpty();
     }
 
     @Test
@@ -66,7 +66,7 @@ class ClusterTest {
 
         b.modify("port", a.address().substring(a.address().lastIndexOf(':') + 1));
 
-        assertThat(b.cluster().waitingFor()).isEmpty();
+        assertThat(b.cluster().unmetCondition()).isEmpty();
         start("c", "seeds", b.address()).awaitReachable(b);
     }
 
@@ -124,7 +124,7 @@ class ClusterTest {
         stop(first);
         ClusterNodeFixture early = start("early", "seeds", address);
         assertThat(early.cluster().isDiscovering()).isTrue();
-        assertThat(early.cluster().waitingFor()).isPresent();
+        assertThat(early.cluster().unmetCondition()).isPresent();
 
         ClusterNodeFixture late = start("late", "port", address.replaceFirst(".*:", ""));
 
@@ -245,7 +245,7 @@ class ClusterTest {
 
         await().atMost(ClusterNodeFixture.TIMEOUT).until(second::isShutdownRequested);
 
-        assertThat(second.cluster().waitingFor().orElseThrow()).contains(first.address());
+        assertThat(second.cluster().unmetCondition().orElseThrow()).contains(first.address());
         assertThat(first.isShutdownRequested()).isFalse();
     }
 
@@ -253,7 +253,7 @@ class ClusterTest {
     void isolatesNodeBelowMinimumCount() {
         ClusterNodeFixture a = start("a", "nodes.min", "2", "nodes.min.timeout.ms", "10");
         await().atMost(ClusterNodeFixture.TIMEOUT).until(a.cluster()::isIsolated);
-        assertThat(a.cluster().waitingFor().orElseThrow()).contains("too few nodes");
+        assertThat(a.cluster().unmetCondition().orElseThrow()).contains("too few nodes");
 
         ClusterNodeFixture b = start("b", "seeds", a.address());
         a.awaitReachable(b);
@@ -289,9 +289,9 @@ class ClusterTest {
 
         ClusterNodeFixture restarted = start("a");
 
-        assertThat(restarted.cluster().waitingFor().orElse("already ready")).isNotEmpty();
+        assertThat(restarted.cluster().unmetCondition().orElse("already ready")).isNotEmpty();
         restarted.awaitReachable(b);
-        assertThat(restarted.cluster().waitingFor()).isEmpty();
+        assertThat(restarted.cluster().unmetCondition()).isEmpty();
     }
 
     @Test

@@ -2,8 +2,8 @@ package io.patchbay.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.cluster.config.Addresses;
-import io.patchbay.cluster.wire.HandshakeAttributes;
+import io.patchbay.cluster.config.HostPortFormat;
+import io.patchbay.cluster.wire.LinkAttributes;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -24,20 +24,21 @@ final class RawLinkClient implements AutoCloseable {
     }
 
     static RawLinkClient connect(String address) throws IOException {
-        return new RawLinkClient(new Socket(Addresses.host(address), Addresses.port(address)));
+        return new RawLinkClient(
+                new Socket(HostPortFormat.host(address), HostPortFormat.port(address)));
     }
 
     static RawLinkClient wrap(Socket socket) throws IOException {
         return new RawLinkClient(socket);
     }
 
-    HandshakeAttributes receive() throws IOException {
+    LinkAttributes receive() throws IOException {
         byte[] message = new byte[in.readInt()];
         in.readFully(message);
-        return HandshakeAttributes.decode(message, 0, message.length);
+        return LinkAttributes.decode(message, 0, message.length);
     }
 
-    RawLinkClient send(HandshakeAttributes attributes) throws IOException {
+    RawLinkClient send(LinkAttributes attributes) throws IOException {
         byte[] message = attributes.encode();
         out.writeInt(message.length);
         return send(message);

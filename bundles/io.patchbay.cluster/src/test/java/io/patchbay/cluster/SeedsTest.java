@@ -2,7 +2,7 @@ package io.patchbay.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.cluster.config.Addresses;
+import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.config.Seeds;
 
 import org.junit.jupiter.api.Test;
@@ -77,7 +77,7 @@ class SeedsTest {
         Path file = Files.createFile(directory.resolve("seeds"));
         try (var a = new ClusterNodeFixture(directory, "a");
                 var b = new ClusterNodeFixture(directory, "b");
-                var dns = new FakeDnsServer(TestNames.HOST, Addresses.port(a.address()));
+                var dns = new FakeDnsServer(TestNames.HOST, HostPortFormat.port(a.address()));
                 var c =
                         new ClusterNodeFixture(
                                 directory,

@@ -2,7 +2,7 @@ package io.patchbay.core;
 
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.runtime.SessionLimits;
 
 import java.time.Duration;
 import java.util.Map;
@@ -15,7 +15,10 @@ import java.util.Map;
  * @param prefersLocalCallees whether to prefer local callees when the invocation policy allows it
  */
 record CoreSettings(
-        Limits limits, Duration shutdownGrace, Limits channelLimits, boolean prefersLocalCallees) {
+        SessionLimits limits,
+        Duration shutdownGrace,
+        SessionLimits channelLimits,
+        boolean prefersLocalCallees) {
     static final CoreSettings DEFAULT = of(Map.of());
 
     /**
@@ -26,7 +29,7 @@ record CoreSettings(
      */
     static CoreSettings of(Map<String, ?> properties) {
         ConfigReader settings = ComponentConfig.read(Router.PID, Router.Config.class, properties);
-        Limits limits = limits(settings);
+        SessionLimits limits = limits(settings);
         return new CoreSettings(
                 limits,
                 millis(settings, "shutdown.grace.ms", 0),
@@ -34,8 +37,8 @@ record CoreSettings(
                 settings.getChoice("calls.balancing.scope", "cluster", "node").equals("node"));
     }
 
-    private static Limits limits(ConfigReader settings) {
-        return new Limits(
+    private static SessionLimits limits(ConfigReader settings) {
+        return new SessionLimits(
                 millis(settings, "hello.timeout.ms", 1),
                 millis(settings, "goodbye.timeout.ms", 1),
                 number(settings, "outbound.limit.bytes", 4096),

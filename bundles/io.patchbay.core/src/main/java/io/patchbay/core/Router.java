@@ -22,7 +22,7 @@ import io.patchbay.core.local.LocalRealmSessions;
 import io.patchbay.core.meta.MetaApi;
 import io.patchbay.core.meta.MetaEvents;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.realm.Realms;
+import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.support.concurrent.DedicatedEventLoop;
 import io.patchbay.wamp.Dict;
@@ -124,8 +124,8 @@ public final class Router {
     private final RouterContext context = new RouterContext();
     private final EventHistoryStore historyStore = new EventHistoryStore(context::serializers);
     private final PeerNodes peerNodes = new PeerNodes(this::realms);
-    private final Realms realms =
-            new Realms(historyStore, peerNodes, MetaEvents::new, MetaApi::new);
+    private final RealmRegistry realms =
+            new RealmRegistry(historyStore, peerNodes, MetaEvents::new, MetaApi::new);
     private final InitialSyncCheck initialSyncCheck = new InitialSyncCheck(peerNodes);
     private final HandshakeService handshakeService;
     private final ClientConnections connections;
@@ -297,7 +297,7 @@ public final class Router {
     }
 
     /** Returns why the router is not ready, or empty if it is. */
-    Optional<String> waitingFor() {
+    Optional<String> unmetCondition() {
         if (context.isDraining()) {
             return Optional.of("the router is shutting down");
         }
@@ -309,7 +309,7 @@ public final class Router {
         }
         Optional<String> pendingSync =
                 clusters.keySet().stream()
-                        .flatMap(cluster -> initialSyncCheck.waitingFor(cluster).stream())
+                        .flatMap(cluster -> initialSyncCheck.unmetCondition(cluster).stream())
                         .findFirst();
         return pendingSync.or(
                 () ->
@@ -322,7 +322,7 @@ public final class Router {
         return context;
     }
 
-    Realms realms() {
+    RealmRegistry realms() {
         return realms;
     }
 

@@ -3,10 +3,10 @@ package io.patchbay.core;
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.core.runtime.Limits;
 import io.patchbay.core.runtime.LoopRegistry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
+import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.RouterHost;
 
 import org.jspecify.annotations.Nullable;
@@ -81,12 +81,12 @@ final class RouterContext implements RouterHost {
     }
 
     @Override
-    public Limits limits() {
+    public SessionLimits limits() {
         return settings.limits();
     }
 
     @Override
-    public Limits channelLimits() {
+    public SessionLimits channelLimits() {
         return settings.channelLimits();
     }
 

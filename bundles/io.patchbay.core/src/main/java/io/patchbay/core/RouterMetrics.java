@@ -2,10 +2,10 @@ package io.patchbay.core;
 
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.realm.Realms;
+import io.patchbay.core.realm.RealmRegistry;
 
 /** Reports the metrics of the router and its realms. Thread-safe. */
-record RouterMetrics(RouterContext context, ClientConnections connections, Realms realms)
+record RouterMetrics(RouterContext context, ClientConnections connections, RealmRegistry realms)
         implements MetricSource {
     @Override
     public void collect(Sink sink) {

@@ -36,7 +36,7 @@ public final class RouterServices {
     @Activate
     public RouterServices(BundleContext bundle, @Reference Router router) {
         this.bundle = bundle;
-        register(ReadyCheck.class, router::waitingFor, ReadyCheck.ROUTING);
+        register(ReadyCheck.class, router::unmetCondition, ReadyCheck.ROUTING);
         register(Runnable.class, router::drain, "patchbay.shutdown=drain");
         register(MetricSource.class, router.newMetrics());
         register(SessionTerminator.class, router.realms());

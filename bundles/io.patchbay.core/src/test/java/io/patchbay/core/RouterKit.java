@@ -24,10 +24,10 @@ import io.patchbay.core.local.LocalRealmSessions;
 import io.patchbay.core.meta.MetaApi;
 import io.patchbay.core.meta.MetaEvents;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.realm.Realms;
-import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
+import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.runtime.TimerWheel;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.security.authentication.LoginService;
@@ -96,8 +96,8 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
 
     private final EventHistoryStore historyStore = new EventHistoryStore(this::serializers);
     private final PeerNodes peerNodes = new PeerNodes(this::realms);
-    private final Realms realms =
-            new Realms(historyStore, peerNodes, MetaEvents::new, MetaApi::new);
+    private final RealmRegistry realms =
+            new RealmRegistry(historyStore, peerNodes, MetaEvents::new, MetaApi::new);
     private final HandshakeService handshakeService = new HandshakeService(realms, "Patchbay-test");
     private final RouterCounters counters = new RouterCounters();
     private final List<Authorizer> authorizers = new ArrayList<>();
@@ -114,8 +114,8 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     private final AtomicLong nanos = new AtomicLong();
     private final AuthProcedureClient authProcedures =
             new AuthProcedureClient(AuthProcedureClient.Limits.DEFAULT);
-    private Limits limits =
-            new Limits(
+    private SessionLimits limits =
+            new SessionLimits(
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(2),
                     4 << 20,
@@ -306,7 +306,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         return peerNodes;
     }
 
-    public Realms realms() {
+    public RealmRegistry realms() {
         return realms;
     }
 
@@ -421,7 +421,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         return localSessions;
     }
 
-    public void limits(Limits newLimits) {
+    public void limits(SessionLimits newLimits) {
         limits = newLimits;
         otherNodes.forEach(other -> other.limits(newLimits));
     }
@@ -478,12 +478,12 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     }
 
     @Override
-    public Limits limits() {
+    public SessionLimits limits() {
         return limits;
     }
 
     @Override
-    public Limits channelLimits() {
+    public SessionLimits channelLimits() {
         return limits.withOutboundBytes(channelBytes);
     }
 

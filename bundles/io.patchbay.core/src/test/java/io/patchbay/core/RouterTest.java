@@ -11,7 +11,7 @@ import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.session.LocalSession;
-import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.security.authentication.LoginService;
 import io.patchbay.security.authentication.RealmPasswordHasher;
 import io.patchbay.security.dynamic.AuthProcedureClient;
@@ -112,7 +112,7 @@ class RouterTest {
     void defersWelcomeUntilRealmsAreLoaded() {
         TestClient client = hello(unloadedRouter, loop, RouterKit.REALM);
         assertThat(client.received()).isEmpty();
-        assertThat(unloadedRouter.waitingFor()).contains("the realms are not loaded yet");
+        assertThat(unloadedRouter.unmetCondition()).contains("the realms are not loaded yet");
 
         unloadedRouter.addDirectory(directory);
         loop.runUntilIdle();
@@ -206,9 +206,9 @@ class RouterTest {
 
         router.addCluster(cluster);
 
-        assertThat(router.waitingFor().orElseThrow()).contains("n2");
+        assertThat(router.unmetCondition().orElseThrow()).contains("n2");
         cluster.change(false);
-        assertThat(router.waitingFor().orElseThrow()).doesNotContain("n2");
+        assertThat(router.unmetCondition().orElseThrow()).doesNotContain("n2");
     }
 
     @Test
@@ -249,7 +249,7 @@ class RouterTest {
 
     @Test
     void keepsPreviousLimitsOnInvalidUpdate() {
-        Limits before = router.context().limits();
+        SessionLimits before = router.context().limits();
 
         for (Map<String, Object> bad :
                 List.<Map<String, Object>>of(
@@ -407,7 +407,7 @@ class RouterTest {
 
         assertThat(router.connections().open(connectionOf(RouterKit.JSON), RouterKit.JSON))
                 .isEmpty();
-        assertThat(router.waitingFor()).contains("the router is shutting down");
+        assertThat(router.unmetCondition()).contains("the router is shutting down");
     }
 
     @Test

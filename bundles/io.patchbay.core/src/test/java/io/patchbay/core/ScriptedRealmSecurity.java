@@ -126,7 +126,7 @@ public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt 
     }
 
     @Override
-    public void failed() {
+    public void recordFailure() {
         failures++;
     }
 }

@@ -10,7 +10,7 @@ import io.patchbay.testkit.WireText;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.format.Format;
 
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ class TranscodingTest {
             List.of(new JsonSerializer(), new MsgPackSerializer(), new CborSerializer());
     private static final int LARGE = 4 << 20;
 
-    private final Codecs codecs = new Codecs();
+    private final CodecCache codecs = new CodecCache();
 
     @Test
     void preservesValuesBetweenAllFormatPairs() {

@@ -15,7 +15,7 @@ sealed interface ExpressionNode {
      *
      * @throws EvaluationException if evaluation fails in the given context
      */
-    @Nullable Object evaluate(Evaluation evaluation);
+    @Nullable Object evaluate(EvaluationContext evaluation);
 
     /** Returns the path of this node's input for error messages, or an empty string. */
     default String path() {
@@ -28,7 +28,7 @@ sealed interface ExpressionNode {
     /** A compile-time constant and the cost of computing it. */
     record Constant(@Nullable Object value, int cost) implements ExpressionNode {
         @Override
-        public @Nullable Object evaluate(Evaluation evaluation) {
+        public @Nullable Object evaluate(EvaluationContext evaluation) {
             evaluation.charge(cost);
             return value;
         }
@@ -37,7 +37,7 @@ sealed interface ExpressionNode {
     /** Looks up a path in the evaluation context. */
     record ContextLookup(String path, String root, List<String> keys) implements ExpressionNode {
         @Override
-        public @Nullable Object evaluate(Evaluation evaluation) {
+        public @Nullable Object evaluate(EvaluationContext evaluation) {
             evaluation.charge(1);
             return walk(field(evaluation.context(), root, root), keys, path);
         }
@@ -52,7 +52,7 @@ sealed interface ExpressionNode {
     record FieldAccess(ExpressionNode source, List<String> keys, String path)
             implements ExpressionNode {
         @Override
-        public @Nullable Object evaluate(Evaluation evaluation) {
+        public @Nullable Object evaluate(EvaluationContext evaluation) {
             return walk(source.evaluate(evaluation), keys, path);
         }
 
@@ -87,7 +87,7 @@ sealed interface ExpressionNode {
     record OperatorCall(ExpressionNode source, Operator operator, List<ExpressionNode> arguments)
             implements ExpressionNode {
         @Override
-        public @Nullable Object evaluate(Evaluation evaluation) {
+        public @Nullable Object evaluate(EvaluationContext evaluation) {
             Object input = source.evaluate(evaluation);
             if ("".equals(input)) {
                 return input;
@@ -122,7 +122,7 @@ sealed interface ExpressionNode {
     /** A string with interpolated values. */
     record Interpolation(List<ExpressionNode> parts) implements ExpressionNode {
         @Override
-        public Object evaluate(Evaluation evaluation) {
+        public Object evaluate(EvaluationContext evaluation) {
             var text = new StringBuilder();
             for (ExpressionNode part : parts) {
                 String next = ValueConversions.asString(part.evaluate(evaluation));
@@ -142,7 +142,7 @@ sealed interface ExpressionNode {
     record MapLiteral(Map<String, ExpressionNode> nodes) implements ExpressionNode {
         @Override
         @SuppressWarnings("NullAway") // JSON values may be null.
-        public Object evaluate(Evaluation evaluation) {
+        public Object evaluate(EvaluationContext evaluation) {
             evaluation.charge(1);
             var map = LinkedHashMap.<String, Object>newLinkedHashMap(nodes.size());
             nodes.forEach((name, node) -> map.put(name, node.evaluate(evaluation)));
@@ -158,7 +158,7 @@ sealed interface ExpressionNode {
     /** A list that contains expressions. */
     record ListLiteral(List<ExpressionNode> nodes) implements ExpressionNode {
         @Override
-        public Object evaluate(Evaluation evaluation) {
+        public Object evaluate(EvaluationContext evaluation) {
             evaluation.charge(1);
             var list = new ArrayList<@Nullable Object>(nodes.size());
             for (ExpressionNode node : nodes) {
@@ -176,7 +176,7 @@ sealed interface ExpressionNode {
     /** Adds the JSON Pointer of an expression to its evaluation errors. */
     record Located(String pointer, ExpressionNode node) implements ExpressionNode {
         @Override
-        public @Nullable Object evaluate(Evaluation evaluation) {
+        public @Nullable Object evaluate(EvaluationContext evaluation) {
             try {
                 return node.evaluate(evaluation);
             } catch (EvaluationException e) {

@@ -111,12 +111,12 @@ final class ExpressionParser {
         skipSpace();
         int start = position;
         String name = word("an operator");
-        Optional<Operator> found = Operators.named(name);
+        Optional<Operator> found = BuiltInOperators.named(name);
         List<ExpressionNode> arguments = accept("(") ? list(")") : List.of();
         if (found.isEmpty()) {
             position = start;
             throw syntaxError(
-                    "unknown operator '" + name + "', expected one of " + Operators.names());
+                    "unknown operator '" + name + "', expected one of " + BuiltInOperators.names());
         }
         Operator operator = found.get();
         if (arguments.size() < operator.minArgs() || arguments.size() > operator.maxArgs()) {
@@ -216,7 +216,7 @@ final class ExpressionParser {
             }
         }
         try {
-            var evaluation = new Evaluation(Map.of());
+            var evaluation = new EvaluationContext(Map.of());
             return new Constant(node.evaluate(evaluation), evaluation.totalCost());
         } catch (EvaluationException e) {
             throw new CompileException(String.valueOf(e.getMessage()));

@@ -27,7 +27,7 @@ public final class Template {
     public @Nullable Object evaluate(Map<String, ?> context) {
         return root instanceof Constant constant
                 ? constant.value()
-                : root.evaluate(new Evaluation(context));
+                : root.evaluate(new EvaluationContext(context));
     }
 
     /**

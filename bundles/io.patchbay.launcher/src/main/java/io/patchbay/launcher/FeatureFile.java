@@ -39,13 +39,13 @@ final class FeatureFile {
                     "complete");
 
     private final Path file;
-    private final List<Feature.Entry> bundles = new ArrayList<>();
+    private final List<BundleFeature.Entry> bundles = new ArrayList<>();
 
     private FeatureFile(Path file) {
         this.file = file;
     }
 
-    static Feature read(Path file) {
+    static BundleFeature read(Path file) {
         var reader = new FeatureFile(file);
         try (JsonParser json = JSON.createParser(Files.newInputStream(file))) {
             reader.parseFeature(json);
@@ -59,7 +59,7 @@ final class FeatureFile {
         } catch (IOException e) {
             throw new StartupException("%s: cannot be read: %s".formatted(file, e), e);
         }
-        return new Feature(nameOf(file), List.copyOf(reader.bundles));
+        return new BundleFeature(nameOf(file), List.copyOf(reader.bundles));
     }
 
     private static String nameOf(Path file) {
@@ -90,8 +90,8 @@ final class FeatureFile {
         }
     }
 
-    private Feature.Entry parseBundle(JsonParser json, String key) throws IOException {
-        BundleId id = null;
+    private BundleFeature.Entry parseBundle(JsonParser json, String key) throws IOException {
+        BundleCoordinates id = null;
         int startLevel = DEFAULT_START_LEVEL;
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String name = json.currentName();
@@ -106,14 +106,15 @@ final class FeatureFile {
             throw StartupException.invalid(
                     file, key + ".id", "(missing)", "group:artifact:version");
         }
-        return new Feature.Entry(id, startLevel);
+        return new BundleFeature.Entry(id, startLevel);
     }
 
-    private BundleId parseId(JsonParser json, JsonToken token, String key) throws IOException {
+    private BundleCoordinates parseId(JsonParser json, JsonToken token, String key)
+            throws IOException {
         String expectation = "group:artifact:version or group:artifact:jar:classifier:version";
         expect(json, token, JsonToken.VALUE_STRING, key, expectation);
         String text = json.getText();
-        return BundleId.parse(text)
+        return BundleCoordinates.parse(text)
                 .orElseThrow(() -> StartupException.invalid(file, key, text, expectation));
     }
 

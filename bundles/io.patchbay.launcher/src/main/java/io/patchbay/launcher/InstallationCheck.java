@@ -27,7 +27,8 @@ final class InstallationCheck {
 
     private boolean passes(Path tempDirectory) throws IOException, InterruptedException {
         var settings = LauncherSettings.read(layout.settings(), System::getenv);
-        Kernel kernel = Kernel.install(layout.withData(tempDirectory), settings);
+        EmbeddedFramework kernel =
+                EmbeddedFramework.install(layout.withData(tempDirectory), settings);
         try {
             int unresolved = kernel.check(plugins());
             System.out.printf("%d bundles, %d cannot run%n", kernel.bundleCount(), unresolved);

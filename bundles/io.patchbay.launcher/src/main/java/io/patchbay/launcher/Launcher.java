@@ -12,12 +12,12 @@ final class Launcher {
     private static final Logger LOG = LoggerFactory.getLogger(Launcher.class);
 
     private final DataDirectoryLock dataLock;
-    private final Kernel kernel;
+    private final EmbeddedFramework kernel;
     private final Duration drainTimeout;
     private volatile boolean stopping;
     private volatile int exitCode;
 
-    private Launcher(DataDirectoryLock dataLock, Kernel kernel, Duration drainTimeout) {
+    private Launcher(DataDirectoryLock dataLock, EmbeddedFramework kernel, Duration drainTimeout) {
         this.dataLock = dataLock;
         this.kernel = kernel;
         this.drainTimeout = drainTimeout;
@@ -33,7 +33,7 @@ final class Launcher {
         // Read by ListenerSettings in the bundles.
         System.setProperty("patchbay.port.offset", Integer.toString(settings.portOffset()));
         var dataLock = DataDirectoryLock.acquire(layout.data());
-        var kernel = Kernel.install(layout, settings);
+        var kernel = EmbeddedFramework.install(layout, settings);
         new Launcher(dataLock, kernel, settings.drainTimeout()).serve();
     }
 

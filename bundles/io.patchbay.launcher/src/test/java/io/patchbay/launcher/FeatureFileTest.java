@@ -17,7 +17,7 @@ class FeatureFileTest {
 
     @Test
     void readsBundlesInOrder() {
-        Feature feature =
+        BundleFeature feature =
                 read(
                         """
                         {
@@ -69,7 +69,7 @@ class FeatureFileTest {
                 .hasMessageContaining("none.json: no such feature file");
     }
 
-    private Feature read(String json) {
+    private BundleFeature read(String json) {
         try {
             return FeatureFile.read(Files.writeString(directory.resolve("acme.json"), json));
         } catch (IOException e) {

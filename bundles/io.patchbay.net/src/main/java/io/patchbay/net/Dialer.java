@@ -21,16 +21,16 @@ import java.util.function.Consumer;
 public final class Dialer {
     private final EventLoops loops;
     private final String name;
-    private final @Nullable Tls tls;
+    private final @Nullable TlsContext tls;
 
     /**
      * Creates a dialer.
      *
      * @param name the listener name reported in the connection info
-     * @param tls a context from {@link Tls#forClient} or {@link Tls#forDestination}; empty for
-     *     plain TCP
+     * @param tls a context from {@link TlsContext#forClient} or {@link TlsContext#forDestination};
+     *     empty for plain TCP
      */
-    public Dialer(EventLoops loops, String name, Optional<Tls> tls) {
+    public Dialer(EventLoops loops, String name, Optional<TlsContext> tls) {
         this.loops = loops;
         this.name = name;
         this.tls = tls.orElse(null);
@@ -101,7 +101,7 @@ public final class Dialer {
                 name,
                 remote == null ? new InetSocketAddress(0) : loops.toJdkAddress(remote),
                 tls != null,
-                Tls.peerCertificates(channel),
+                TlsContext.peerCertificates(channel),
                 ChannelBindings.of(channel));
     }
 

@@ -22,12 +22,12 @@ import java.nio.file.Path;
  * The Linux epoll transport. This is the only class that references Netty's native transport
  * packages; using it throws {@link LinkageError} if they are missing.
  */
-final class EpollTransport implements NativeTransport {
+final class EpollTransport implements IoTransport {
     /**
      * TCP_NOTSENT_LOWAT. Without it the kernel accepts megabytes at once, which hides a slow
      * reader's progress for minutes. It does not limit the data in flight.
      */
-    private static final long UNSENT_BYTES_MAX = 64 * 1024;
+    private static final long MAX_UNSENT_BYTES = 64 * 1024;
 
     /** Returns whether the native library was loaded and is usable on this system. */
     static boolean isAvailable() {
@@ -79,7 +79,7 @@ final class EpollTransport implements NativeTransport {
     public void exposeWriteProgress(Channel channel) {
         if (channel instanceof EpollSocketChannel socket) {
             try {
-                socket.config().setTcpNotSentLowAt(UNSENT_BYTES_MAX);
+                socket.config().setTcpNotSentLowAt(MAX_UNSENT_BYTES);
             } catch (ChannelException e) {
                 LoggerFactory.getLogger(EpollTransport.class)
                         .debug("Cannot set TCP_NOTSENT_LOWAT: {}", e.toString());

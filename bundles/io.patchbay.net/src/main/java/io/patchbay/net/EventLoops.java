@@ -50,9 +50,9 @@ public final class EventLoops implements MetricSource {
     private static final String LOOPS = "io.threads";
     private static final String NATIVE = "io.transport";
     private static final String UNAUTHENTICATED_LIMIT = "unauthenticated.limit.bytes";
-    private static final long UNAUTHENTICATED_LIMIT_MIN = 1 << 20;
+    private static final long MIN_UNAUTHENTICATED_LIMIT = 1 << 20;
     private static final int DEFAULT_MEMORY_DIVISOR = 6;
-    private static final int LOOPS_MAX = 1024;
+    private static final int MAX_LOOPS = 1024;
     private static final int STOP_TIMEOUT_S = 5;
 
     /** All keys take effect when the router is started. */
@@ -75,7 +75,7 @@ public final class EventLoops implements MetricSource {
         long unauthenticated_limit_bytes() default 0;
     }
 
-    private final NativeTransport transport;
+    private final IoTransport transport;
     private final MultiThreadIoEventLoopGroup group;
     private final IdentityHashMap<EventExecutor, NettyLoop> loops = new IdentityHashMap<>();
     private final Map<String, Object> settings;
@@ -88,7 +88,7 @@ public final class EventLoops implements MetricSource {
     public EventLoops(Map<String, Object> properties) {
         ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
         settings = values(config);
-        int count = config.getInt(LOOPS, 0, LOOPS_MAX);
+        int count = config.getInt(LOOPS, 0, MAX_LOOPS);
         transport = transport(config);
         group = group(count == 0 ? Runtime.getRuntime().availableProcessors() : count, transport);
         group.forEach(
@@ -216,7 +216,7 @@ public final class EventLoops implements MetricSource {
     private static Map<String, Object> values(ConfigReader config) {
         return Map.of(
                 LOOPS,
-                config.getInt(LOOPS, 0, LOOPS_MAX),
+                config.getInt(LOOPS, 0, MAX_LOOPS),
                 NATIVE,
                 config.getChoice(NATIVE, "auto", "epoll", "nio"),
                 UNAUTHENTICATED_LIMIT,
@@ -225,19 +225,19 @@ public final class EventLoops implements MetricSource {
 
     private static long unauthenticatedLimit(ConfigReader config) {
         if (config.getLong(UNAUTHENTICATED_LIMIT, 0, Long.MAX_VALUE) != 0) {
-            return config.getLong(UNAUTHENTICATED_LIMIT, UNAUTHENTICATED_LIMIT_MIN, Long.MAX_VALUE);
+            return config.getLong(UNAUTHENTICATED_LIMIT, MIN_UNAUTHENTICATED_LIMIT, Long.MAX_VALUE);
         }
         long heap = Runtime.getRuntime().maxMemory();
         long direct = PlatformDependent.maxDirectMemory();
         return (direct > 0 ? Math.min(heap, direct) : heap) / DEFAULT_MEMORY_DIVISOR;
     }
 
-    private static MultiThreadIoEventLoopGroup group(int count, NativeTransport transport) {
+    private static MultiThreadIoEventLoopGroup group(int count, IoTransport transport) {
         var threads = new DefaultThreadFactory("patchbay-loop", true);
         return new MultiThreadIoEventLoopGroup(count, threads, transport.ioHandlers());
     }
 
-    private static NativeTransport transport(ConfigReader settings) {
+    private static IoTransport transport(ConfigReader settings) {
         return switch (settings.getChoice(NATIVE, "auto", "epoll", "nio")) {
             case "nio" -> new NioTransport();
             case "epoll" -> epoll(settings);
@@ -245,7 +245,7 @@ public final class EventLoops implements MetricSource {
         };
     }
 
-    private static NativeTransport epoll(ConfigReader settings) {
+    private static IoTransport epoll(ConfigReader settings) {
         if (!isEpollAvailable()) {
             throw settings.invalid(NATIVE, "auto or nio, because epoll is unavailable");
         }

@@ -18,7 +18,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
     private static final byte[] EMPTY = {};
 
     /** An authenticated peer that sends this much per frame timeout may continue its message. */
-    private static final int PROGRESS_BYTES_MIN = 16 * 1024;
+    private static final int MIN_PROGRESS_BYTES = 16 * 1024;
 
     /** Input buffers up to this size are not charged, which avoids the lock of the budget. */
     private static final int UNCHARGED_BYTES = 8 * 1024;
@@ -145,7 +145,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         if (inboundAccount == null) {
-            inboundAccount = ChannelMemory.of(connection.channel()).openInboundAccount();
+            inboundAccount = ChannelMemoryAccount.of(connection.channel()).openInboundAccount();
         }
         if (inboundAccount == null) {
             return;
@@ -194,7 +194,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
 
     /**
      * Removes and returns the buffer. The caller must release it to the loop's {@link
-     * FrameBuffers}.
+     * FrameBufferPool}.
      */
     protected final byte[] detachBuffer() {
         byte[] detached = buffer;
@@ -233,7 +233,7 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         boolean progressing =
-                connection.mayExtendTimeouts() && bytesSinceCheck >= PROGRESS_BYTES_MIN;
+                connection.mayExtendTimeouts() && bytesSinceCheck >= MIN_PROGRESS_BYTES;
         if (!progressing
                 && completedFrames == completedAtStart
                 && changesAtStart == connection.readStateChanges()

@@ -12,7 +12,7 @@ public final class Heartbeat {
     private static final long BYTES_PER_TIMEOUT = 64 * 1024;
 
     /** Bounds the extra timeouts granted for data in network buffers. */
-    private static final int EXTRA_TIMEOUTS_MAX = 12;
+    private static final int MAX_EXTRA_TIMEOUTS = 12;
 
     private final NettyConnection connection;
     private final Duration interval;
@@ -111,7 +111,7 @@ public final class Heartbeat {
                             : Math.max(1, interval.toNanos() / Math.max(1, timeout.toNanos()));
             buffered = Math.max(0, buffered - elapsed * BYTES_PER_TIMEOUT);
         }
-        buffered = Math.min(buffered + progress, EXTRA_TIMEOUTS_MAX * BYTES_PER_TIMEOUT);
+        buffered = Math.min(buffered + progress, MAX_EXTRA_TIMEOUTS * BYTES_PER_TIMEOUT);
         return delayed;
     }
 }

@@ -12,7 +12,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * The socket settings of a {@link Listener}. Equal settings do not require a new listener.
+ * The socket settings of a {@link SocketListener}. Equal settings do not require a new listener.
  *
  * @param name the name shown to operators, such as {@code rawsocket-default}
  * @param source the configuration file name, for error messages
@@ -44,9 +44,9 @@ public record ListenerSettings(
         boolean proxyProtocol) {
 
     /** The longest path that fits the socket address of all systems. */
-    private static final int UNIX_PATH_MAX = 103;
+    private static final int MAX_UNIX_PATH = 103;
 
-    private static final int PORT_MAX = 65_535;
+    private static final int MAX_PORT = 65_535;
 
     /** Creates settings without trusted proxies or a per-address limit. */
     public ListenerSettings(
@@ -114,13 +114,13 @@ public record ListenerSettings(
      * @throws ConfigException if a value is invalid
      */
     public static ListenerSettings of(String name, ConfigReader settings) {
-        int port = settings.getInt("port", -1, PORT_MAX);
+        int port = settings.getInt("port", -1, MAX_PORT);
         Optional<Path> unixPath = settings.getPath("unix.path");
         if (port < 0 && unixPath.isEmpty()) {
-            throw settings.invalid("port", "0 to " + PORT_MAX + " when unix.path is not set");
+            throw settings.invalid("port", "0 to " + MAX_PORT + " when unix.path is not set");
         }
-        if (unixPath.isPresent() && unixPath.get().toString().length() > UNIX_PATH_MAX) {
-            throw settings.invalid("unix.path", "at most " + UNIX_PATH_MAX + " characters");
+        if (unixPath.isPresent() && unixPath.get().toString().length() > MAX_UNIX_PATH) {
+            throw settings.invalid("unix.path", "at most " + MAX_UNIX_PATH + " characters");
         }
         TrustedProxies proxies = TrustedProxies.of(settings, "proxy.trusted");
         boolean proxyProtocol = settings.getBoolean("proxy.protocol");
@@ -134,7 +134,7 @@ public record ListenerSettings(
                 port < 0 ? OptionalInt.empty() : OptionalInt.of(applyPortOffset(port)),
                 unixPath,
                 permissions(settings),
-                settings.getInt("backlog", 1, PORT_MAX),
+                settings.getInt("backlog", 1, MAX_PORT),
                 settings.getInt("connections.max", 0, Integer.MAX_VALUE),
                 settings.getInt("connections.per.address.max", 0, Integer.MAX_VALUE),
                 TlsSettings.of(settings),

@@ -36,15 +36,15 @@ public abstract class NettyConnection implements Connection {
     private static final Duration CLOSE_EXTENSION = Duration.ofSeconds(10);
 
     /** The maximum number of bytes that {@link #writeHeader} may write. */
-    protected static final int HEADER_BYTES_MAX = 16;
+    protected static final int MAX_HEADER_BYTES = 16;
 
-    private static final int BATCH_BYTES_MIN = 512;
+    private static final int MIN_BATCH_BYTES = 512;
 
     /**
      * The size at which a batch is written and a new one started. Growing a buffer would copy it,
      * and larger buffers are ten times as expensive to allocate.
      */
-    private static final int BATCH_BYTES_MAX = 16 * 1024;
+    private static final int MAX_BATCH_BYTES = 16 * 1024;
 
     private final Channel channel;
     private final NettyLoop loop;
@@ -54,7 +54,7 @@ public abstract class NettyConnection implements Connection {
     private @Nullable ConnectionHandler handler;
     private @Nullable ByteBuf batch;
     private @Nullable Timer closeTimer;
-    private int batchBytes = BATCH_BYTES_MIN;
+    private int batchBytes = MIN_BATCH_BYTES;
     private boolean flushScheduled;
     private boolean awaitingDrain;
     private boolean handlerReading = true;
@@ -147,33 +147,34 @@ public abstract class NettyConnection implements Connection {
     public final void markAuthenticated() {
         authenticated = true;
         hasAuthenticated = true;
-        ChannelMemory.of(channel).trust();
+        ChannelMemoryAccount.of(channel).markAuthenticated();
     }
 
     @Override
-    public final void distrust() {
+    public final void markUnauthenticated() {
         authenticated = false;
-        ChannelMemory.of(channel).distrust();
+        ChannelMemoryAccount.of(channel).markUnauthenticated();
     }
 
     @Override
     public final boolean reserveMemory(long bytes) {
-        return authenticated || ChannelMemory.of(channel).addInput(bytes);
+        return authenticated || ChannelMemoryAccount.of(channel).addInput(bytes);
     }
 
     @Override
     public final Runnable retainMemory() {
-        return ChannelMemory.of(channel).retain();
+        return ChannelMemoryAccount.of(channel).retain();
     }
 
     /**
-     * Grows the array of a partial frame like {@link FrameBuffers#grow}. An unauthenticated peer
+     * Grows the array of a partial frame like {@link FrameBufferPool#grow}. An unauthenticated peer
      * gets no pooled array, which could be much larger than the input it is charged for.
      */
-    public final byte[] growFrameBuffer(byte[] array, int used, int needed, int enough) {
+    public final byte[] growFrameBuffer(byte[] array, int used, int minCapacity, int expectedSize) {
         return authenticated
-                ? loop.frameBuffers().grow(array, used, needed, enough)
-                : Arrays.copyOf(array, Math.max(needed, Math.min(2 * needed, enough)));
+                ? loop.frameBuffers().grow(array, used, minCapacity, expectedSize)
+                : Arrays.copyOf(
+                        array, Math.max(minCapacity, Math.min(2 * minCapacity, expectedSize)));
     }
 
     /**
@@ -218,7 +219,7 @@ public abstract class NettyConnection implements Connection {
             return;
         }
         int length = headLength + tailLength;
-        ByteBuf out = outputBuffer(HEADER_BYTES_MAX + length);
+        ByteBuf out = outputBuffer(MAX_HEADER_BYTES + length);
         writeHeader(out, length);
         out.writeBytes(head, 0, headLength);
         out.writeBytes(tail, tailOffset, tailLength);
@@ -230,7 +231,7 @@ public abstract class NettyConnection implements Connection {
      */
     protected final ByteBuf outputBuffer(int bytes) {
         ByteBuf out = batch;
-        if (out != null && out.readableBytes() + bytes > BATCH_BYTES_MAX) {
+        if (out != null && out.readableBytes() + bytes > MAX_BATCH_BYTES) {
             writeBatch(out);
             out = null;
         }
@@ -358,7 +359,7 @@ public abstract class NettyConnection implements Connection {
 
     private void writeBatch(ByteBuf out) {
         int bytes = out.readableBytes();
-        batchBytes = Math.clamp((batchBytes + bytes) / 2, BATCH_BYTES_MIN, BATCH_BYTES_MAX);
+        batchBytes = Math.clamp((batchBytes + bytes) / 2, MIN_BATCH_BYTES, MAX_BATCH_BYTES);
         batch = null;
         progress.sample(channel);
         channel.write(out, channel.voidPromise());

@@ -22,7 +22,7 @@ public final class NettyLoop implements EventLoopExecutor {
     private final EventLoop eventLoop;
     private final int index;
     private final byte[] scratch = new byte[SCRATCH_BYTES];
-    private final FrameBuffers frameBuffers = new FrameBuffers();
+    private final FrameBufferPool frameBuffers = new FrameBufferPool();
     private final SharedReadBufferAllocator readBuffers = new SharedReadBufferAllocator();
     private final Runnable flush = this::flush;
     private List<NettyConnection> dirty = new ArrayList<>();
@@ -79,7 +79,7 @@ public final class NettyLoop implements EventLoopExecutor {
     }
 
     /** Returns the pool of arrays for partial frames. Must be called on the event loop. */
-    public FrameBuffers frameBuffers() {
+    public FrameBufferPool frameBuffers() {
         return frameBuffers;
     }
 

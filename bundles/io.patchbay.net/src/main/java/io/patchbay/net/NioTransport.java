@@ -21,7 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** The JDK NIO transport, available on all platforms. */
-final class NioTransport implements NativeTransport {
+final class NioTransport implements IoTransport {
     @Override
     public String name() {
         return "nio";

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param applicationProtocols the ALPN protocol names (RFC 7301); empty to disable ALPN
  */
 public record TlsSettings(
-        List<KeyFiles> keys,
+        List<CertificateKeyFiles> keys,
         Optional<Path> clientCa,
         ClientAuth clientAuth,
         List<String> protocols,
@@ -37,7 +37,12 @@ public record TlsSettings(
             Optional<Path> clientCa,
             ClientAuth clientAuth,
             List<String> protocols) {
-        this(List.of(new KeyFiles(certificate, key)), clientCa, clientAuth, protocols, List.of());
+        this(
+                List.of(new CertificateKeyFiles(certificate, key)),
+                clientCa,
+                clientAuth,
+                protocols,
+                List.of());
     }
 
     /** Returns the path of the first certificate. */
@@ -68,9 +73,9 @@ public record TlsSettings(
         if (certificates.size() != keys.size()) {
             throw settings.invalid(KEY, "a PEM file for each entry of " + CERTIFICATE);
         }
-        var pairs = new ArrayList<KeyFiles>();
+        var pairs = new ArrayList<CertificateKeyFiles>();
         for (int i = 0; i < keys.size(); i++) {
-            pairs.add(new KeyFiles(certificates.get(i), keys.get(i)));
+            pairs.add(new CertificateKeyFiles(certificates.get(i), keys.get(i)));
         }
         return Optional.of(
                 new TlsSettings(

@@ -2,7 +2,7 @@ package io.patchbay.net;
 
 import io.netty.channel.Channel;
 
-/** Initializes the channels that a transport's {@link Listener} accepts. */
+/** Initializes the channels that a transport's {@link SocketListener} accepts. */
 @FunctionalInterface
 public interface TransportInitializer {
     /**
@@ -13,5 +13,5 @@ public interface TransportInitializer {
      * @param overLimit whether the connection limit is exceeded; if so, the transport must reject
      *     the connection as its protocol specifies and close it
      */
-    void initChannel(Listener listener, Channel channel, boolean overLimit);
+    void initChannel(SocketListener listener, Channel channel, boolean overLimit);
 }

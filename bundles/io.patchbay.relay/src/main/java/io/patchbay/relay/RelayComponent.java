@@ -163,8 +163,8 @@ public final class RelayComponent implements ManagementProcedures, MetricSource,
     }
 
     @Override
-    public Optional<String> waitingFor() {
-        return specs.waitingFor();
+    public Optional<String> unmetCondition() {
+        return specs.unmetCondition();
     }
 
     @Override

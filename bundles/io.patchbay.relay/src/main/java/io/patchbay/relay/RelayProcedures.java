@@ -6,7 +6,7 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.api.store.Store;
 import io.patchbay.relay.spec.RelaySpec;
-import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
 
@@ -83,7 +83,8 @@ final class RelayProcedures {
 
     private CompletionStage<Payload> update(ManagementCall call) {
         RelaySpec previous = requireSpec(call);
-        Map<String, Object> json = Secrets.restoreRedacted(call.dictArg(SPEC), previous.json());
+        Map<String, Object> json =
+                SecretReferences.restoreRedacted(call.dictArg(SPEC), previous.json());
         json.put(NAME, previous.name());
         json.putIfAbsent(ENABLED, previous.isEnabled());
         RelaySpec spec = read(json);
@@ -115,6 +116,6 @@ final class RelayProcedures {
     }
 
     private static Map<String, Object> redact(RelaySpec spec) {
-        return Secrets.redact(spec.json());
+        return SecretReferences.redact(spec.json());
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.relay.spec.KeySpec;
+import io.patchbay.relay.spec.CryptosignKeySpec;
 import io.patchbay.relay.spec.RelayRoute;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
@@ -65,7 +65,9 @@ class RelayConfigParserTest {
         assertThat(spec.connectOptions().pingInterval()).isZero();
         assertThat(spec.backoffMin()).isEqualTo(Duration.ofSeconds(2));
         assertThat(spec.realms().getFirst().key())
-                .contains(new KeySpec(KEY, KeySpec.Source.PRIVKEY_ENV_VAR, "EDGE_KEY"));
+                .contains(
+                        new CryptosignKeySpec(
+                                KEY, CryptosignKeySpec.Source.PRIVKEY_ENV_VAR, "EDGE_KEY"));
         assertThat(spec.realms().getFirst().procedures())
                 .containsExactly(
                         new RelayRoute(

@@ -2,7 +2,7 @@ package io.patchbay.security;
 
 import io.patchbay.api.store.StoreException;
 import io.patchbay.security.authentication.RealmPasswordHasher;
-import io.patchbay.security.operation.MasterRealm;
+import io.patchbay.security.operation.MasterRealmCreator;
 import io.patchbay.security.password.Kdf;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.PasswordOptions;
@@ -39,7 +39,7 @@ final class AdminBootstrap {
             new PasswordOptions(
                     Kdf.PBKDF2, Kdf.PBKDF2.minIterations(), 0, PasswordOptions.MIN_CRA_ITERATIONS);
 
-    private final MasterRealm master;
+    private final MasterRealmCreator master;
     private final UnaryOperator<@Nullable String> environment;
     private volatile Optional<String> notReadyReason;
 
@@ -47,7 +47,7 @@ final class AdminBootstrap {
      * @param environment returns the value of an environment variable, or {@code null} if it is
      *     unset
      */
-    AdminBootstrap(MasterRealm master, UnaryOperator<@Nullable String> environment) {
+    AdminBootstrap(MasterRealmCreator master, UnaryOperator<@Nullable String> environment) {
         this.master = master;
         this.environment = environment;
         this.notReadyReason =
@@ -99,7 +99,7 @@ final class AdminBootstrap {
             LOG.warn(
                     "Created administrator '{}' in realm {} with the password {} which"
                             + " is shown only now; see docs/realms.md to change it",
-                    MasterRealm.ADMINISTRATOR,
+                    MasterRealmCreator.ADMINISTRATOR,
                     master.realm().uri(),
                     password);
         }
@@ -148,7 +148,7 @@ final class AdminBootstrap {
     }
 
     /** Returns why bootstrapping is incomplete, or empty once it is complete. Thread-safe. */
-    Optional<String> waitingFor() {
+    Optional<String> unmetCondition() {
         return notReadyReason;
     }
 }

@@ -37,14 +37,14 @@ public final class FederatedLoginService implements FederatedLogins {
     @Override
     public Map<String, Object> providers(Uri realm, String field) {
         RecordId id = RecordId.realm(realm);
-        Object said =
+        Object setting =
                 security.repository()
                         .bytes(id)
                         .flatMap(value -> RecordView.read(id, value, RealmRecord::read))
                         .map(realmRecord -> realmRecord.info().get(field))
                         .orElse(null);
         var providers = new LinkedHashMap<String, Object>();
-        if (said instanceof Map<?, ?> map) {
+        if (setting instanceof Map<?, ?> map) {
             map.forEach((name, provider) -> providers.put(String.valueOf(name), provider));
         }
         return providers;

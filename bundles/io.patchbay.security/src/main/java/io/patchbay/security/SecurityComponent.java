@@ -25,12 +25,12 @@ import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.file.RealmFileWatcher;
 import io.patchbay.security.oauth.OAuthTokenIssuer;
 import io.patchbay.security.operation.AsyncPasswordHasher;
-import io.patchbay.security.operation.MasterRealm;
+import io.patchbay.security.operation.MasterRealmCreator;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.RealmAutoCreator;
 import io.patchbay.security.operation.SecurityEvent;
 import io.patchbay.security.operation.SessionCloser;
-import io.patchbay.security.operation.SigningKeys;
+import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.password.DummyPasswordRecords;
 import io.patchbay.security.password.PasswordHashExecutor;
@@ -209,7 +209,7 @@ public final class SecurityComponent
     private volatile LoginService loginService;
     private final StoredRealmDirectory directory;
     private final OperationExecutor executor;
-    private final SigningKeys signingKeys;
+    private final SigningKeyProvider signingKeys;
     private final RealmAutoCreateLimiter autoCreateLimiter;
     private final List<ManagementProcedure> procedures;
     private final SessionCloser sessionCloser;
@@ -246,7 +246,7 @@ public final class SecurityComponent
         this.watcher = createWatcher(settings);
         watcher.reloadIfChanged();
         this.directory = new StoredRealmDirectory(repository, this::beginLogin, authorizer);
-        this.signingKeys = new SigningKeys(directory, executor);
+        this.signingKeys = new SigningKeyProvider(directory, executor);
         this.autoCreateLimiter =
                 new RealmAutoCreateLimiter(new RealmAutoCreator(executor), System::nanoTime);
         autoCreateLimiter.setLimits(settings.realmAutoCreate());
@@ -264,7 +264,7 @@ public final class SecurityComponent
         executor.addListener(sessionCloser);
         watcher.setCredentialsListener(sessionCloser::credentialsChanged);
         this.storeRegistration = repository.listen(this::onCommit);
-        this.adminBootstrap = new AdminBootstrap(new MasterRealm(executor), System::getenv);
+        this.adminBootstrap = new AdminBootstrap(new MasterRealmCreator(executor), System::getenv);
         worker.scheduleWithFixedDelay(this::poll, 0, POLL_INTERVAL_S, TimeUnit.SECONDS);
         worker.scheduleWithFixedDelay(
                 signingKeys::generateMissing,
@@ -407,7 +407,7 @@ public final class SecurityComponent
             adminBootstrap.runIfNeeded(
                     settings.adminPasswordFile().map(baseDir::resolve),
                     loginService.hashExecutor());
-            if (adminBootstrap.waitingFor().isEmpty()) {
+            if (adminBootstrap.unmetCondition().isEmpty()) {
                 store.completeBootstrap(); // a failure is retried by the next check
             }
         } catch (RuntimeException e) {
@@ -431,15 +431,15 @@ public final class SecurityComponent
     }
 
     @Override
-    public Optional<String> waitingFor() {
-        return watcher.waitingFor().or(adminBootstrap::waitingFor);
+    public Optional<String> unmetCondition() {
+        return watcher.unmetCondition().or(adminBootstrap::unmetCondition);
     }
 
     SessionCloser sessionCloser() {
         return sessionCloser;
     }
 
-    SigningKeys signingKeys() {
+    SigningKeyProvider signingKeys() {
         return signingKeys;
     }
 

@@ -9,7 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.session.Identity;
 import io.patchbay.security.authentication.RealmPasswordHasher;
-import io.patchbay.security.operation.MasterRealm;
+import io.patchbay.security.operation.MasterRealmCreator;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.RealmOperations;
 import io.patchbay.security.operation.UserOperations;
@@ -63,7 +63,7 @@ class AdminBootstrapTest {
     }
 
     private AdminBootstrap bootstrap(Map<String, String> environment) {
-        return new AdminBootstrap(new MasterRealm(executor), environment::get);
+        return new AdminBootstrap(new MasterRealmCreator(executor), environment::get);
     }
 
     private StoredRealmSecurity master() {
@@ -84,11 +84,11 @@ class AdminBootstrapTest {
     @Test
     void generatesAndLogsRandomPasswordByDefault() {
         AdminBootstrap bootstrap = bootstrap(Map.of());
-        assertThat(bootstrap.waitingFor()).isPresent();
+        assertThat(bootstrap.unmetCondition()).isPresent();
 
         bootstrap.runIfNeeded(Optional.empty(), hashExecutor);
 
-        assertThat(bootstrap.waitingFor()).isEmpty();
+        assertThat(bootstrap.unmetCondition()).isEmpty();
         Matcher matcher = LOGGED_PASSWORD.matcher(logOutput());
         assertThat(matcher.find()).isTrue();
         assertThat(matcher.group(1)).hasSize(24);
@@ -114,11 +114,11 @@ class AdminBootstrapTest {
 
         bootstrap.runIfNeeded(Optional.of(file), hashExecutor);
         bootstrap.runIfNeeded(Optional.of(file), hashExecutor);
-        assertThat(bootstrap.waitingFor().orElseThrow())
+        assertThat(bootstrap.unmetCondition().orElseThrow())
                 .contains("secret cannot be read (NoSuchFile");
         Files.writeString(file, "short");
         bootstrap.runIfNeeded(Optional.of(file), hashExecutor);
-        assertThat(bootstrap.waitingFor().orElseThrow())
+        assertThat(bootstrap.unmetCondition().orElseThrow())
                 .contains("secret is invalid, expected a password of 6 to 254 characters")
                 .doesNotContain("short");
         assertThat(log.list).hasSize(2);
@@ -126,7 +126,7 @@ class AdminBootstrapTest {
         Files.writeString(file, "long enough\n");
         bootstrap.runIfNeeded(Optional.of(file), hashExecutor);
 
-        assertThat(bootstrap.waitingFor()).isEmpty();
+        assertThat(bootstrap.unmetCondition()).isEmpty();
         assertThat(isAdminPassword("long enough")).isTrue();
     }
 
@@ -176,7 +176,7 @@ class AdminBootstrapTest {
                 bootstrap(Map.of(AdminBootstrap.PASSWORD_ENV_VAR, "of the environment"));
         second.runIfNeeded(Optional.empty(), hashExecutor);
 
-        assertThat(second.waitingFor()).isEmpty();
+        assertThat(second.unmetCondition()).isEmpty();
         assertThat(fixture.store().commits()).isEqualTo(commits);
         assertThat(master().account("admin")).isEmpty();
         assertThat(master().account("boss")).isPresent();

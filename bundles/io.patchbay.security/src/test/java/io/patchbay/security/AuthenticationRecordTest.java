@@ -18,7 +18,7 @@ import io.patchbay.security.oauth.OAuthTokenIssuer;
 import io.patchbay.security.operation.AsyncPasswordHasher;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.OperationRejectedException;
-import io.patchbay.security.operation.SigningKeys;
+import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.operation.UserOperations;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
@@ -80,7 +80,7 @@ class AuthenticationRecordTest {
     private final OperationExecutor operations = new OperationExecutor(kit.repository());
     private final RealmPasswordHasher passwords = new RealmPasswordHasher(gate.hashExecutor());
     private final UserOperations users = new UserOperations(operations, passwords);
-    private final SigningKeys keys = new SigningKeys(kit.directory(), operations);
+    private final SigningKeyProvider keys = new SigningKeyProvider(kit.directory(), operations);
     private Instant now = Instant.ofEpochSecond(1_700_000_000);
     private final TicketIssuer tickets =
             new TicketIssuer(

@@ -81,16 +81,16 @@ class SecurityComponentTest {
     @Test
     void becomesReadyOnceAdministratorExists() throws Exception {
         SecurityComponent security = activate();
-        assertThat(security.waitingFor())
+        assertThat(security.unmetCondition())
                 .contains("the initial administrator has not been created yet");
         assertThat(realms(security)).containsOnlyKeys("com.realm");
 
-        await().until(() -> security.waitingFor().isEmpty());
+        await().until(() -> security.unmetCondition().isEmpty());
 
         assertThat(realms(security)).containsOnlyKeys("com.realm", "com.leapsight.bondy");
         security.deactivate();
         SecurityComponent restarted = activate();
-        assertThat(restarted.waitingFor()).isEmpty();
+        assertThat(restarted.unmetCondition()).isEmpty();
         restarted.deactivate();
     }
 

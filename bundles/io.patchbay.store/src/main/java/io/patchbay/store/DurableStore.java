@@ -99,34 +99,34 @@ final class DurableStore implements LocalStore, AutoCloseable {
 
     @Override
     public RecordMap map(String name) {
-        Commit.checkMapName(name);
+        PendingCommit.checkMapName(name);
         return maps.computeIfAbsent(name, DurableMap::new);
     }
 
     @Override
     public Set<String> maps() {
         return maps.keySet().stream()
-                .filter(Commit::isValidMapName)
+                .filter(PendingCommit::isValidMapName)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
     @Override
-    public void check(List<Change> changes) {
+    public void validate(List<Change> changes) {
         int limit = settings.valueLimit();
-        changes.forEach(change -> Commit.check(change, limit));
+        changes.forEach(change -> PendingCommit.check(change, limit));
     }
 
     @Override
     public CompletionStage<Void> commit(List<Change> changes) {
-        return commit(new Commit(changes, settings.valueLimit()));
+        return commit(new PendingCommit(changes, settings.valueLimit()));
     }
 
     @Override
-    public CompletionStage<Void> apply(List<Change> changes) {
-        return commit(new Commit(changes, Integer.MAX_VALUE));
+    public CompletionStage<Void> commitPrevalidated(List<Change> changes) {
+        return commit(new PendingCommit(changes, Integer.MAX_VALUE));
     }
 
-    private CompletionStage<Void> commit(Commit commit) {
+    private CompletionStage<Void> commit(PendingCommit commit) {
         switch (queue.offer(commit)) {
             case ACCEPTED -> {}
             case CLOSED -> commit.reject(stoppedException());
@@ -184,10 +184,10 @@ final class DurableStore implements LocalStore, AutoCloseable {
     }
 
     private void process(List<StoreTask> tasks) throws Exception {
-        var commits = new ArrayList<Commit>(tasks.size());
+        var commits = new ArrayList<PendingCommit>(tasks.size());
         for (StoreTask task : tasks) {
             switch (task) {
-                case Commit commit -> commits.add(commit);
+                case PendingCommit commit -> commits.add(commit);
                 case ExclusiveTask<?> exclusiveTask -> exclusiveTask.run();
             }
         }
@@ -196,12 +196,12 @@ final class DurableStore implements LocalStore, AutoCloseable {
         }
     }
 
-    private void write(List<Commit> commits) throws IOException {
+    private void write(List<PendingCommit> commits) throws IOException {
         var changes = new LinkedHashMap<String, byte @Nullable []>();
         commits.forEach(commit -> changes.putAll(commit.contents()));
         StoreLoader.releaseQuarantined(changes, maps);
         directory.commit(changes);
-        for (Commit commit : commits) {
+        for (PendingCommit commit : commits) {
             applyToMemory(commit.contents());
             counters.recordCommit(commit);
             notifyListeners(commit.changes());
@@ -343,7 +343,7 @@ final class DurableStore implements LocalStore, AutoCloseable {
         changes.forEach(
                 (name, content) -> {
                     var record = new StoredRecord(name, content == null ? new byte[0] : content);
-                    if (Commit.isValidMapName(record.map())) {
+                    if (PendingCommit.isValidMapName(record.map())) {
                         byte[] value = content == null ? null : record.value();
                         result.add(new Change(record.map(), record.key(), value));
                     }

@@ -149,7 +149,7 @@ public final class StoreComponent implements ReadyCheck, MetricSource {
     }
 
     @Override
-    public Optional<String> waitingFor() {
+    public Optional<String> unmetCondition() {
         DurableStore opened = store;
         if (opened != null) {
             return opened.failure().map(e -> "the store has failed: " + e.getMessage());

@@ -13,7 +13,7 @@ final class StoreCounters {
     final LongAdder backups = new LongAdder();
     final LongAdder backupFailures = new LongAdder();
 
-    void recordCommit(Commit commit) {
+    void recordCommit(PendingCommit commit) {
         commits.increment();
         commitNanos.add(commit.elapsedNanos());
         changedBytes.add(commit.bytes());

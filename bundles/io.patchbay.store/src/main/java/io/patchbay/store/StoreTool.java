@@ -4,7 +4,7 @@ import io.patchbay.store.backup.BackupFile;
 import io.patchbay.store.backup.BackupKey;
 import io.patchbay.store.file.CorruptStoreException;
 import io.patchbay.store.file.RecordDirectory;
-import io.patchbay.store.file.Salvage;
+import io.patchbay.store.file.StoreSalvager;
 import io.patchbay.store.file.StoredRecord;
 
 import java.io.IOException;
@@ -95,7 +95,7 @@ public final class StoreTool {
         var records = new ArrayList<StoredRecord>();
         int[] corrupt = {0};
         List<String> problems =
-                Salvage.read(
+                StoreSalvager.read(
                         directory,
                         record -> {
                             if (record.isIntact()) {
@@ -112,7 +112,7 @@ public final class StoreTool {
                     "no records are readable, and the store was left unchanged; restore a backup");
             return 3;
         }
-        Path file = Salvage.replace(directory, records);
+        Path file = StoreSalvager.replace(directory, records);
         out.printf(
                 "%d records, %d of them corrupt, written to %s%n",
                 records.size(), corrupt[0], file.getFileName());
@@ -137,13 +137,13 @@ public final class StoreTool {
         } catch (IOException e) {
             throw new IOException(backup + " cannot be restored: " + e.getMessage(), e);
         }
-        Path file = Salvage.replace(directory, records);
+        Path file = StoreSalvager.replace(directory, records);
         out.printf("%d records restored to %s%n", records.size(), file.getFileName());
         return 0;
     }
 
     private static void requireStore(Path directory) throws IOException {
-        if (!Salvage.isStore(directory)) {
+        if (!StoreSalvager.isStore(directory)) {
             throw new IOException("there is no store in " + directory);
         }
     }

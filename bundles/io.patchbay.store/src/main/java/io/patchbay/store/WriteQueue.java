@@ -41,7 +41,7 @@ final class WriteQueue {
      * Queues a commit. One that exceeds the limit by itself is accepted if no other commit is
      * queued.
      */
-    OfferResult offer(Commit commit) {
+    OfferResult offer(PendingCommit commit) {
         lock.lock();
         try {
             if (closed) {
@@ -103,7 +103,7 @@ final class WriteQueue {
             }
             StoreTask next = tasks.remove();
             batch.add(next);
-            if (!(next instanceof Commit commit)) {
+            if (!(next instanceof PendingCommit commit)) {
                 break;
             }
             batchBytes += commit.estimatedHeapBytes();

@@ -161,7 +161,7 @@ class CorruptionTest {
             store.restore(backup).toCompletableFuture().join();
 
             assertThat(store.corruptCount()).isZero();
-            store.check(notified);
+            store.validate(notified);
         }
     }
 

@@ -50,7 +50,7 @@ public final class MemoryStore implements LocalStore {
     }
 
     @Override
-    public void check(List<Change> changes) {
+    public void validate(List<Change> changes) {
         for (Change change : changes) {
             int length = change.key().length();
             if (!change.map().matches("[a-z][a-z0-9._-]{0,63}") || length == 0 || length > 1024) {
@@ -62,13 +62,13 @@ public final class MemoryStore implements LocalStore {
     }
 
     @Override
-    public CompletionStage<Void> apply(List<Change> changes) {
+    public CompletionStage<Void> commitPrevalidated(List<Change> changes) {
         return commit(changes);
     }
 
     @Override
     public synchronized CompletionStage<Void> commit(List<Change> changes) {
-        check(changes);
+        validate(changes);
         for (Change change : changes) {
             byte[] value = change.value();
             if (value == null) {

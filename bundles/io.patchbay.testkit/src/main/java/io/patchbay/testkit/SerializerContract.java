@@ -9,7 +9,7 @@ import io.patchbay.api.serializer.Serializer;
 import io.patchbay.testkit.WireVectors.Vector;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.format.DecodeBudget;
@@ -294,7 +294,7 @@ public abstract class SerializerContract {
     @Test
     void mutatedMessagesDecodeOrViolateProtocol() {
         List<byte[]> messages = messages();
-        var mutator = new Mutator(new Random(2), messages);
+        var mutator = new MutationFuzzer(new Random(2), messages);
         int read = 0;
         for (int i = 0; i < MUTATIONS; i++) {
             byte[] bytes = mutator.mutate(messages.get(i % messages.size()));
@@ -318,7 +318,7 @@ public abstract class SerializerContract {
     @Test
     void skippingAndReadingAgree() {
         List<byte[]> documents = documents();
-        var mutator = new Mutator(new Random(4), documents);
+        var mutator = new MutationFuzzer(new Random(4), documents);
         for (int i = 0; i < MUTATIONS; i++) {
             assertSkipReadAndCopyAgree(mutator.mutate(documents.get(i % documents.size())));
         }
@@ -470,7 +470,7 @@ public abstract class SerializerContract {
 
     /** Returns sample documents. All are lists, so no proper prefix is a valid document. */
     private List<byte[]> documents() {
-        var codecs = new Codecs();
+        var codecs = new CodecCache();
         boolean usesListCodec = serializer.codec(codecs) == codecs.of(serializer);
         List<byte[]> documents = new ArrayList<>(usesListCodec ? messages() : List.of());
         for (Object value : SampleValues.all(40)) {
@@ -593,17 +593,17 @@ public abstract class SerializerContract {
 
     /** Decodes a message with the list codec, even if the serializer has its own codec. */
     private Message decodeList(byte[] document) {
-        return new Codecs().of(serializer).decode(document, 0, document.length);
+        return new CodecCache().of(serializer).decode(document, 0, document.length);
     }
 
     /** Decodes a message with the serializer's codec. */
     protected final Message decode(byte[] bytes) {
-        return serializer.codec(new Codecs()).decode(bytes, 0, bytes.length);
+        return serializer.codec(new CodecCache()).decode(bytes, 0, bytes.length);
     }
 
     /** Encodes a message with the serializer's codec. */
     protected final byte[] encode(Message message) {
-        MessageCodec codec = serializer.codec(new Codecs());
+        MessageCodec codec = serializer.codec(new CodecCache());
         codec.encode(message);
         return codec.toBytes();
     }

@@ -9,7 +9,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 
 import java.net.InetAddress;
@@ -41,7 +41,7 @@ public final class TestClient {
 
     private TestClient(InMemoryConnection connection, Serializer serializer) {
         this.connection = connection;
-        this.codec = serializer.codec(new Codecs());
+        this.codec = serializer.codec(new CodecCache());
     }
 
     /**

@@ -102,7 +102,7 @@ public final class Dict {
 
     /**
      * Returns an integer, or the default if the key is absent. Accepts the values that {@link
-     * Integral} converts.
+     * IntegerCoercion} converts.
      */
     public long integer(String key, long defaultValue) {
         Object value = get(key);

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** A router that was initialised alone joins an existing installation. */
+/** A router that was initialized alone joins an existing installation. */
 class ClusterBootstrapIT {
     @TempDir private Path folder;
 

@@ -8,7 +8,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class CodecClient implements AutoCloseable {
 
     private CodecClient(ClientConnection connection, Serializer serializer) {
         this.connection = connection;
-        this.codec = serializer.codec(new Codecs());
+        this.codec = serializer.codec(new CodecCache());
     }
 
     static CodecClient overRawSocket(RouterProcess router, Serializer serializer)

@@ -7,7 +7,7 @@ import io.patchbay.testkit.SerializerContract;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 
 import org.junit.jupiter.api.Test;
@@ -111,7 +111,7 @@ class WritingASerializerTest {
     }
 
     private static List<Object> roundTrip(Serializer serializer) {
-        MessageCodec codec = new Codecs().of(serializer);
+        MessageCodec codec = new CodecCache().of(serializer);
         var payload = Payload.of("text", 1L, List.of(true));
         codec.encode(new Message.Yield(7, Dict.EMPTY, payload));
         byte[] bytes = codec.toBytes();

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
  * responses must still be well-formed.
  */
 final class FuzzClient {
-    private static final int STEPS_MAX = 40;
+    private static final int MAX_STEPS = 40;
 
     private static final Duration READ_WAIT = Duration.ofMillis(5);
 
@@ -79,10 +79,10 @@ final class FuzzClient {
         try (ClientConnection connection = transport.open(port, format)) {
             byte[] handshake = transport.handshake(format, mutator);
             send(connection, mutator.oneIn(2) ? mutator.bytes(handshake) : handshake);
-            for (int i = random.nextInt(STEPS_MAX); i > 0; i--) {
+            for (int i = random.nextInt(MAX_STEPS); i > 0; i--) {
                 send(
                         connection,
-                        frames(i == STEPS_MAX - 1 ? MessageGenerator.hello() : generator.next()));
+                        frames(i == MAX_STEPS - 1 ? MessageGenerator.hello() : generator.next()));
                 discardInput(connection);
             }
             disconnect(connection);
@@ -97,7 +97,7 @@ final class FuzzClient {
                     mutator.oneIn(6)
                             ? frames(hello)
                             : transport.frame(format, format.write(hello)));
-            for (int i = random.nextInt(STEPS_MAX); i > 0; i--) {
+            for (int i = random.nextInt(MAX_STEPS); i > 0; i--) {
                 readAvailable(connection);
                 send(connection, frames(generator.next()));
             }

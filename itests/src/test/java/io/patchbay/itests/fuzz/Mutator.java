@@ -10,8 +10,8 @@ import java.util.Random;
 
 /** Generates edge-case values and applies random mutations to messages and bytes. */
 final class Mutator {
-    private static final int DEPTH_MAX = 5_000;
-    private static final int LONG_TEXT_MAX = 70_000;
+    private static final int MAX_DEPTH = 5_000;
+    private static final int MAX_LONG_TEXT = 70_000;
     private static final byte[] BYTES = {
         0, 1, -1, 0x7f, -0x80, '"', '\\', '[', ']', '{', '}', ',', '-', '9', -0x40, -0x21, -0x25
     };
@@ -90,7 +90,7 @@ final class Mutator {
     String text() {
         return switch (random.nextInt(10)) {
             case 0 -> "";
-            case 1 -> "x".repeat(random.nextInt(oneIn(9) ? LONG_TEXT_MAX : 300));
+            case 1 -> "x".repeat(random.nextInt(oneIn(9) ? MAX_LONG_TEXT : 300));
             case 2 -> "\0" + (oneIn(9) ? "not base64!" : any("", "AA==", "AAA="));
             case 3 -> any("\ud83d\ude00", "\ud800", "\u2028", "\uffff", "\\u0000\"");
             case 4 -> any("a b", "a..b", ".a", "a.", "#", "com.example.\u00e4", "wamp.error.x");
@@ -100,7 +100,7 @@ final class Mutator {
 
     /** Returns nested lists and maps, occasionally thousands of levels deep. */
     private Object nested() {
-        int depth = oneIn(40) ? random.nextInt(DEPTH_MAX) : random.nextInt(40);
+        int depth = oneIn(40) ? random.nextInt(MAX_DEPTH) : random.nextInt(40);
         Object value = random.nextInt();
         for (int i = 0; i < depth; i++) {
             value = random.nextBoolean() ? List.of(value) : Map.of("k", value);

@@ -30,10 +30,10 @@ public interface Cluster {
     boolean isDiscovering();
 
     /**
-     * Returns why this node must not initialise a new cluster now, as text for an operator, or
+     * Returns why this node must not initialize a new cluster now, as text for an operator, or
      * empty if it may. The result can change without a call to the listeners.
      *
-     * @param emptyNodes names of the nodes that have confirmed that they are not initialised
+     * @param emptyNodes names of the nodes that have confirmed that they are not initialized
      */
     default Optional<String> bootstrapBlocker(Set<String> emptyNodes) {
         return isDiscovering() ? Optional.of("no other node has answered yet") : Optional.empty();

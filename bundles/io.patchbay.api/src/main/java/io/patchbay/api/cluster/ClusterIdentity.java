@@ -10,11 +10,11 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface ClusterIdentity {
     /** The progress of a node towards membership of a cluster. */
     enum State {
-        /** Has no cluster ID, and may join or initialise a cluster. */
+        /** Has no cluster ID, and may join or initialize a cluster. */
         EMPTY,
-        /** Has no cluster ID, but knows that a cluster exists and must not initialise another. */
+        /** Has no cluster ID, but knows that a cluster exists and must not initialize another. */
         JOINING,
-        /** Was initialised alone, has never linked, and holds only defaults and file imports. */
+        /** Was initialized alone, has never linked, and holds only defaults and file imports. */
         PROVISIONAL,
         /** Belongs to its cluster permanently. */
         ESTABLISHED

@@ -21,10 +21,10 @@ public interface ReadyCheck extends Supplier<Optional<String>> {
     String ROUTING = "patchbay.ready=routing";
 
     /** Returns a description of the unmet condition for operators, or empty when ready. */
-    Optional<String> waitingFor();
+    Optional<String> unmetCondition();
 
     @Override
     default Optional<String> get() {
-        return waitingFor();
+        return unmetCondition();
     }
 }

@@ -57,11 +57,11 @@ public interface HttpExchange {
      * Reports that the client has authenticated. The request and its connection no longer count
      * against the memory budget for unauthenticated peers.
      */
-    default void trust() {}
+    default void markAuthenticated() {}
 
     /**
      * Charges memory to the budget for unauthenticated peers until the request ends. Does nothing
-     * after {@link #trust}.
+     * after {@link #markAuthenticated}.
      *
      * @return false if the handler must drop the data and complete; the listener then replaces its
      *     response with 413 or 503

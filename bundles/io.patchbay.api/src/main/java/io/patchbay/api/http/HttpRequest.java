@@ -31,7 +31,7 @@ public record HttpRequest(
         ConnectionInfo connection,
         HttpExchange exchange) {
 
-    private static final int FORM_FIELDS_MAX = 100;
+    private static final int MAX_FORM_FIELDS = 100;
 
     /** Creates a request that has no network connection. */
     public HttpRequest(
@@ -78,9 +78,9 @@ public record HttpRequest(
             throw new IllegalArgumentException("expected application/x-www-form-urlencoded");
         }
         var fields = new LinkedHashMap<String, List<String>>();
-        String[] pairs = new String(body, StandardCharsets.UTF_8).split("&", FORM_FIELDS_MAX + 1);
-        if (pairs.length > FORM_FIELDS_MAX) {
-            throw new IllegalArgumentException("expected at most " + FORM_FIELDS_MAX + " fields");
+        String[] pairs = new String(body, StandardCharsets.UTF_8).split("&", MAX_FORM_FIELDS + 1);
+        if (pairs.length > MAX_FORM_FIELDS) {
+            throw new IllegalArgumentException("expected at most " + MAX_FORM_FIELDS + " fields");
         }
         for (String pair : pairs) {
             int separator = pair.indexOf('=');

@@ -58,5 +58,5 @@ public interface LoginAttempt {
     boolean confirmJoin(Identity admitted);
 
     /** Records an authentication failure against the claimed user and the client address. */
-    void failed();
+    void recordFailure();
 }

@@ -1,6 +1,6 @@
 package io.patchbay.api.serializer;
 
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.MalformedDocumentException;
 
 /**
@@ -49,7 +49,7 @@ public final class BatchReader {
             next = offset + length + 1;
         } else {
             offset = next + Integer.BYTES;
-            length = end < offset ? -1 : Bytes.getInt(data, next);
+            length = end < offset ? -1 : ByteArrayAccess.getInt(data, next);
             if (length < 0 || length > end - offset) {
                 throw new MalformedDocumentException("truncated message in batch", next);
             }

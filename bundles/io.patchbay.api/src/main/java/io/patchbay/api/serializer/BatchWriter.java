@@ -1,6 +1,6 @@
 package io.patchbay.api.serializer;
 
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 
 import java.util.Arrays;
 
@@ -39,7 +39,7 @@ public final class BatchWriter {
         int messageLength = headLength + tailLength;
         reserve(messageLength + Integer.BYTES);
         if (!isText) {
-            Bytes.putInt(bytes, length, messageLength);
+            ByteArrayAccess.putInt(bytes, length, messageLength);
             length += Integer.BYTES;
         }
         System.arraycopy(head, 0, bytes, length, headLength);

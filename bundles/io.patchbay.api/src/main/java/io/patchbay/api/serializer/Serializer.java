@@ -1,6 +1,6 @@
 package io.patchbay.api.serializer;
 
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.format.Format;
 
@@ -29,7 +29,7 @@ public interface Serializer extends Format {
      *
      * @param codecs the codec cache of the session's thread
      */
-    default MessageCodec codec(Codecs codecs) {
+    default MessageCodec codec(CodecCache codecs) {
         return codecs.of(this);
     }
 }

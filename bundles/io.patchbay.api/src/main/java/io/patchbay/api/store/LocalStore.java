@@ -20,11 +20,11 @@ public interface LocalStore extends Store {
      *
      * @throws IllegalArgumentException if a map name, key or value is invalid
      */
-    void check(List<Change> changes);
+    void validate(List<Change> changes);
 
     /**
      * Like {@link #commit}, but for changes that were validated at their origin. Values may exceed
      * the local size limit.
      */
-    CompletionStage<Void> apply(List<Change> changes);
+    CompletionStage<Void> commitPrevalidated(List<Change> changes);
 }

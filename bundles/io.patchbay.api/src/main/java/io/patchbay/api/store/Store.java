@@ -52,7 +52,7 @@ public interface Store {
 
     /**
      * Reports that the master realm and its administrator are stored. Until then, only the node
-     * that initialises a cluster offers this service, so they are generated once. Called by the
+     * that initializes a cluster offers this service, so they are generated once. Called by the
      * security bundle; idempotent. The stage fails like that of {@link #commit(List)}.
      */
     default CompletionStage<Void> completeBootstrap() {

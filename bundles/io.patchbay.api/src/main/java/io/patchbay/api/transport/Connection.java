@@ -57,7 +57,7 @@ public interface Connection {
      * Reverts {@link #markAuthenticated}: the session has ended and the peer has to authenticate
      * again.
      */
-    default void distrust() {}
+    default void markUnauthenticated() {}
 
     /**
      * Charges data derived from the peer's messages to the memory budget for unauthenticated peers,

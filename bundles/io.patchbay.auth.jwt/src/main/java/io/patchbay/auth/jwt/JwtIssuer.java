@@ -132,7 +132,7 @@ public final class JwtIssuer implements ReadyCheck {
     }
 
     @Override
-    public Optional<String> waitingFor() {
+    public Optional<String> unmetCondition() {
         return settings == null ? Optional.of(configError) : Optional.empty();
     }
 

@@ -45,7 +45,7 @@ final class KafkaCluster implements AutoCloseable {
      * @param name the name from which client IDs are derived
      */
     KafkaCluster(String name, ConfigReader settings) {
-        this.clientConfig = ClientSettings.of(name, settings);
+        this.clientConfig = KafkaClientSettings.of(name, settings);
         this.autoCreateTopics = settings.getBoolean("allow_topic_auto_creation", false);
         IGNORED_BONDY_SETTINGS.stream()
                 .filter(settings::has)
@@ -56,7 +56,7 @@ final class KafkaCluster implements AutoCloseable {
 
     /** Reads the settings without creating a client. */
     static void validate(ConfigReader settings) {
-        ClientSettings.of("", settings);
+        KafkaClientSettings.of("", settings);
         settings.getBoolean("allow_topic_auto_creation", false);
         IGNORED_BONDY_SETTINGS.forEach(settings::value);
     }

@@ -41,10 +41,10 @@ final class Mqtt3Connection extends PahoConnection implements MqttCallback {
 
     private static final Logger LOG = LoggerFactory.getLogger(Mqtt3Connection.class);
 
-    private final BrokerSettings broker;
+    private final MqttBrokerSettings broker;
     private final MqttAsyncClient client;
 
-    Mqtt3Connection(BrokerSettings broker, String mapping, Listener listener) {
+    Mqtt3Connection(MqttBrokerSettings broker, String mapping, Listener listener) {
         super(broker, listener);
         this.broker = broker;
         try {

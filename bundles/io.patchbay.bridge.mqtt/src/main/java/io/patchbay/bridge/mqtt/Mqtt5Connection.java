@@ -57,11 +57,11 @@ final class Mqtt5Connection extends PahoConnection implements MqttCallback {
         org.eclipse.paho.mqttv5.client.logging.LoggerFactory.setLogger(PahoLogger.class.getName());
     }
 
-    private final BrokerSettings broker;
+    private final MqttBrokerSettings broker;
     private final MqttAsyncClient client;
     private volatile long maxPacketBytes = Long.MAX_VALUE;
 
-    Mqtt5Connection(BrokerSettings broker, String mapping, Listener listener) {
+    Mqtt5Connection(MqttBrokerSettings broker, String mapping, Listener listener) {
         super(broker, listener);
         this.broker = broker;
         try {

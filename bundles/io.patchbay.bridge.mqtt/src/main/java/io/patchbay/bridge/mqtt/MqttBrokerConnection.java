@@ -18,17 +18,17 @@ import java.util.Optional;
  * will message.
  */
 final class MqttBrokerConnection implements BrokerConnection, MqttConnection.Listener {
-    private final BrokerSettings broker;
-    private final SubscriptionTracker subscriptions;
+    private final MqttBrokerSettings broker;
+    private final TopicFilterTracker subscriptions;
     private final MqttConnection monitorConnection;
     private final LoopbackHeaderCache headerCache = new LoopbackHeaderCache();
     private volatile Optional<String> currentError = Optional.of("not connected yet");
     private volatile boolean isClosed;
 
     MqttBrokerConnection(
-            BrokerSettings broker,
+            MqttBrokerSettings broker,
             MqttConnection.@Nullable Will will,
-            SubscriptionTracker subscriptions) {
+            TopicFilterTracker subscriptions) {
         this.broker = broker;
         this.subscriptions = subscriptions;
         // All nodes open the same link, and a broker allows only one connection per client ID.

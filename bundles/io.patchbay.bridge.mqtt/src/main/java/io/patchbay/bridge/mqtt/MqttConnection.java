@@ -100,7 +100,7 @@ interface MqttConnection {
     }
 
     /** Creates a connection for a mapping without connecting it. */
-    static MqttConnection of(BrokerSettings broker, String mapping, Listener listener) {
+    static MqttConnection of(MqttBrokerSettings broker, String mapping, Listener listener) {
         return new ReconnectingConnection(
                 attemptListener ->
                         broker.isMqtt5()

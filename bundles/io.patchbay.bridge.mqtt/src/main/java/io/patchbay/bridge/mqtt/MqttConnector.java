@@ -12,11 +12,11 @@ import org.osgi.service.component.annotations.Component;
 /** Bridge connector for MQTT 5 and MQTT 3.1.1. */
 @Component(property = BridgeConnector.NAME + "=mqtt")
 public final class MqttConnector implements BridgeConnector {
-    private final SubscriptionTracker subscriptions = new SubscriptionTracker();
+    private final TopicFilterTracker subscriptions = new TopicFilterTracker();
 
     @Override
     public void validateSettings(ConfigReader settings) {
-        BrokerSettings.of("", settings);
+        MqttBrokerSettings.of("", settings);
         readWill(settings.getSection("will"));
     }
 
@@ -34,7 +34,7 @@ public final class MqttConnector implements BridgeConnector {
     @Override
     public BrokerConnection open(String name, ConfigReader settings) throws Exception {
         return new MqttBrokerConnection(
-                BrokerSettings.of(name, settings),
+                MqttBrokerSettings.of(name, settings),
                 readWill(settings.getSection("will")),
                 subscriptions);
     }

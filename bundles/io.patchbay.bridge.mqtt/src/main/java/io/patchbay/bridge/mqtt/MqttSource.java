@@ -99,7 +99,7 @@ final class MqttSource implements Source, MqttConnection.Listener {
      *
      * @param sessionKey the key under which the session's filters are tracked
      */
-    void start(MqttConnection newConnection, SubscriptionTracker subscriptions, String sessionKey)
+    void start(MqttConnection newConnection, TopicFilterTracker subscriptions, String sessionKey)
             throws Exception {
         connection = newConnection;
         try {

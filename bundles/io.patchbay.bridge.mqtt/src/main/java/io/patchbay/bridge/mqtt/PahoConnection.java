@@ -43,7 +43,7 @@ abstract class PahoConnection implements MqttConnection {
         void start(CompletableFuture<T> future) throws Exception;
     }
 
-    PahoConnection(BrokerSettings broker, Listener listener) {
+    PahoConnection(MqttBrokerSettings broker, Listener listener) {
         this.networkModule = new SocketNetworkModule(broker);
         this.listener = listener;
     }

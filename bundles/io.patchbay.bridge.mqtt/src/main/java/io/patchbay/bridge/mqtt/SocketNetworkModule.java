@@ -30,12 +30,12 @@ final class SocketNetworkModule
     private static final Logger LOG = LoggerFactory.getLogger(SocketNetworkModule.class);
     private static final int CONNECT_TIMEOUT_MS = 8000;
 
-    private final BrokerSettings broker;
+    private final MqttBrokerSettings broker;
     private final CountDownLatch firstWrite = new CountDownLatch(1);
     private volatile @Nullable Socket socket;
     private volatile @Nullable BatchingOutputStream output;
 
-    SocketNetworkModule(BrokerSettings broker) {
+    SocketNetworkModule(MqttBrokerSettings broker) {
         this.broker = broker;
     }
 

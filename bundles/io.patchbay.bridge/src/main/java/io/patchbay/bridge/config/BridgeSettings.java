@@ -4,7 +4,7 @@ import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.support.spec.DottedKeys;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
@@ -76,7 +76,7 @@ public record BridgeSettings(
             } else if (links.getSection(name).getBoolean(DottedKeys.ENABLED, true)) {
                 Map<String, Object> settings = links.getSection(name).asMap();
                 settings.remove(DottedKeys.ENABLED);
-                specs.add(new LinkSpec(name, name, settings, UnknownKeys.REJECT));
+                specs.add(new LinkSpec(name, name, settings, UnknownKeyPolicy.REJECT));
             }
         }
         return specs;

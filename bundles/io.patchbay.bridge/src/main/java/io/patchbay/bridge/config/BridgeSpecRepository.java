@@ -6,7 +6,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
 import io.patchbay.api.store.WriteOrigin;
-import io.patchbay.bridge.spec.BridgeFile;
+import io.patchbay.bridge.spec.BridgeSpecFile;
 import io.patchbay.bridge.spec.LinkSpec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.json.InvalidJsonException;
@@ -81,7 +81,7 @@ public final class BridgeSpecRepository {
     }
 
     /** Sets the specifications from configuration files, which take precedence over stored ones. */
-    public synchronized void configure(Collection<LinkSpec> propertyLinks, BridgeFile file) {
+    public synchronized void configure(Collection<LinkSpec> propertyLinks, BridgeSpecFile file) {
         var configuredLinks = new HashMap<String, LinkSpec>();
         propertyLinks.forEach(link -> configuredLinks.put(link.name(), link));
         file.links().forEach(link -> configuredLinks.put(link.name(), link));

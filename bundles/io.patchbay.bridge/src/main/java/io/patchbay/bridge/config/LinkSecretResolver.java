@@ -1,6 +1,6 @@
 package io.patchbay.bridge.config;
 
-import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.secret.SecretReferences;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** Resolves secret references in link settings, so that specifications need not contain secrets. */
-public record LinkSecretResolver(Secrets secrets) implements UnaryOperator<Map<String, Object>> {
+public record LinkSecretResolver(SecretReferences secrets)
+        implements UnaryOperator<Map<String, Object>> {
     /**
      * Returns a copy of the settings with all references resolved.
      *

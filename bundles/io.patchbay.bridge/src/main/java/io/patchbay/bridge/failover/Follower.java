@@ -1,8 +1,8 @@
 package io.patchbay.bridge.failover;
 
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.bridge.queue.EventCodec;
 import io.patchbay.bridge.queue.OutboxReplica;
+import io.patchbay.bridge.queue.QueuedEventCodec;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +26,7 @@ final class Follower {
     private final QueueReplicaStore replicas;
     private final QueuePeers peers;
     private final Function<String, Optional<FailoverTarget>> failoverTargets;
-    private final EventCodec codec;
+    private final QueuedEventCodec codec;
     private final Duration failoverTimeout;
     private final EventLoopExecutor loop;
 
@@ -40,7 +40,7 @@ final class Follower {
             QueueReplicaStore replicas,
             QueuePeers peers,
             Function<String, Optional<FailoverTarget>> failoverTargets,
-            EventCodec codec,
+            QueuedEventCodec codec,
             Duration failoverTimeout,
             EventLoopExecutor loop) {
         this.replicas = replicas;
@@ -196,7 +196,10 @@ final class Follower {
     /** Logs the first failure of a transfer. The next periodic check retries it. */
     private static void deferTransfer(QueueReplica replica, Throwable cause) {
         if (!replica.hasTransferFailed) {
-            LOG.warn("Failed to take over {}: {}; retrying", replica.queue, cause.toString());
+            LOG.warn(
+                    "Failed to take over the events of queue {}: {}; retrying",
+                    replica.queue,
+                    cause.toString());
         }
         replica.hasTransferFailed = true;
     }

@@ -265,7 +265,7 @@ final class Leader {
         if (progress.end() > sentPosition) {
             LOG.warn(
                     "Mapping {}: node {} holds replicated events that are missing from"
-                            + " the local queue and will take them over",
+                            + " the local queue and will forward them",
                     mapping,
                     peer.node());
             outbox.regenerateJournalId();

@@ -8,8 +8,8 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.bridge.queue.DurableOutbox;
-import io.patchbay.bridge.queue.EventCodec;
 import io.patchbay.bridge.queue.FormatLookup;
+import io.patchbay.bridge.queue.QueuedEventCodec;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,7 +100,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
                         replicas,
                         peers,
                         this::findFailoverTarget,
-                        new EventCodec(formats),
+                        new QueuedEventCodec(formats),
                         failoverTimeout,
                         loop);
     }

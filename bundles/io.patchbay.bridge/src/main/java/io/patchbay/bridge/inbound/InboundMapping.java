@@ -11,8 +11,8 @@ import io.patchbay.bridge.convert.PayloadEncoding;
 import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
-import io.patchbay.bridge.mapping.Mapping;
 import io.patchbay.bridge.mapping.RealmSessionTracker;
+import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.ErrorMessages;
@@ -33,7 +33,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 
 /** A mapping that publishes broker records to a realm, for the shards assigned to this node. */
-public final class InboundMapping extends Mapping {
+public final class InboundMapping extends RunningMapping {
     private static final Logger LOG = LoggerFactory.getLogger(InboundMapping.class);
     private static final String ENCODING = "encoding";
     private static final long CLOSE_POLL_NANOS = 100_000_000;

@@ -2,8 +2,8 @@ package io.patchbay.bridge.outbound;
 
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
-import io.patchbay.bridge.queue.EventCodec;
 import io.patchbay.bridge.queue.Outbox;
+import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.wamp.format.ByteSink;
 
 import java.io.IOException;
@@ -15,11 +15,11 @@ import java.util.List;
 final class DeadLetterBatch {
     private final Outbox outbox;
     private final DeadLetterQueue deadLetters;
-    private final EventCodec codec;
+    private final QueuedEventCodec codec;
     private final List<Outbox.Entry> entries = new ArrayList<>();
     private final List<DeadLetter> pending = new ArrayList<>();
 
-    DeadLetterBatch(Outbox outbox, DeadLetterQueue deadLetters, EventCodec codec) {
+    DeadLetterBatch(Outbox outbox, DeadLetterQueue deadLetters, QueuedEventCodec codec) {
         this.outbox = outbox;
         this.deadLetters = deadLetters;
         this.codec = codec;

@@ -10,13 +10,13 @@ import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.failover.QueueReplicator;
 import io.patchbay.bridge.mapping.BridgeContext;
 import io.patchbay.bridge.mapping.ConnectionSupervisor;
-import io.patchbay.bridge.mapping.Mapping;
+import io.patchbay.bridge.mapping.RunningMapping;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DurableOutbox;
-import io.patchbay.bridge.queue.EventCodec;
 import io.patchbay.bridge.queue.MemoryOutbox;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.MappingStats;
 
@@ -40,7 +40,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** A mapping that sends events published on this node to a broker. */
-public final class OutboundMapping extends Mapping {
+public final class OutboundMapping extends RunningMapping {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundMapping.class);
 
     private static final int REPLAY_BATCH_SIZE = 1000;
@@ -221,7 +221,8 @@ public final class OutboundMapping extends Mapping {
         }
         clearError();
         var deadLetterBatch =
-                new DeadLetterBatch(currentOutbox, deadLetters, new EventCodec(context.formats()));
+                new DeadLetterBatch(
+                        currentOutbox, deadLetters, new QueuedEventCodec(context.formats()));
         var dispatcher =
                 new OutboxDispatcher(
                         currentOutbox, converter, sink, deliveryPolicy(), stats, deadLetterBatch);
@@ -326,7 +327,7 @@ public final class OutboundMapping extends Mapping {
     }
 
     private int replay(List<DeadLetter> batch, Set<Long> selectedIds) throws IOException {
-        var codec = new EventCodec(context.formats());
+        var codec = new QueuedEventCodec(context.formats());
         var replayed = new ArrayList<Long>();
         var events = new ArrayList<QueuedEvent>();
         for (DeadLetter deadLetter : batch) {
@@ -352,7 +353,9 @@ public final class OutboundMapping extends Mapping {
         var view = new LinkedHashMap<String, Object>();
         try {
             QueuedEvent event =
-                    new EventCodec(context.formats()).read(deadLetter.content()).orElseThrow();
+                    new QueuedEventCodec(context.formats())
+                            .read(deadLetter.content())
+                            .orElseThrow();
             view.put("topic", event.topic());
             view.put("publication_id", event.publication());
             view.put("timestamp", event.timestamp());

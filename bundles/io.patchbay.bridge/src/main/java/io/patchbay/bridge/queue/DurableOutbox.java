@@ -28,8 +28,8 @@ public final class DurableOutbox implements Outbox {
     private final Deque<Entry> redeliveries = new ArrayDeque<>();
 
     private final JournalCheckpoint checkpoint;
-    private final EventCodec encoder;
-    private final EventCodec decoder;
+    private final QueuedEventCodec encoder;
+    private final QueuedEventCodec decoder;
     private final InFlightEntries inFlight;
     private byte @Nullable [] undecodedRecord;
     private long size;
@@ -43,8 +43,8 @@ public final class DurableOutbox implements Outbox {
         this.journal = Journal.open(directory, segmentBytes);
         this.checkpoint = JournalCheckpoint.open(directory.resolve("settled"), journal);
         this.inFlight = new InFlightEntries(checkpoint.position());
-        this.encoder = new EventCodec(formats);
-        this.decoder = new EventCodec(formats);
+        this.encoder = new QueuedEventCodec(formats);
+        this.decoder = new QueuedEventCodec(formats);
         this.size = countRecords();
         this.reader = new JournalReader(journal, checkpoint.position());
     }

@@ -1,8 +1,8 @@
 package io.patchbay.bridge.queue;
 
 import io.patchbay.support.io.PrivateFiles;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.ByteSink;
-import io.patchbay.wamp.format.Bytes;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -115,7 +115,7 @@ public final class Journal implements AutoCloseable {
         batch.put(record, 0, length);
         checksum.reset();
         checksum.update(batch.array(), offset + 4, HEADER_BYTES - 4 + length);
-        Bytes.putInt(batch.array(), offset, (int) checksum.getValue());
+        ByteArrayAccess.putInt(batch.array(), offset, (int) checksum.getValue());
         return position;
     }
 

@@ -1,6 +1,6 @@
 package io.patchbay.bridge.queue;
 
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 
 import org.jspecify.annotations.Nullable;
 
@@ -92,17 +92,17 @@ public final class JournalReader implements AutoCloseable {
         if (position + Journal.HEADER_BYTES > end || !fill(Journal.HEADER_BYTES)) {
             return 0;
         }
-        int length = Bytes.getInt(buffer, offset + 4);
+        int length = ByteArrayAccess.getInt(buffer, offset + 4);
         if (length <= 0
                 || length > Journal.MAX_RECORD_BYTES
-                || Bytes.getInt(buffer, offset + 8) != (int) position
+                || ByteArrayAccess.getInt(buffer, offset + 8) != (int) position
                 || position + Journal.HEADER_BYTES + length > end
                 || !fill(Journal.HEADER_BYTES + length)) {
             return 0;
         }
         checksum.reset();
         checksum.update(buffer, offset + 4, Journal.HEADER_BYTES - 4 + length);
-        return (int) checksum.getValue() == Bytes.getInt(buffer, offset) ? length : 0;
+        return (int) checksum.getValue() == ByteArrayAccess.getInt(buffer, offset) ? length : 0;
     }
 
     /**

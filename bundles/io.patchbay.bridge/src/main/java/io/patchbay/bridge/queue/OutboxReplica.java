@@ -71,7 +71,7 @@ public final class OutboxReplica implements AutoCloseable {
     }
 
     /** Returns the oldest unacknowledged events, up to approximately the given size. */
-    public EventBatch readOldest(EventCodec codec, int maxBytes) throws IOException {
+    public EventBatch readOldest(QueuedEventCodec codec, int maxBytes) throws IOException {
         var events = new ArrayList<QueuedEvent>();
         try (var reader = new JournalReader(journal, acknowledgedPosition())) {
             long limit = acknowledgedPosition() + maxBytes;

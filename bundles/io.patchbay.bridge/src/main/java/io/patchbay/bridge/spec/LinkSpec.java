@@ -1,7 +1,7 @@
 package io.patchbay.bridge.spec;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,12 +14,12 @@ import java.util.Map;
  * @param unknownKeys the policy for settings that the connector does not know
  */
 public record LinkSpec(
-        String name, String connector, Map<String, Object> settings, UnknownKeys unknownKeys) {
+        String name, String connector, Map<String, Object> settings, UnknownKeyPolicy unknownKeys) {
     private static final String NAME = "name";
     private static final String CONNECTOR = "connector";
 
     /** Parses {@code {name, connector, ...}}. All other fields are connector settings. */
-    public static LinkSpec read(ConfigReader options, UnknownKeys unknownKeys) {
+    public static LinkSpec read(ConfigReader options, UnknownKeyPolicy unknownKeys) {
         String name = SpecNames.readName(options, NAME);
         String connector = SpecNames.normalize(options.getString(CONNECTOR, name));
         Map<String, Object> settings = options.asMap();

@@ -7,7 +7,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.support.spec.Default;
 import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.RecordBinder;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.MatchPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ public record MappingSpec(
         boolean isPaused,
         boolean isRequiredForReadiness,
         Map<String, Object> json,
-        UnknownKeys unknownKeys) {
+        UnknownKeyPolicy unknownKeys) {
     private static final RecordBinder<Document> BINDER = new RecordBinder<>(Document.class);
     private static final String PAUSED = "paused";
 
@@ -131,11 +131,11 @@ public record MappingSpec(
 
     /** Parses a mapping and rejects unknown keys. */
     public static MappingSpec read(Map<String, Object> json) {
-        return read(ConfigReader.of(json), UnknownKeys.REJECT);
+        return read(ConfigReader.of(json), UnknownKeyPolicy.REJECT);
     }
 
     /** Parses a mapping, or throws a {@link ConfigException}. */
-    public static MappingSpec read(ConfigReader source, UnknownKeys unknownKeys) {
+    public static MappingSpec read(ConfigReader source, UnknownKeyPolicy unknownKeys) {
         Document mapping = BINDER.bind(source, unknownKeys);
         Queue queue = mapping.queue;
         Retry retry = mapping.retry;

@@ -3,7 +3,7 @@ package io.patchbay.bridge.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.secret.SecretReferences;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +18,7 @@ class LinkSecretResolverTest {
     @TempDir Path directory;
 
     private LinkSecretResolver resolver() {
-        var secrets = new Secrets();
+        var secrets = new SecretReferences();
         secrets.add(new FileSecretProvider(directory));
         return new LinkSecretResolver(secrets);
     }

@@ -13,10 +13,10 @@ import io.patchbay.bridge.convert.TemplateContext;
 import io.patchbay.bridge.queue.DeadLetter;
 import io.patchbay.bridge.queue.DeadLetterQueue;
 import io.patchbay.bridge.queue.DurableOutbox;
-import io.patchbay.bridge.queue.EventCodec;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.bridge.queue.QueuedEventCodec;
 import io.patchbay.bridge.spec.MappingSpec;
 import io.patchbay.bridge.support.DeliveryPolicy;
 import io.patchbay.bridge.support.MappingStats;
@@ -115,7 +115,8 @@ class OutboxDispatcherTest {
                         new LoopDetector(() -> "o", "test"),
                         NO_FORMATS,
                         stats);
-        var deadLetterBatch = new DeadLetterBatch(outbox, deadLetters, new EventCodec(NO_FORMATS));
+        var deadLetterBatch =
+                new DeadLetterBatch(outbox, deadLetters, new QueuedEventCodec(NO_FORMATS));
         var dispatcher =
                 new OutboxDispatcher(outbox, converter, sink, policy, stats, deadLetterBatch);
         dispatcher.run(() -> outbox.size() == 0);

@@ -48,7 +48,7 @@ class OutboxReplicaTest {
     }
 
     private static List<Long> publicationIds(OutboxReplica replica) throws IOException {
-        return replica.readOldest(new EventCodec(NO_FORMATS), 1 << 20).events().stream()
+        return replica.readOldest(new QueuedEventCodec(NO_FORMATS), 1 << 20).events().stream()
                 .map(QueuedEvent::publication)
                 .toList();
     }
@@ -59,7 +59,7 @@ class OutboxReplicaTest {
             copy(replica, 0, 1);
 
             QueuedEvent copied =
-                    replica.readOldest(new EventCodec(NO_FORMATS), 1).events().getFirst();
+                    replica.readOldest(new QueuedEventCodec(NO_FORMATS), 1).events().getFirst();
 
             assertThat(copied.id()).isEqualTo(original.next().id());
         }

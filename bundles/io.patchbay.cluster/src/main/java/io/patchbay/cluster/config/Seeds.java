@@ -40,7 +40,7 @@ public record Seeds(List<String> entries, int defaultPort, Path base) {
         }
         int colon = entry.indexOf(':');
         boolean hasPort = colon >= 0 && colon == entry.lastIndexOf(':');
-        return entry.indexOf('/') < 0 && (!hasPort || Addresses.isValid(entry));
+        return entry.indexOf('/') < 0 && (!hasPort || HostPortFormat.isValid(entry));
     }
 
     /**
@@ -80,14 +80,14 @@ public record Seeds(List<String> entries, int defaultPort, Path base) {
     }
 
     private void resolve(String entry, Map<String, List<String>> found, Consumer<String> onError) {
-        boolean hasPort = Addresses.isValid(entry);
-        String host = hasPort ? Addresses.host(entry) : entry;
-        int port = hasPort ? Addresses.port(entry) : defaultPort;
+        boolean hasPort = HostPortFormat.isValid(entry);
+        String host = hasPort ? HostPortFormat.host(entry) : entry;
+        int port = hasPort ? HostPortFormat.port(entry) : defaultPort;
         var addresses = new ArrayList<String>();
-        found.put(Addresses.format(host, port), addresses);
+        found.put(HostPortFormat.format(host, port), addresses);
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {
-                addresses.add(Addresses.format(address.getHostAddress(), port));
+                addresses.add(HostPortFormat.format(address.getHostAddress(), port));
             }
         } catch (UnknownHostException e) {
             onError.accept("unknown host " + host);

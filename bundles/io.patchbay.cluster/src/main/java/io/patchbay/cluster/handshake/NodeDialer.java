@@ -1,7 +1,7 @@
 package io.patchbay.cluster.handshake;
 
 import io.netty.channel.Channel;
-import io.patchbay.cluster.config.Addresses;
+import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.wire.LinkConnection;
@@ -60,7 +60,7 @@ public final class NodeDialer {
             HandshakeRequest request,
             OutboundHandshake.Callback callback,
             Consumer<HandshakeRejectedException> onFailure) {
-        InetSocketAddress resolved = Addresses.resolve(address);
+        InetSocketAddress resolved = HostPortFormat.resolve(address);
         if (closed) {
             onFailure.accept(
                     new HandshakeRejectedException(Reason.NOT_NOW, "this node is shutting down"));

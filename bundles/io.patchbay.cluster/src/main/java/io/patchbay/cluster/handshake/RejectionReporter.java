@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.LongAdder;
 /** Counts rejected connections and logs them at most once a minute per address. Thread-safe. */
 public final class RejectionReporter {
     private static final Logger LOG = LoggerFactory.getLogger(RejectionReporter.class);
-    private static final int ADDRESSES_MAX = 1_000;
+    private static final int MAX_ADDRESSES = 1_000;
 
     private final Map<Reason, LongAdder> counts = new EnumMap<>(Reason.class);
-    private final LogThrottle logThrottle = new LogThrottle(1, ADDRESSES_MAX);
+    private final LogThrottle logThrottle = new LogThrottle(1, MAX_ADDRESSES);
 
     public RejectionReporter() {
         for (Reason reason : Reason.values()) {

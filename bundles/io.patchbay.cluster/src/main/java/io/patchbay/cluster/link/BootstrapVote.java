@@ -1,6 +1,6 @@
 package io.patchbay.cluster.link;
 
-/** A node's position on initialising a new cluster, sent to its peers in each status message. */
+/** A node's position on initializing a new cluster, sent to its peers in each status message. */
 enum BootstrapVote {
     /** An unreachable node may hold the data of an existing cluster. */
     WAIT,

@@ -2,7 +2,7 @@ package io.patchbay.cluster.link;
 
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.cluster.handshake.HandshakeRejectedException;
-import io.patchbay.cluster.wire.HandshakeAttributes;
+import io.patchbay.cluster.wire.LinkAttributes;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.wamp.Uri;
 
@@ -31,10 +31,10 @@ final class ControlConnectionHandler implements ConnectionHandler {
     @Override
     public void receive(byte[] data, int offset, int length) {
         try {
-            if (length > 0 && data[offset] == HandshakeAttributes.SWIM_MARKER) {
+            if (length > 0 && data[offset] == LinkAttributes.SWIM_MARKER) {
                 links.swim().receive(data, offset + 1, length - 1);
             } else {
-                links.onControlMessage(link, HandshakeAttributes.decode(data, offset, length));
+                links.onControlMessage(link, LinkAttributes.decode(data, offset, length));
             }
         } catch (IOException | HandshakeRejectedException e) {
             LOG.warn(

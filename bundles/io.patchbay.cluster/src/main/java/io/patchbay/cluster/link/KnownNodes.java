@@ -1,6 +1,6 @@
 package io.patchbay.cluster.link;
 
-import io.patchbay.cluster.config.Addresses;
+import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.support.io.PrivateFiles;
 
 import org.slf4j.Logger;
@@ -36,7 +36,7 @@ public final class KnownNodes {
             List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
             for (String line : lines) {
                 int space = line.indexOf(' ');
-                if (space > 0 && Addresses.isValid(line.substring(space + 1))) {
+                if (space > 0 && HostPortFormat.isValid(line.substring(space + 1))) {
                     nodes.put(line.substring(0, space), line.substring(space + 1));
                 }
             }

@@ -5,7 +5,7 @@ import io.patchbay.api.cluster.ClusterProtocol;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionHandler;
-import io.patchbay.cluster.config.Addresses;
+import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.handshake.HandshakeRejectedException;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
@@ -13,7 +13,7 @@ import io.patchbay.cluster.handshake.HandshakeRequest;
 import io.patchbay.cluster.handshake.InboundHandshake;
 import io.patchbay.cluster.handshake.NodeDialer;
 import io.patchbay.cluster.link.Link.ChannelKey;
-import io.patchbay.cluster.wire.HandshakeAttributes;
+import io.patchbay.cluster.wire.LinkAttributes;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.NettyLoop;
@@ -60,7 +60,7 @@ public final class Links implements InboundHandshake.Acceptor {
     private final LinkSettings settings;
     private final ReachabilityTracker reachability;
     private final KnownNodes knownNodes;
-    private final Bootstrap bootstrap;
+    private final ClusterBootstrapPolicy bootstrap;
     private final ProtocolChannels channels;
     private final Function<Links, MembershipProtocol> swimFactory;
     private final Map<String, Link> links = new TreeMap<>();
@@ -89,7 +89,7 @@ public final class Links implements InboundHandshake.Acceptor {
             LinkSettings settings,
             ReachabilityTracker reachability,
             KnownNodes knownNodes,
-            Bootstrap bootstrap,
+            ClusterBootstrapPolicy bootstrap,
             Function<Links, MembershipProtocol> swimFactory) {
         this.self = self;
         this.loops = loops;
@@ -130,9 +130,9 @@ public final class Links implements InboundHandshake.Acceptor {
                     seedAnswered(address, remote.node().name());
                     return onAccepted(remote, connection);
                 },
-                refusal -> {
-                    seedAnswered(address, refusal.responder());
-                    onFailure.accept(refusal);
+                rejection -> {
+                    seedAnswered(address, rejection.responder());
+                    onFailure.accept(rejection);
                 });
     }
 
@@ -172,7 +172,7 @@ public final class Links implements InboundHandshake.Acceptor {
                             Reason.NOT_NOW, "the store is not available yet");
             case PEER_MUST_RESET -> {
                 // A refusal is not authenticated, so present the claim in a new handshake.
-                if (Addresses.isValid(address)) {
+                if (HostPortFormat.isValid(address)) {
                     scheduleRetry(() -> probe(address, rejection -> {}), 1);
                 }
                 throw new HandshakeRejectedException(
@@ -268,7 +268,7 @@ public final class Links implements InboundHandshake.Acceptor {
             pendingConnections.put(address, future);
         }
         future.whenComplete((control, failure) -> removePendingConnection(address));
-        if (Addresses.isValid(address)) {
+        if (HostPortFormat.isValid(address)) {
             probe(address, rejection -> {});
         }
         return future;
@@ -335,7 +335,7 @@ public final class Links implements InboundHandshake.Acceptor {
     }
 
     private static void leave(LinkConnection control) {
-        control.send(HandshakeAttributes.of("leaving", "true"));
+        control.send(LinkAttributes.of("leaving", "true"));
         control.close(CloseReason.GOING_AWAY);
     }
 
@@ -447,7 +447,7 @@ public final class Links implements InboundHandshake.Acceptor {
     }
 
     /** Handles a status or departure message. */
-    synchronized void onControlMessage(Link link, HandshakeAttributes attributes)
+    synchronized void onControlMessage(Link link, LinkAttributes attributes)
             throws HandshakeRejectedException {
         if (attributes.has("identity") && bootstrap.isIdentityLoaded()) {
             checkIdentity(link.name(), link.address(), HandshakeRequest.claimOf(attributes));
@@ -536,7 +536,7 @@ public final class Links implements InboundHandshake.Acceptor {
 
     /** Sends the local protocols, connected nodes and current time to all connected nodes. */
     public synchronized void broadcastStatus() {
-        HandshakeAttributes status = status();
+        LinkAttributes status = status();
         for (Link link : links.values()) {
             LinkConnection control = link.control();
             if (control != null) {
@@ -549,12 +549,12 @@ public final class Links implements InboundHandshake.Acceptor {
      * Builds the status message. It lists the connected nodes, so that a new node need not wait for
      * SWIM.
      */
-    private synchronized HandshakeAttributes status() {
+    private synchronized LinkAttributes status() {
         var nodes =
                 links.values().stream()
                         .filter(link -> link.node() != null)
                         .map(link -> link.name() + "=" + link.address());
-        return HandshakeAttributes.of(
+        return LinkAttributes.of(
                 "users",
                 channels.names(),
                 "identity",

@@ -1,6 +1,6 @@
 package io.patchbay.cluster.link;
 
-import io.patchbay.cluster.config.Addresses;
+import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.config.Seeds;
 
 import java.util.ArrayList;
@@ -63,7 +63,9 @@ public final class SeedTracker {
     /** Each address may be another node, but dual-stack hosts often listen on one IP family. */
     private static boolean isOneFamilyReached(List<String> addresses, Predicate<String> isReached) {
         return addresses.stream()
-                .collect(Collectors.groupingBy(address -> Addresses.host(address).contains(":")))
+                .collect(
+                        Collectors.groupingBy(
+                                address -> HostPortFormat.host(address).contains(":")))
                 .values()
                 .stream()
                 .anyMatch(family -> family.stream().allMatch(isReached));

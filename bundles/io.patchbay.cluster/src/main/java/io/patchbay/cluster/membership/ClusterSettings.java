@@ -3,7 +3,7 @@ package io.patchbay.cluster.membership;
 import io.netty.handler.ssl.ClientAuth;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.cluster.config.Addresses;
+import io.patchbay.cluster.config.HostPortFormat;
 import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.config.Seeds;
 import io.patchbay.net.ListenerSettings;
@@ -26,7 +26,7 @@ import java.util.Set;
  * @param quorum of nodes that this one must reach to serve clients
  * @param evictionTimeout after so long a node that is gone is forgotten; 0 = never
  * @param discoveryTimeout after so long without an answer of any seed the node serves alone
- * @param forceBootstrap whether a cluster may be initialised although seeds are unreachable
+ * @param forceBootstrap whether a cluster may be initialized although seeds are unreachable
  */
 public record ClusterSettings(
         String cluster,
@@ -41,12 +41,12 @@ public record ClusterSettings(
 
     public static final int DEFAULT_PORT = 18_086;
 
-    private static final int PORT_MAX = 65_535;
+    private static final int MAX_PORT = 65_535;
     private static final int DAY_MS = 86_400_000;
-    private static final int MESSAGE_MIN = 1 << 16;
-    private static final int MESSAGE_MAX = 1 << 28;
+    private static final int MIN_MESSAGE = 1 << 16;
+    private static final int MAX_MESSAGE = 1 << 28;
     private static final int MAX_CONNECTIONS = 10_000;
-    private static final int NODES_MAX = 1_000;
+    private static final int MAX_NODES = 1_000;
 
     /**
      * Parses and validates the configuration.
@@ -55,19 +55,21 @@ public record ClusterSettings(
      * @throws ConfigException if a value is invalid
      */
     public static ClusterSettings of(ConfigReader settings, Path base) {
-        int port = settings.getInt("port", -1, PORT_MAX);
+        int port = settings.getInt("port", -1, MAX_PORT);
         return new ClusterSettings(
                 settings.getString("cluster.name"),
                 port < 0 ? Optional.empty() : Optional.of(listener(settings, port, base)),
-                port < 0 ? "" : advertisedAddress(settings, Addresses.localInterfaceAddresses()),
+                port < 0
+                        ? ""
+                        : advertisedAddress(settings, HostPortFormat.localInterfaceAddresses()),
                 seeds(settings, base),
                 new LinkSettings(
-                        settings.getInt("message.limit.bytes", MESSAGE_MIN, MESSAGE_MAX),
-                        settings.getLong("queue.limit.bytes", MESSAGE_MIN, Long.MAX_VALUE),
+                        settings.getInt("message.limit.bytes", MIN_MESSAGE, MAX_MESSAGE),
+                        settings.getLong("queue.limit.bytes", MIN_MESSAGE, Long.MAX_VALUE),
                         millis(settings, "heartbeat.interval.ms"),
                         millis(settings, "heartbeat.timeout.ms")),
                 new PartitionMonitor.Quorum(
-                        settings.getInt("nodes.min", 0, NODES_MAX),
+                        settings.getInt("nodes.min", 0, MAX_NODES),
                         millis(settings, "nodes.min.timeout.ms")),
                 Duration.ofSeconds(
                         settings.getInt("node.eviction.timeout.s", 0, Integer.MAX_VALUE)),

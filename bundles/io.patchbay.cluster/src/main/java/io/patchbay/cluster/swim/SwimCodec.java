@@ -15,14 +15,14 @@ import java.io.UncheckedIOException;
 
 /**
  * Encodes SWIM messages with Java serialization. Deserialization is limited to ScaleCube's classes,
- * enums and strings, and to {@link #BYTES_MAX} bytes.
+ * enums and strings, and to {@link #MAX_BYTES} bytes.
  */
 final class SwimCodec implements MessageCodec {
-    private static final int BYTES_MAX = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
     private static final ObjectInputFilter ALLOWED =
             ObjectInputFilter.Config.createFilter(
                     "maxbytes="
-                            + BYTES_MAX
+                            + MAX_BYTES
                             + ";maxdepth=8;maxrefs=100000;maxarray=100000;"
                             + "io.scalecube.cluster.**;java.lang.Enum;java.lang.String;!*");
 

@@ -19,7 +19,7 @@ final class LinkReader extends LengthPrefixedFrameHandler {
      * Bytes that may be buffered beyond one message while reading is paused, before the connection
      * is aborted.
      */
-    private static final int BACKLOG_BYTES_MAX = 4 << 20;
+    private static final int MAX_BACKLOG_BYTES = 4 << 20;
 
     private final LinkConnection connection;
 
@@ -89,6 +89,6 @@ final class LinkReader extends LengthPrefixedFrameHandler {
 
     @Override
     protected long maxBufferedBytes() {
-        return (long) connection.receiveLimit() + BACKLOG_BYTES_MAX;
+        return (long) connection.receiveLimit() + MAX_BACKLOG_BYTES;
     }
 }

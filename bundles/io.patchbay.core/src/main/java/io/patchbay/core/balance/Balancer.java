@@ -11,7 +11,7 @@ public interface Balancer {
      * @param candidates at least one candidate, in registration order
      * @param key the hash of the routing key, if this balancer is keyed
      */
-    int choose(Candidate[] candidates, long key);
+    int choose(BalancerTarget[] candidates, long key);
 
     /** Returns the index of the candidate to try if the given one is unavailable. */
     default int next(int index, int size) {

@@ -20,11 +20,11 @@ public enum InvocationPolicy {
     FIRST(new FirstBalancer()),
     LAST(new LastBalancer()),
     RANDOM(new RandomBalancer()),
-    ROUNDROBIN(RoundRobin::new),
-    LOAD(LeastLoaded::new),
-    QUEUE_LEAST_LOADED(LeastLoaded::new),
-    QUEUE_LEAST_LOADED_SAMPLE(new SampledLeastLoaded()),
-    JUMP_CONSISTENT_HASH(new JumpConsistentHash());
+    ROUNDROBIN(RoundRobinBalancer::new),
+    LOAD(LeastLoadedBalancer::new),
+    QUEUE_LEAST_LOADED(LeastLoadedBalancer::new),
+    QUEUE_LEAST_LOADED_SAMPLE(new SampledLeastLoadedBalancer()),
+    JUMP_CONSISTENT_HASH(new JumpHashBalancer());
 
     private static final String NAMES =
             Arrays.stream(values())

@@ -3,7 +3,7 @@ package io.patchbay.core.balance;
 /** Selects the callee that registered last; the others are standbys. */
 public final class LastBalancer implements Balancer {
     @Override
-    public int choose(Candidate[] candidates, long key) {
+    public int choose(BalancerTarget[] candidates, long key) {
         return candidates.length - 1;
     }
 

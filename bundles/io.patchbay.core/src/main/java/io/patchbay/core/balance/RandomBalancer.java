@@ -5,7 +5,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Selects a candidate uniformly at random. */
 public final class RandomBalancer implements Balancer {
     @Override
-    public int choose(Candidate[] candidates, long key) {
+    public int choose(BalancerTarget[] candidates, long key) {
         return ThreadLocalRandom.current().nextInt(candidates.length);
     }
 

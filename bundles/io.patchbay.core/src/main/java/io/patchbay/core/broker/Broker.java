@@ -6,7 +6,7 @@ import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.api.session.EventTaps.TapHandler;
 import io.patchbay.api.session.Identity;
-import io.patchbay.core.registry.Registry;
+import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteEntry;
@@ -50,7 +50,7 @@ import java.util.function.Supplier;
 public final class Broker {
     private static final int MAX_SHARD_KEY_LENGTH = 255;
 
-    private final Registry<Subscription> subscriptions;
+    private final UriRegistry<Subscription> subscriptions;
     private final RetainedEvents retained = new RetainedEvents();
     private final PublishTapRegistry taps;
     private final History history;
@@ -70,12 +70,12 @@ public final class Broker {
         this.policy = policy;
         this.peers = peers;
         this.listener = listener;
-        this.subscriptions = new Registry<>(realm);
+        this.subscriptions = new UriRegistry<>(realm);
         this.taps = new PublishTapRegistry(realm);
         this.history = new History(realm, historyStore);
     }
 
-    public Registry<Subscription> registry() {
+    public UriRegistry<Subscription> registry() {
         return subscriptions;
     }
 
@@ -122,7 +122,7 @@ public final class Broker {
      * Requires the registry entry lock.
      */
     private static @Nullable Subscription releaseIfEmpty(
-            Subscription subscription, Registry<Subscription>.IdSource ids) {
+            Subscription subscription, UriRegistry<Subscription>.IdSource ids) {
         if (!subscription.isEmpty()) {
             return subscription;
         }
@@ -212,7 +212,7 @@ public final class Broker {
                     "subscription limit reached: this session has " + count + " subscriptions");
         }
         return subscriptions.accepts(match, topic)
-                || validator.reject(WampError.UNAVAILABLE, Registry.PATTERN_LIMIT_MESSAGE);
+                || validator.reject(WampError.UNAVAILABLE, UriRegistry.PATTERN_LIMIT_MESSAGE);
     }
 
     private boolean checkShardLimitOrReject(
@@ -225,7 +225,7 @@ public final class Broker {
                         "subscription '"
                                 + topic
                                 + "' has reached the limit of "
-                                + Shards.MAX_KEYS
+                                + SubscriptionShardKeys.MAX_KEYS
                                 + " shard keys");
     }
 
@@ -587,7 +587,7 @@ public final class Broker {
             RemoteRealm remoteRealm,
             RouteEntry route,
             @Nullable Subscription entry,
-            Registry<Subscription>.IdSource ids) {
+            UriRegistry<Subscription>.IdSource ids) {
         if (entry == null && route.count() == 0) {
             return null;
         }

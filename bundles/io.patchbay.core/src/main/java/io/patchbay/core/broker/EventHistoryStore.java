@@ -6,7 +6,7 @@ import io.patchbay.api.store.StoreException;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Publish;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.format.Format;
@@ -63,7 +63,7 @@ public final class EventHistoryStore {
      * @param codecs the codecs of the calling thread
      */
     CompletableFuture<Void> replace(
-            Uri realm, List<HistoryEvent> evicted, HistoryEvent event, Codecs codecs) {
+            Uri realm, List<HistoryEvent> evicted, HistoryEvent event, CodecCache codecs) {
         List<Change> changes = removals(realm, evicted);
         Format format = event.payload().format();
         MessageCodec codec = codecs.of(format == null ? formats.get().iterator().next() : format);
@@ -132,7 +132,7 @@ public final class EventHistoryStore {
         if (current == null) {
             return;
         }
-        var codecs = new Codecs();
+        var codecs = new CodecCache();
         String prefix = realm + " ";
         current.map(MAP)
                 .forEach(
@@ -150,7 +150,7 @@ public final class EventHistoryStore {
                         });
     }
 
-    private @Nullable HistoryEvent read(String key, byte[] value, Codecs codecs) {
+    private @Nullable HistoryEvent read(String key, byte[] value, CodecCache codecs) {
         String name = new String(value, 1, value[0], StandardCharsets.US_ASCII);
         int start = 1 + value[0];
         for (Format format : formats.get()) {

@@ -3,7 +3,7 @@ package io.patchbay.core.broker;
 import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +107,7 @@ public final class History {
      * @return a future that completes once the event is persisted, or immediately if it is not
      *     durable
      */
-    CompletableFuture<Void> add(HistoryEvent event, Codecs codecs) {
+    CompletableFuture<Void> add(HistoryEvent event, CodecCache codecs) {
         HistoryLog log = logFor(event.topic());
         return log != null && log.add(event) && log.isDurable()
                 ? historyStore.replace(realm, log.drainEvicted(), event, codecs)

@@ -1,7 +1,7 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.session.Identity;
-import io.patchbay.core.registry.Registry;
+import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.runtime.FlowControlled;
 import io.patchbay.core.session.EncodedEvent;
@@ -66,7 +66,7 @@ final class Publication implements Consumer<Subscription> {
      * Delivers the event to all matching subscriptions and collects the nodes that have
      * subscribers.
      */
-    void fanOut(Registry<Subscription> subscriptions) {
+    void fanOut(UriRegistry<Subscription> subscriptions) {
         subscriptions.forEachMatch(topic, this); // passing this avoids allocating a callback
     }
 

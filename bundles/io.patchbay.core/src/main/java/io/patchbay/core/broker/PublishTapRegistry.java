@@ -1,6 +1,6 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.core.registry.Registry;
+import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The publish taps of a realm on this node, indexed by topic. Thread-safe. */
 final class PublishTapRegistry {
-    private final Registry<PublishTap[]> topics;
+    private final UriRegistry<PublishTap[]> topics;
     private final AtomicInteger count = new AtomicInteger();
 
     PublishTapRegistry(Uri realm) {
-        this.topics = new Registry<>(realm);
+        this.topics = new UriRegistry<>(realm);
     }
 
     boolean isEmpty() {

@@ -1,7 +1,7 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.session.Identity;
-import io.patchbay.core.session.NameList;
+import io.patchbay.core.session.AuthNameList;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
@@ -32,7 +32,7 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
      * @param names the listed names, when filtering by authid or authrole
      */
     record FilterList(
-            Attribute attribute, boolean isEligibleList, Set<Long> sessions, NameList names) {
+            Attribute attribute, boolean isEligibleList, Set<Long> sessions, AuthNameList names) {
         boolean passes(long session, Identity identity) {
             boolean isListed =
                     switch (attribute) {
@@ -91,12 +91,12 @@ public record SubscriberFilter(List<FilterList> lists, long excludedSession) {
                                     attribute,
                                     isEligibleList,
                                     Set.copyOf(options.ids(option)),
-                                    NameList.NONE)
+                                    AuthNameList.NONE)
                             : new FilterList(
                                     attribute,
                                     isEligibleList,
                                     Set.of(),
-                                    NameList.of(options.strings(option))));
+                                    AuthNameList.of(options.strings(option))));
         } else if (options.asMap().containsKey(option)) {
             throw InvalidOptionException.forNullValue(
                     option, "a list"); // null must not disable the filter

@@ -36,7 +36,7 @@ public final class Subscription implements RouteEntry.Source {
     private volatile RemoteRealm[] remoteRealms = RemoteRealm.NONE;
 
     /** Created lazily for the first shard key. */
-    private volatile @Nullable Shards shards;
+    private volatile @Nullable SubscriptionShardKeys shards;
 
     Subscription(long id, MatchPolicy match, Uri topic) {
         this.id = id;
@@ -94,7 +94,7 @@ public final class Subscription implements RouteEntry.Source {
 
     @Override
     public RouteEntry localRoute() {
-        Shards current = shards;
+        SubscriptionShardKeys current = shards;
         return RouteEntry.ofSubscription(
                 match,
                 topic,
@@ -128,10 +128,10 @@ public final class Subscription implements RouteEntry.Source {
     }
 
     /** Requires the registry entry lock. */
-    private Shards shards() {
-        Shards current = shards;
+    private SubscriptionShardKeys shards() {
+        SubscriptionShardKeys current = shards;
         if (current == null) {
-            shards = current = new Shards();
+            shards = current = new SubscriptionShardKeys();
         }
         return current;
     }
@@ -148,7 +148,7 @@ public final class Subscription implements RouteEntry.Source {
 
     /** Returns whether the shard key already exists or there is capacity for it. Thread-safe. */
     boolean acceptsShardKey(String key) {
-        Shards current = shards;
+        SubscriptionShardKeys current = shards;
         return current == null || current.accepts(key);
     }
 
@@ -156,7 +156,7 @@ public final class Subscription implements RouteEntry.Source {
      * Returns the shard key for a resource key, or {@code null} if the subscription is not sharded.
      */
     @Nullable String shardOf(String resourceKey) {
-        Shards current = shards;
+        SubscriptionShardKeys current = shards;
         return current == null ? null : current.select(resourceKey);
     }
 

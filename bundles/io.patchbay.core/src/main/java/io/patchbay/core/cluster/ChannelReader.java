@@ -13,7 +13,7 @@ import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.codec.ProtocolViolationException;
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.Format;
 import io.patchbay.wamp.format.ValueReader;
 
@@ -65,16 +65,17 @@ final class ChannelReader {
                     FrameType.CALL_REJECTED ->
                     readSessionFrame(frameType, data, offset, length);
             case FrameType.CALLER_CLOSE ->
-                    removeRemoteCaller(Bytes.getLong(data, offset + 1 + Integer.BYTES));
+                    removeRemoteCaller(ByteArrayAccess.getLong(data, offset + 1 + Integer.BYTES));
             case FrameType.SYNC_COMPLETE ->
-                    channel.advertiser().onSyncComplete(Bytes.getLong(data, offset + 1));
+                    channel.advertiser().onSyncComplete(ByteArrayAccess.getLong(data, offset + 1));
             case FrameType.ROUTE_UPDATE,
                     FrameType.PAUSE,
                     FrameType.RESUME,
                     FrameType.SYNC_REQUEST,
                     FrameType.ROUTE_DIGEST,
                     FrameType.VERIFY_ROUTES -> {
-                Realm realm = protocol.realm(symbols.resolve(Bytes.getInt(data, offset + 1)));
+                Realm realm =
+                        protocol.realm(symbols.resolve(ByteArrayAccess.getInt(data, offset + 1)));
                 if (frameType == FrameType.SYNC_REQUEST) {
                     channel.advertiser().onSyncRequest(realm);
                 } else if (realm != null) {
@@ -101,8 +102,8 @@ final class ChannelReader {
                             .check(
                                     peerNode.remoteRealm(realm),
                                     new RouteDigest.Snapshot(
-                                            Bytes.getLong(data, offset),
-                                            Bytes.getLong(data, offset + Long.BYTES)));
+                                            ByteArrayAccess.getLong(data, offset),
+                                            ByteArrayAccess.getLong(data, offset + Long.BYTES)));
             case FrameType.VERIFY_ROUTES -> {
                 var actualRoutes = new ArrayList<RouteEntry>();
                 RouteEntryCodec.read(
@@ -112,8 +113,8 @@ final class ChannelReader {
                         entry -> actualRoutes.add(RouteAntiEntropy.actualRoute(realm, entry)));
                 channel.writer().sendRoutes(realm, actualRoutes);
             }
-            case FrameType.PAUSE -> pause(realm, Bytes.getLong(data, offset));
-            default -> resume(Bytes.getLong(data, offset));
+            case FrameType.PAUSE -> pause(realm, ByteArrayAccess.getLong(data, offset));
+            default -> resume(ByteArrayAccess.getLong(data, offset));
         }
     }
 
@@ -147,9 +148,9 @@ final class ChannelReader {
     }
 
     private void readSessionFrame(int frameType, byte[] data, int offset, int length) {
-        Uri serializer = symbols.resolve(Bytes.getShort(data, offset + 1));
-        Uri realmUri = symbols.resolve(Bytes.getInt(data, offset + 3));
-        long session = Bytes.getLong(data, offset + 7);
+        Uri serializer = symbols.resolve(ByteArrayAccess.getShort(data, offset + 1));
+        Uri realmUri = symbols.resolve(ByteArrayAccess.getInt(data, offset + 3));
+        long session = ByteArrayAccess.getLong(data, offset + 7);
         Format format = serializer(serializer.toString());
         Realm realm = protocol.realm(realmUri);
         int bodyOffset = offset + ChannelWriter.HEADER_BYTES;

@@ -30,7 +30,7 @@ public final class InitialSyncCheck {
      * Returns why the node is not ready, or empty during discovery and once the sync has completed
      * or timed out.
      */
-    public Optional<String> waitingFor(Cluster cluster) {
+    public Optional<String> unmetCondition(Cluster cluster) {
         if (complete || cluster.isDiscovering()) {
             return Optional.empty();
         }

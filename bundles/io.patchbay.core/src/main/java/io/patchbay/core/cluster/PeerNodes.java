@@ -1,9 +1,9 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.api.cluster.Node;
-import io.patchbay.core.realm.Peers;
+import io.patchbay.core.realm.ClusterPeerView;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.realm.Realms;
+import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.remote.RemoteRealm;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.remote.RouteEntry;
@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The connected peer nodes. Fans out local route changes to all of them. Thread-safe. */
-public final class PeerNodes implements Peers {
-    private final Supplier<Realms> realms;
+public final class PeerNodes implements ClusterPeerView {
+    private final Supplier<RealmRegistry> realms;
     private volatile RouteAdvertiser[] advertisers = {};
     private final List<PeerNode> peers = new ArrayList<>();
     private volatile String localNodeName = "";
@@ -26,7 +26,7 @@ public final class PeerNodes implements Peers {
     /**
      * @param realms supplies the local realms, which are created after this object
      */
-    public PeerNodes(Supplier<Realms> realms) {
+    public PeerNodes(Supplier<RealmRegistry> realms) {
         this.realms = realms;
     }
 

@@ -6,8 +6,8 @@ import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.dealer.RemoteDealer;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.FlowControlled;
+import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientRole;
-import io.patchbay.core.session.Features;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
 import io.patchbay.wamp.Dict;
@@ -27,8 +27,8 @@ final class PeerProxySession implements SessionOutput, RemoteDealer.Proxy {
             new Identity("node", Identity.TRUSTED, "cluster", "cluster", Dict.EMPTY);
 
     /** The features assumed for remote callees. The peer checks those of the actual callee. */
-    private static final Features FEATURES =
-            Features.NONE
+    private static final ClientFeatures FEATURES =
+            ClientFeatures.NONE
                     .with(Feature.PAYLOAD_PASSTHRU_MODE)
                     .with(
                             ClientRole.CALLEE,

@@ -6,8 +6,8 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.dealer.CallOrigin;
 import io.patchbay.core.dealer.DealerSession;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientRole;
-import io.patchbay.core.session.Features;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
 import io.patchbay.core.session.SessionOutput;
@@ -29,8 +29,8 @@ final class RemoteCallerSession implements SessionOutput, CallOrigin {
     /** Inter-node detail that indicates whether the caller supports payload passthru mode. */
     private static final String PASSTHRU = "payload_passthru_mode";
 
-    private static final Features FEATURES =
-            Features.NONE.with(
+    private static final ClientFeatures FEATURES =
+            ClientFeatures.NONE.with(
                     ClientRole.CALLER,
                     Feature.PROGRESSIVE_CALL_RESULTS,
                     Feature.PROGRESSIVE_CALL_INVOCATIONS);
@@ -85,7 +85,7 @@ final class RemoteCallerSession implements SessionOutput, CallOrigin {
      * Returns the features assumed for the caller. Its own node has already performed most feature
      * checks.
      */
-    private static Features features(Dict details) {
+    private static ClientFeatures features(Dict details) {
         return details.bool(PASSTHRU, false)
                 ? FEATURES.with(ClientRole.CALLER, Feature.PAYLOAD_PASSTHRU_MODE)
                 : FEATURES;

@@ -2,7 +2,7 @@ package io.patchbay.core.cluster;
 
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.registry.Registry;
+import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RouteDigest;
 import io.patchbay.core.remote.RouteEntry;
 
@@ -127,7 +127,7 @@ final class RouteAntiEntropy {
      * Looks up an entry under its lock, because an entry still being created may already have been
      * advertised.
      */
-    private static <E> @Nullable E findUnderLock(Registry<E> registry, RouteEntry route) {
+    private static <E> @Nullable E findUnderLock(UriRegistry<E> registry, RouteEntry route) {
         return registry.compute(route.match(), route.uri(), (entry, ids) -> entry);
     }
 }

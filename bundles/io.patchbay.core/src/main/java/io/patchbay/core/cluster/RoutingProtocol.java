@@ -6,7 +6,7 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.realm.Realms;
+import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.core.session.SessionContext;
@@ -32,13 +32,13 @@ public final class RoutingProtocol implements ClusterProtocol {
 
     private final RouterHost host;
     private final SessionContext context;
-    private final Realms realms;
+    private final RealmRegistry realms;
     private final PeerNodes peerNodes;
     private final Map<Node, PeerNode> peers = new HashMap<>();
 
-    public RoutingProtocol(RouterHost host, Realms realms, PeerNodes peerNodes) {
+    public RoutingProtocol(RouterHost host, RealmRegistry realms, PeerNodes peerNodes) {
         this.host = host;
-        this.context = new ChannelContext(host);
+        this.context = new ProxySessionContext(host);
         this.realms = realms;
         this.peerNodes = peerNodes;
     }

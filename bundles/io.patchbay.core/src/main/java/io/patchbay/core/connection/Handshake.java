@@ -12,8 +12,8 @@ import io.patchbay.api.session.WampException;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.ErrorText;
+import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.ClientRole;
-import io.patchbay.core.session.Features;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
 import io.patchbay.wamp.InvalidOptionException;
@@ -57,7 +57,7 @@ public final class Handshake {
     private @Nullable AuthExchange exchange;
     private String method = "";
     private List<String> offeredMethods = List.of();
-    private Features features = Features.NONE;
+    private ClientFeatures features = ClientFeatures.NONE;
     private boolean challenged;
     private @Nullable Runnable realmsLoadedCallback;
 
@@ -76,7 +76,7 @@ public final class Handshake {
         Dict roles;
         try {
             roles = hello.details().dict("roles");
-            features = Features.of(roles);
+            features = ClientFeatures.of(roles);
             offeredMethods = parseOfferedMethods();
         } catch (InvalidOptionException e) {
             throw new ProtocolViolationException("HELLO: " + e.getMessage());
@@ -309,7 +309,7 @@ public final class Handshake {
                 client.challenge(new Message.Challenge(method, challenge.extra()));
             }
             case AuthOutcome.Rejected rejected -> {
-                Objects.requireNonNull(login).failed();
+                Objects.requireNonNull(login).recordFailure();
                 reject(JoinDecision.AUTHENTICATION_FAILED);
             }
         }

@@ -4,7 +4,7 @@ import io.patchbay.api.auth.AuthMethod;
 import io.patchbay.api.realm.RealmDirectory;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.realm.Realms;
+import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message.Hello;
@@ -28,7 +28,7 @@ public final class HandshakeService {
     private static final BiFunction<Uri, ConnectionInfo, CompletionStage<Boolean>> NO_AUTO_CREATE =
             (realm, client) -> CompletableFuture.completedStage(false);
 
-    private final Realms realms;
+    private final RealmRegistry realms;
     private final String agent;
     private final Map<String, AuthMethod> methods = new ConcurrentHashMap<>();
     private volatile BiFunction<Uri, ConnectionInfo, CompletionStage<Boolean>> realmCreator =
@@ -36,7 +36,7 @@ public final class HandshakeService {
 
     private volatile boolean isolated;
 
-    public HandshakeService(Realms realms, String agent) {
+    public HandshakeService(RealmRegistry realms, String agent) {
         this.realms = realms;
         this.agent = agent;
     }

@@ -12,7 +12,7 @@ import io.patchbay.core.realm.RealmSession;
 import io.patchbay.core.runtime.ErrorText;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
-import io.patchbay.core.session.Features;
+import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionContext;
 import io.patchbay.wamp.Dict;
@@ -213,7 +213,7 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
         output.send(new Goodbye(Dict.EMPTY, WampError.GOODBYE_AND_OUT));
         endSession();
         state = State.CLOSED;
-        connection.distrust();
+        connection.markUnauthenticated();
         setDeadline(context.limits().helloTimeout(), this::onRejoinTimeout);
     }
 
@@ -224,7 +224,8 @@ public final class WampConnectionHandler implements ConnectionHandler, Handshake
     }
 
     @Override
-    public void admit(Realm realm, long id, Identity identity, Features features, Dict attributes) {
+    public void admit(
+            Realm realm, long id, Identity identity, ClientFeatures features, Dict attributes) {
         var joined =
                 new RouterSession(
                         id,

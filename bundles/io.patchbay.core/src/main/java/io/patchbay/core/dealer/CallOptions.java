@@ -2,7 +2,7 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.balance.Balancer;
-import io.patchbay.core.balance.JumpConsistentHash;
+import io.patchbay.core.balance.JumpHashBalancer;
 import io.patchbay.core.runtime.SizeEstimator;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
@@ -43,7 +43,7 @@ record CallOptions(
             new CallOptions(false, false, false, -1, false, null, Dict.EMPTY, 0);
 
     /** The balancer for {@code runmode: "partition"}. */
-    static final Balancer PARTITION_BALANCER = new JumpConsistentHash();
+    static final Balancer PARTITION_BALANCER = new JumpHashBalancer();
 
     /**
      * @throws InvalidOptionException if an option has an invalid value

@@ -1,6 +1,6 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.wamp.Payload;
 
 import java.util.LinkedHashMap;
@@ -28,7 +28,7 @@ final class CallQueue {
      * @return {@code false} if the queue is full
      */
     synchronized boolean add(PendingCall call, Payload payload) {
-        Limits limits = call.caller.limits();
+        SessionLimits limits = call.caller.limits();
         int exempt = Math.max(calls.isEmpty() ? 0 : largest, payload.length());
         if (calls.size() >= limits.maxPendingCalls()
                 || bytes + payload.length() - exempt > limits.outboundBytes()) {

@@ -4,10 +4,10 @@ import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.realm.Disclosure;
 import io.patchbay.api.realm.Feature;
-import io.patchbay.core.registry.Registry;
+import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RealmPeers;
 import io.patchbay.core.remote.RouteEntry;
-import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.core.session.ClientRole;
 import io.patchbay.core.session.Passthru;
 import io.patchbay.core.session.RequestValidator;
@@ -39,8 +39,8 @@ public final class Dealer {
 
     private static final String SHUTTING_DOWN = "the router is shutting down";
 
-    private final Registry<Registration> registry;
-    private final Registrations registrations;
+    private final UriRegistry<Registration> registry;
+    private final RegistrationTable registrations;
     private final BuiltInProcedures builtIns;
 
     public Dealer(
@@ -48,12 +48,12 @@ public final class Dealer {
             RealmPeers peers,
             RegistrationListener listener,
             BuiltInProcedures builtIns) {
-        this.registry = new Registry<>(realm);
-        this.registrations = new Registrations(registry, peers, listener);
+        this.registry = new UriRegistry<>(realm);
+        this.registrations = new RegistrationTable(registry, peers, listener);
         this.builtIns = builtIns;
     }
 
-    public Registry<Registration> registry() {
+    public UriRegistry<Registration> registry() {
         return registry;
     }
 
@@ -158,7 +158,7 @@ public final class Dealer {
     /** Returns why the caller cannot start another call now, or {@code null} if it can. */
     private static @Nullable String unavailableReason(DealerSession state, CallOptions options) {
         PendingCalls calls = state.calls();
-        Limits limits = state.session().limits();
+        SessionLimits limits = state.session().limits();
         if (state.session().isDraining()) {
             return SHUTTING_DOWN;
         }

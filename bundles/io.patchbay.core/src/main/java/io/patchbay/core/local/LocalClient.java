@@ -9,7 +9,7 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmSession;
 import io.patchbay.core.runtime.LoopState;
-import io.patchbay.core.session.Features;
+import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
@@ -75,7 +75,7 @@ final class LocalClient implements LocalSession, SessionOutput {
                         realm.policy(),
                         identity,
                         connection,
-                        Features.LOCAL,
+                        ClientFeatures.LOCAL,
                         attributes,
                         host,
                         loopState,

@@ -9,7 +9,7 @@ import io.patchbay.core.connection.Handshake;
 import io.patchbay.core.connection.HandshakeClient;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.session.Features;
+import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -118,7 +118,8 @@ final class LocalHandshakeClient implements HandshakeClient {
     }
 
     @Override
-    public void admit(Realm realm, long id, Identity identity, Features features, Dict attributes) {
+    public void admit(
+            Realm realm, long id, Identity identity, ClientFeatures features, Dict attributes) {
         client = new LocalClient(host, loop, realm, id, identity, connection, attributes);
         client.join();
     }

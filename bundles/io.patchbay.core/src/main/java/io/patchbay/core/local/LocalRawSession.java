@@ -8,7 +8,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.realm.RealmSession;
-import io.patchbay.core.session.Features;
+import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionOutput;
@@ -48,7 +48,7 @@ final class LocalRawSession implements RawSession, SessionOutput {
                         realm.policy(),
                         identity,
                         connection,
-                        Features.of(roles),
+                        ClientFeatures.of(roles),
                         Dict.EMPTY,
                         host,
                         host.acquireLoop(loop),

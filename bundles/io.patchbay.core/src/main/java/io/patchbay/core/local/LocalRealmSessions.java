@@ -11,7 +11,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.core.connection.HandshakeService;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.realm.Realms;
+import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.session.RouterHost;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Ids;
@@ -42,13 +42,13 @@ public final class LocalRealmSessions implements LocalSessions {
                     "publisher", Map.of(),
                     "subscriber", Map.of());
 
-    private final Realms realms;
+    private final RealmRegistry realms;
     private final HandshakeService handshakeService;
     private final RouterHost host;
     private final EventLoopExecutor loop;
 
     public LocalRealmSessions(
-            Realms realms,
+            RealmRegistry realms,
             HandshakeService handshakeService,
             RouterHost host,
             EventLoopExecutor loop) {

@@ -53,7 +53,7 @@ final class EventHistoryProcedures {
     }
 
     void getEvents(MetaCall call) {
-        EventFilter filter = EventFilter.of(call);
+        EventHistoryArguments filter = EventHistoryArguments.of(call);
         Subscription subscription = queries.find(call);
         if (subscription == null) {
             return;
@@ -67,7 +67,7 @@ final class EventHistoryProcedures {
     }
 
     /** Runs the query if the caller is authorized to subscribe to the topic. */
-    private void getEvents(MetaCall call, Subscription subscription, EventFilter filter) {
+    private void getEvents(MetaCall call, Subscription subscription, EventHistoryArguments filter) {
         if (call.validator()
                 .authorizeOrReject(Action.SUBSCRIBE, subscription.topic(), subscription.match())) {
             resolveBounds(call, filter, resolved -> gather(call, subscription, resolved));
@@ -75,7 +75,8 @@ final class EventHistoryProcedures {
     }
 
     /** Resolves the filter's publication IDs to positions by querying all nodes. */
-    private void resolveBounds(MetaCall call, EventFilter filter, Consumer<EventFilter> callback) {
+    private void resolveBounds(
+            MetaCall call, EventHistoryArguments filter, Consumer<EventHistoryArguments> callback) {
         if (filter.bounds().isEmpty()) {
             callback.accept(filter);
             return;
@@ -122,7 +123,7 @@ final class EventHistoryProcedures {
                 .toList();
     }
 
-    private void gather(MetaCall call, Subscription subscription, EventFilter filter) {
+    private void gather(MetaCall call, Subscription subscription, EventHistoryArguments filter) {
         RouterSession caller = call.caller();
         Uri topic = filter.topic();
         Message.Call query =
@@ -144,7 +145,7 @@ final class EventHistoryProcedures {
                 caller,
                 query,
                 filter.isReverse() ? MergeStrategy.LATEST : MergeStrategy.EARLIEST,
-                new Page(filter.limit(), 0),
+                new PageRequest(filter.limit(), 0),
                 realm.remoteRealms(),
                 callback -> {
                     RouterSession surrogate = SurrogateSession.open(caller, callback);
@@ -190,7 +191,7 @@ final class EventHistoryProcedures {
         var page = new ArrayList<Object>();
         try {
             for (HistoryEvent event : events) {
-                Object decoded = EventPage.toNodeResult(event, subscription, match);
+                Object decoded = EventHistoryResults.toNodeResult(event, subscription, match);
                 budget.charge(DecodeBudget.sizeOf(decoded));
                 page.add(decoded);
             }

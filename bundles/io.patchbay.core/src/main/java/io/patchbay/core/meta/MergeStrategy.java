@@ -14,7 +14,7 @@ enum MergeStrategy {
     /** Adds up the counts. */
     SUM {
         @Override
-        Payload merge(List<Payload> results, Page page) {
+        Payload merge(List<Payload> results, PageRequest page) {
             return Payload.of(
                     results.stream()
                             .mapToLong(result -> ((Number) result.args().get(0)).longValue())
@@ -24,7 +24,7 @@ enum MergeStrategy {
     /** Merges the ID lists in ascending order. */
     UNION {
         @Override
-        Payload merge(List<Payload> results, Page page) {
+        Payload merge(List<Payload> results, PageRequest page) {
             Stream<Long> ids =
                     results.stream()
                             .flatMap(result -> ((List<?>) result.args().get(0)).stream())
@@ -37,21 +37,21 @@ enum MergeStrategy {
     /** Merges history events, oldest first. */
     EARLIEST {
         @Override
-        Payload merge(List<Payload> results, Page page) {
-            return EventPage.merge(results, page.limit(), false);
+        Payload merge(List<Payload> results, PageRequest page) {
+            return EventHistoryResults.merge(results, page.limit(), false);
         }
     },
     /** Merges history events, newest first. */
     LATEST {
         @Override
-        Payload merge(List<Payload> results, Page page) {
-            return EventPage.merge(results, page.limit(), true);
+        Payload merge(List<Payload> results, PageRequest page) {
+            return EventHistoryResults.merge(results, page.limit(), true);
         }
     },
     /** Uses the first successful result, because only one node hosts the session. */
     ANY {
         @Override
-        Payload merge(List<Payload> results, Page page) {
+        Payload merge(List<Payload> results, PageRequest page) {
             return results.get(0);
         }
     };
@@ -75,5 +75,5 @@ enum MergeStrategy {
     /**
      * @param results at least one result
      */
-    abstract Payload merge(List<Payload> results, Page page);
+    abstract Payload merge(List<Payload> results, PageRequest page);
 }

@@ -131,7 +131,7 @@ public final class MetaApi implements RealmMeta {
             RequestValidator validator,
             Message.Call message) {
         try {
-            Page page = Page.of(new MetaCall(caller, validator, message));
+            PageRequest page = PageRequest.of(new MetaCall(caller, validator, message));
             ScatterGather.call(
                     caller,
                     message,

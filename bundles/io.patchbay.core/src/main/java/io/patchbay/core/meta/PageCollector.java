@@ -11,13 +11,13 @@ import java.util.PriorityQueue;
  * thread-safe.
  */
 final class PageCollector {
-    private final Page page;
+    private final PageRequest page;
     private final boolean isLimited;
     private final Collection<Long> collected;
 
-    PageCollector(Page page) {
+    PageCollector(PageRequest page) {
         this.page = page;
-        this.isLimited = page.limit() < Page.ALL.limit();
+        this.isLimited = page.limit() < PageRequest.ALL.limit();
         this.collected =
                 isLimited ? new PriorityQueue<>(Comparator.reverseOrder()) : new ArrayList<>();
     }

@@ -72,7 +72,7 @@ final class RegistrationProcedures {
     private void listCallees(MetaCall call) {
         Registration registration = queries.find(call);
         if (registration != null) {
-            var collector = new PageCollector(Page.of(call));
+            var collector = new PageCollector(PageRequest.of(call));
             registration.callees().forEach(callee -> collector.offer(callee.session().id()));
             call.respond(collector.ids());
         }

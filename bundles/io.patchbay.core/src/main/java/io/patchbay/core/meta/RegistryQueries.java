@@ -1,6 +1,6 @@
 package io.patchbay.core.meta;
 
-import io.patchbay.core.registry.Registry;
+import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
@@ -23,7 +23,7 @@ final class RegistryQueries<E> {
     private static final DateTimeFormatter TIMESTAMP_FORMAT =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
 
-    private final Registry<E> registry;
+    private final UriRegistry<E> registry;
     private final ToLongFunction<E> id;
     private final Function<E, MatchPolicy> match;
     private final String entryType;
@@ -34,7 +34,7 @@ final class RegistryQueries<E> {
      * @param noSuchEntry the error URI for an unknown ID
      */
     RegistryQueries(
-            Registry<E> registry,
+            UriRegistry<E> registry,
             ToLongFunction<E> id,
             Function<E, MatchPolicy> match,
             String entryType,
@@ -52,7 +52,7 @@ final class RegistryQueries<E> {
         for (int i = 0; i < POLICIES.length; i++) {
             lists.add(new ArrayList<>());
         }
-        Page page = Page.of(call);
+        PageRequest page = PageRequest.of(call);
         page.forEach(
                 call.caller(),
                 registry.from(page.firstId()),

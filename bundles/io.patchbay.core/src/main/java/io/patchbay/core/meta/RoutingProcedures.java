@@ -11,7 +11,7 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.core.broker.Subscription;
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.realm.Realm;
-import io.patchbay.core.realm.Realms;
+import io.patchbay.core.realm.RealmRegistry;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
 import io.patchbay.wamp.Ids;
@@ -40,9 +40,9 @@ public final class RoutingProcedures implements ManagementProcedures {
     static final String SUBSCRIBERS = "subscribers";
     private static final String PROCEDURE = "procedure";
 
-    private final Realms realms;
+    private final RealmRegistry realms;
 
-    public RoutingProcedures(Realms realms) {
+    public RoutingProcedures(RealmRegistry realms) {
         this.realms = realms;
     }
 

@@ -94,7 +94,7 @@ final class ScatterGather {
             RouterSession caller,
             Message.Call call,
             MergeStrategy strategy,
-            Page page,
+            PageRequest page,
             RemoteRealm[] peers,
             LocalQuery localQuery) {
         Runnable resume = caller.suspend();
@@ -161,7 +161,7 @@ final class ScatterGather {
         }
     }
 
-    private void respond(long request, MergeStrategy strategy, Page page) {
+    private void respond(long request, MergeStrategy strategy, PageRequest page) {
         Dict details =
                 pendingNodes.isEmpty()
                         ? Dict.EMPTY
@@ -171,7 +171,8 @@ final class ScatterGather {
         }
     }
 
-    private Message.ToClient merge(long request, Dict details, MergeStrategy strategy, Page page) {
+    private Message.ToClient merge(
+            long request, Dict details, MergeStrategy strategy, PageRequest page) {
         Message.Error failure = errorResponse;
         if (failure != null && (results.isEmpty() || !NOT_FOUND_ERRORS.contains(failure.error()))) {
             return new Message.Error(

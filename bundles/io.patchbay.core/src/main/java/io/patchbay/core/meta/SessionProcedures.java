@@ -2,7 +2,7 @@ package io.patchbay.core.meta;
 
 import io.patchbay.core.realm.Realm;
 import io.patchbay.core.runtime.SizeEstimator;
-import io.patchbay.core.session.NameList;
+import io.patchbay.core.session.AuthNameList;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
 import io.patchbay.wamp.Dict;
@@ -50,7 +50,7 @@ final class SessionProcedures {
             return;
         }
         var count = new int[1];
-        forEach(call, Page.ALL, filter, session -> count[0]++, () -> call.respond(count[0]));
+        forEach(call, PageRequest.ALL, filter, session -> count[0]++, () -> call.respond(count[0]));
     }
 
     private void list(MetaCall call) {
@@ -58,7 +58,7 @@ final class SessionProcedures {
         var ids = new ArrayList<Long>();
         forEach(
                 call,
-                Page.of(call),
+                PageRequest.of(call),
                 filter == null ? session -> !session.isTrusted() : filter,
                 session -> ids.add(session.id()),
                 () -> call.respond(ids));
@@ -66,7 +66,7 @@ final class SessionProcedures {
 
     private void forEach(
             MetaCall call,
-            Page page,
+            PageRequest page,
             Predicate<RouterSession> filter,
             Consumer<RouterSession> action,
             Runnable onComplete) {
@@ -78,7 +78,7 @@ final class SessionProcedures {
         if (listed == null) {
             return null;
         }
-        NameList roles = NameList.of(listed);
+        AuthNameList roles = AuthNameList.of(listed);
         return session -> !session.isTrusted() && roles.hasRole(session.identity());
     }
 
@@ -125,7 +125,7 @@ final class SessionProcedures {
     }
 
     private void killByAuthid(MetaCall call) {
-        NameList authid = NameList.of(List.of(call.string(0, "authid")));
+        AuthNameList authid = AuthNameList.of(List.of(call.string(0, "authid")));
         kill(
                 call,
                 session -> authid.hasPrincipal(session.identity()),
@@ -134,7 +134,7 @@ final class SessionProcedures {
     }
 
     private void killByAuthrole(MetaCall call) {
-        NameList authrole = NameList.of(List.of(call.string(0, "authrole")));
+        AuthNameList authrole = AuthNameList.of(List.of(call.string(0, "authrole")));
         kill(
                 call,
                 session -> authrole.hasRole(session.identity()),
@@ -163,7 +163,7 @@ final class SessionProcedures {
         var killed = new ArrayList<Long>();
         forEach(
                 call,
-                Page.ALL,
+                PageRequest.ALL,
                 session ->
                         session.id() != call.caller().id()
                                 && !session.isTrusted()

@@ -58,7 +58,7 @@ final class SubscriptionProcedures {
      * none.
      */
     private void match(MetaCall call) {
-        var collector = new PageCollector(Page.of(call));
+        var collector = new PageCollector(PageRequest.of(call));
         realm.broker()
                 .registry()
                 .forEachMatch(
@@ -89,7 +89,7 @@ final class SubscriptionProcedures {
         if (subscription == null) {
             return;
         }
-        var collector = new PageCollector(Page.of(call));
+        var collector = new PageCollector(PageRequest.of(call));
         Runnable resume = call.caller().suspend();
         subscription.visit(
                 call.caller().loopState(),

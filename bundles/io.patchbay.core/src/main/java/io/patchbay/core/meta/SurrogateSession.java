@@ -3,7 +3,7 @@ package io.patchbay.core.meta;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.runtime.LoopState;
-import io.patchbay.core.session.Features;
+import io.patchbay.core.session.ClientFeatures;
 import io.patchbay.core.session.RealmPolicy;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionContext;
@@ -81,7 +81,7 @@ public final class SurrogateSession implements SessionOutput {
                 policy,
                 identity,
                 connection,
-                Features.LOCAL,
+                ClientFeatures.LOCAL,
                 Dict.EMPTY,
                 context,
                 loopState,

@@ -34,7 +34,7 @@ public final class Realm implements RealmPeers {
     private final Broker broker;
     private final Dealer dealer;
     private final RealmMeta meta;
-    private final Peers peers;
+    private final ClusterPeerView peers;
     private final RealmPolicy policy;
     private final RealmEventListener listener;
     private final RouteDigest routeDigest = new RouteDigest();
@@ -46,7 +46,7 @@ public final class Realm implements RealmPeers {
 
     Realm(
             RealmSecurity security,
-            Peers peers,
+            ClusterPeerView peers,
             EventHistoryStore historyStore,
             Function<Realm, RealmEventListener> listenerFactory,
             Function<Realm, RealmMeta> metaFactory) {
@@ -90,7 +90,7 @@ public final class Realm implements RealmPeers {
         return dealer;
     }
 
-    public Peers peers() {
+    public ClusterPeerView peers() {
         return peers;
     }
 

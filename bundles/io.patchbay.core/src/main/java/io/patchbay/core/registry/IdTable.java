@@ -160,7 +160,7 @@ final class IdTable<E> {
         }
     }
 
-    /** Returns an iterator starting at the given ID; see {@link Registry#from}. */
+    /** Returns an iterator starting at the given ID; see {@link UriRegistry#from}. */
     Iterator<E> from(long id) {
         return new EntryIterator(id);
     }

@@ -1,7 +1,7 @@
 package io.patchbay.core.runtime;
 
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -14,7 +14,7 @@ public final class LoopState {
     private static final int TASK_OVERHEAD_BYTES = 128;
 
     private final EventLoopExecutor loop;
-    private final Codecs codecs = new Codecs();
+    private final CodecCache codecs = new CodecCache();
     private final MessageCounts counts = new MessageCounts();
     private final TimerWheel deadlines;
     private final IncrementalTaskQueue incrementalTasks;
@@ -35,7 +35,7 @@ public final class LoopState {
         return deadlines;
     }
 
-    public Codecs codecs() {
+    public CodecCache codecs() {
         return codecs;
     }
 

@@ -10,9 +10,9 @@ import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.core.registry.LongMap;
 import io.patchbay.core.runtime.FlowControlled;
-import io.patchbay.core.runtime.Limits;
 import io.patchbay.core.runtime.LoopState;
 import io.patchbay.core.runtime.RouterCounters;
+import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Message.ToClient;
@@ -45,7 +45,7 @@ public final class RouterSession implements Session, FlowControlled {
     private final RealmPolicy policy;
     private final Identity identity;
     private final ConnectionInfo connection;
-    private final Features features;
+    private final ClientFeatures features;
     private final SessionContext context;
     private final LoopState loopState;
     private final SessionOutput output;
@@ -67,7 +67,7 @@ public final class RouterSession implements Session, FlowControlled {
             RealmPolicy policy,
             Identity identity,
             ConnectionInfo connection,
-            Features features,
+            ClientFeatures features,
             Dict attributes,
             SessionContext context,
             LoopState loopState,
@@ -144,7 +144,7 @@ public final class RouterSession implements Session, FlowControlled {
         return context.counters();
     }
 
-    public Limits limits() {
+    public SessionLimits limits() {
         return context.limits();
     }
 
@@ -163,7 +163,7 @@ public final class RouterSession implements Session, FlowControlled {
 
     /** Returns whether the client is a router component, which acts on operator configuration. */
     public boolean isInProcess() {
-        return features == Features.LOCAL;
+        return features == ClientFeatures.LOCAL;
     }
 
     /** Returns whether this is a proxy for a caller on another node. */

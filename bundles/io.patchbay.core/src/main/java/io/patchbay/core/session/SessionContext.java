@@ -2,14 +2,14 @@ package io.patchbay.core.session;
 
 import io.patchbay.api.access.Authorizer;
 import io.patchbay.api.transport.BurstBudget;
-import io.patchbay.core.runtime.Limits;
 import io.patchbay.core.runtime.RouterCounters;
+import io.patchbay.core.runtime.SessionLimits;
 
 import java.util.List;
 
 /** The configuration and services shared by all sessions. Thread-safe. */
 public interface SessionContext {
-    Limits limits();
+    SessionLimits limits();
 
     RouterCounters counters();
 

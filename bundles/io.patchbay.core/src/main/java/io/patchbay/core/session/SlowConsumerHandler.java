@@ -17,13 +17,13 @@ import java.util.Set;
  *
  * <ul>
  *   <li>Back-pressure: senders are paused while the client reads at least {@link
- *       io.patchbay.core.runtime.Limits#throttleBytes} per {@link #MAX_THROTTLE_TIME}. A large
- *       message earns the time to read it at that rate. A slower client is left behind, so that it
- *       cannot set the pace for everyone else.
+ *       io.patchbay.core.runtime.SessionLimits#throttleBytes} per {@link #MAX_THROTTLE_TIME}. A
+ *       large message earns the time to read it at that rate. A slower client is left behind, so
+ *       that it cannot set the pace for everyone else.
  *   <li>Admission: the outbound limit plus the largest message always fits. Any excess is capped
  *       and charged to the burst budget; messages that do not fit are refused.
  *   <li>Liveness: a client over the limit is closed once it has read nothing for {@link
- *       io.patchbay.core.runtime.Limits#slowConsumerTimeout}.
+ *       io.patchbay.core.runtime.SessionLimits#slowConsumerTimeout}.
  * </ul>
  */
 final class SlowConsumerHandler {

@@ -12,13 +12,13 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 class BalancersTest {
-    private static Candidate[] candidates(int... loads) {
+    private static BalancerTarget[] candidates(int... loads) {
         return Arrays.stream(loads)
-                .<Candidate>mapToObj(load -> () -> load)
-                .toArray(Candidate[]::new);
+                .<BalancerTarget>mapToObj(load -> () -> load)
+                .toArray(BalancerTarget[]::new);
     }
 
-    private static int[] chosen(Balancer balancer, Candidate[] candidates, int times) {
+    private static int[] chosen(Balancer balancer, BalancerTarget[] candidates, int times) {
         return IntStream.range(0, times).map(i -> balancer.choose(candidates, 0)).toArray();
     }
 
@@ -38,7 +38,7 @@ class BalancersTest {
 
     @Test
     void roundRobinWrapsAround() {
-        assertThat(chosen(new RoundRobin(), candidates(0, 0, 0), 7))
+        assertThat(chosen(new RoundRobinBalancer(), candidates(0, 0, 0), 7))
                 .containsExactly(0, 1, 2, 0, 1, 2, 0);
     }
 
@@ -54,26 +54,28 @@ class BalancersTest {
 
     @Test
     void leastLoadedSelectsLowestLoad() {
-        assertThat(chosen(new LeastLoaded(), candidates(3, 1, 2), 6)).containsOnly(1);
+        assertThat(chosen(new LeastLoadedBalancer(), candidates(3, 1, 2), 6)).containsOnly(1);
     }
 
     @Test
     void leastLoadedRotatesOnTies() {
-        assertThat(chosen(new LeastLoaded(), candidates(1, 1, 1), 3)).containsExactly(0, 1, 2);
+        assertThat(chosen(new LeastLoadedBalancer(), candidates(1, 1, 1), 3))
+                .containsExactly(0, 1, 2);
     }
 
     @Test
     void sampledSelectsLessLoadedOfTwo() {
-        assertThat(chosen(new SampledLeastLoaded(), candidates(1, 0), 100)).containsOnly(1);
-        assertThat(chosen(new SampledLeastLoaded(), candidates(9, 1, 9), 1000)).contains(0, 1, 2);
-        assertThat(chosen(new SampledLeastLoaded(), candidates(9), 1)).containsExactly(0);
+        assertThat(chosen(new SampledLeastLoadedBalancer(), candidates(1, 0), 100)).containsOnly(1);
+        assertThat(chosen(new SampledLeastLoadedBalancer(), candidates(9, 1, 9), 1000))
+                .contains(0, 1, 2);
+        assertThat(chosen(new SampledLeastLoadedBalancer(), candidates(9), 1)).containsExactly(0);
     }
 
     @Property
     void jumpHashMovesKeysOnlyToNewBucket(
             @ForAll long key, @ForAll @IntRange(min = 1, max = 500) int size) {
-        int before = JumpConsistentHash.bucket(key, size);
-        int after = JumpConsistentHash.bucket(key, size + 1);
+        int before = JumpHashBalancer.bucket(key, size);
+        int after = JumpHashBalancer.bucket(key, size + 1);
 
         assertThat(before).isBetween(0, size - 1);
         assertThat(after).isIn(before, size);
@@ -83,7 +85,7 @@ class BalancersTest {
     void jumpHashDistributesKeysEvenly() {
         int[] counts = new int[10];
         for (long key = 0; key < 100_000; key++) {
-            counts[JumpConsistentHash.bucket(key * 0x9E3779B97F4A7C15L, 10)]++;
+            counts[JumpHashBalancer.bucket(key * 0x9E3779B97F4A7C15L, 10)]++;
         }
 
         assertThat(Arrays.stream(counts)).allMatch(count -> count > 9000 && count < 11_000);

@@ -3,7 +3,7 @@ package io.patchbay.core.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
-import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -328,9 +328,9 @@ class BrokerTest {
         assertThat(alice.next(Message.Error.class).error()).isEqualTo(WampError.INVALID_URI);
     }
 
-    private Limits limits(int subscriptions) {
-        Limits defaults = kit.limits();
-        return new Limits(
+    private SessionLimits limits(int subscriptions) {
+        SessionLimits defaults = kit.limits();
+        return new SessionLimits(
                 defaults.helloTimeout(),
                 defaults.goodbyeTimeout(),
                 defaults.outboundBytes(),

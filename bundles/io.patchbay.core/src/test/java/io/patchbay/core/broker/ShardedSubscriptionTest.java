@@ -151,7 +151,7 @@ class ShardedSubscriptionTest {
 
     @Test
     void enforcesShardKeyLimit() {
-        for (int i = 0; i < Shards.MAX_KEYS; i++) {
+        for (int i = 0; i < SubscriptionShardKeys.MAX_KEYS; i++) {
             shardSubscriber(i % 2, "node" + i);
         }
         TestClient client = kit.join();

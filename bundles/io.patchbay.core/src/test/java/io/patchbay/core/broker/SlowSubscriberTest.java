@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.RouterKit;
-import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 
 import org.junit.jupiter.api.AfterEach;
@@ -37,9 +37,9 @@ class SlowSubscriberTest {
 
     @BeforeEach
     void stallOneOfTwoSubscribers() {
-        Limits defaults = kit.limits();
+        SessionLimits defaults = kit.limits();
         kit.limits(
-                new Limits(
+                new SessionLimits(
                         defaults.helloTimeout(),
                         defaults.goodbyeTimeout(),
                         40_000,
@@ -178,7 +178,7 @@ class SlowSubscriberTest {
     }
 
     private void inject(TestClient client, Message message) {
-        MessageCodec codec = new Codecs().of(RouterKit.MSGPACK);
+        MessageCodec codec = new CodecCache().of(RouterKit.MSGPACK);
         codec.encode(message);
         byte[] bytes = codec.toBytes();
         client.connection()

@@ -11,7 +11,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,7 +140,7 @@ class StateMachineTest {
     }
 
     private static byte[] encoded(Message message) {
-        var codec = new Codecs().of(RouterKit.MSGPACK);
+        var codec = new CodecCache().of(RouterKit.MSGPACK);
         codec.encode(message);
         return codec.toBytes();
     }

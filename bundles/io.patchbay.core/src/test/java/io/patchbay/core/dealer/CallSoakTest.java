@@ -16,7 +16,7 @@ import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 
 import org.junit.jupiter.api.AfterEach;
@@ -91,7 +91,7 @@ class CallSoakTest {
     private final class Client implements Connection {
         private final DedicatedEventLoop loop;
         private final Random random;
-        private final MessageCodec codec = new Codecs().of(RouterKit.MSGPACK);
+        private final MessageCodec codec = new CodecCache().of(RouterKit.MSGPACK);
         private final ConnectionHandler handler;
         private final Set<Long> calls = new HashSet<>();
         private final Set<Long> invocations = new HashSet<>();

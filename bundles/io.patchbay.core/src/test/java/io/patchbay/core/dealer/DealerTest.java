@@ -3,7 +3,7 @@ package io.patchbay.core.dealer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
-import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -474,12 +474,12 @@ class DealerTest {
         return Dict.of(Map.of("mode", mode, "reason", "wamp.error.canceled"));
     }
 
-    private Limits limits(int outboundBytes, int pendingCalls) {
+    private SessionLimits limits(int outboundBytes, int pendingCalls) {
         return limits(kit.limits(), outboundBytes, pendingCalls);
     }
 
-    static Limits limits(Limits base, int outboundBytes, int pendingCalls) {
-        return new Limits(
+    static SessionLimits limits(SessionLimits base, int outboundBytes, int pendingCalls) {
+        return new SessionLimits(
                 base.helloTimeout(),
                 base.goodbyeTimeout(),
                 outboundBytes,
@@ -493,8 +493,8 @@ class DealerTest {
                 true);
     }
 
-    static Limits registrations(Limits base, int registrations) {
-        return new Limits(
+    static SessionLimits registrations(SessionLimits base, int registrations) {
+        return new SessionLimits(
                 base.helloTimeout(),
                 base.goodbyeTimeout(),
                 base.outboundBytes(),
@@ -508,8 +508,8 @@ class DealerTest {
                 true);
     }
 
-    static Limits looseIds(Limits base) {
-        return new Limits(
+    static SessionLimits looseIds(SessionLimits base) {
+        return new SessionLimits(
                 base.helloTimeout(),
                 base.goodbyeTimeout(),
                 base.outboundBytes(),
@@ -523,8 +523,9 @@ class DealerTest {
                 false);
     }
 
-    static Limits timeouts(Limits base, int callTimeoutMillis, int maxCallTimeoutMillis) {
-        return new Limits(
+    static SessionLimits timeouts(
+            SessionLimits base, int callTimeoutMillis, int maxCallTimeoutMillis) {
+        return new SessionLimits(
                 base.helloTimeout(),
                 base.goodbyeTimeout(),
                 base.outboundBytes(),

@@ -90,7 +90,7 @@ class MatchingTest {
     @Property(tries = 300)
     void matchesSameEntriesAsLinearSearch(
             @ForAll List<@From("steps") Step> steps, @ForAll List<@From("uris") String> uris) {
-        var registry = new Registry<Pattern>(Uri.of("realm1"));
+        var registry = new UriRegistry<Pattern>(Uri.of("realm1"));
         Set<Pattern> model = new HashSet<>();
         for (Step step : steps) {
             apply(registry, step.pattern, step.adds);
@@ -118,7 +118,7 @@ class MatchingTest {
 
     @Example
     void findsStableEntriesDuringConcurrentWrites() throws InterruptedException {
-        var registry = new Registry<Pattern>(Uri.of("realm1"));
+        var registry = new UriRegistry<Pattern>(Uri.of("realm1"));
         List<Pattern> permanent =
                 List.of(
                         new Pattern(MatchPolicy.EXACT, "a.b.c.d"),
@@ -142,7 +142,7 @@ class MatchingTest {
     }
 
     private static void churn(
-            Registry<Pattern> registry, List<Pattern> permanent, AtomicBoolean done) {
+            UriRegistry<Pattern> registry, List<Pattern> permanent, AtomicBoolean done) {
         var random = new Random(7);
         Set<Pattern> added = new HashSet<>();
         List<String> texts =
@@ -161,12 +161,12 @@ class MatchingTest {
         done.set(true);
     }
 
-    private static void apply(Registry<Pattern> registry, Pattern pattern, boolean adds) {
+    private static void apply(UriRegistry<Pattern> registry, Pattern pattern, boolean adds) {
         registry.compute(
                 pattern.match, Uri.of(pattern.text), (entry, ids) -> adds ? pattern : null);
     }
 
-    private static List<Pattern> matching(Registry<Pattern> registry, String uri) {
+    private static List<Pattern> matching(UriRegistry<Pattern> registry, String uri) {
         var found = new ArrayList<Pattern>();
         registry.forEachMatch(Uri.of(uri), found::add);
         return found;

@@ -12,7 +12,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 
 import org.junit.jupiter.api.AfterEach;
@@ -42,7 +42,7 @@ class MisbehavingRemoteRouterTest {
 
         FakeRouter(Connection connection, Serializer serializer) {
             this.connection = connection;
-            this.codec = new Codecs().of(serializer);
+            this.codec = new CodecCache().of(serializer);
             fakeRouter = this;
         }
 

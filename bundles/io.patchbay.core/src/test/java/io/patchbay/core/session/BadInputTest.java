@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.runtime.ErrorText;
-import io.patchbay.core.runtime.Limits;
+import io.patchbay.core.runtime.SessionLimits;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -214,9 +214,9 @@ class BadInputTest {
         assertAborted(client);
     }
 
-    private Limits loose() {
-        Limits strict = kit.limits();
-        return new Limits(
+    private SessionLimits loose() {
+        SessionLimits strict = kit.limits();
+        return new SessionLimits(
                 strict.helloTimeout(),
                 strict.goodbyeTimeout(),
                 strict.outboundBytes(),

@@ -5,7 +5,7 @@ import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.http.PercentEncoding;
-import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.WampError;
 
@@ -36,7 +36,7 @@ final class AccessTokenProvider {
 
     private final BoundedHttpClient client;
     private final ServiceSpec.Auth auth;
-    private final Secrets secrets;
+    private final SecretReferences secrets;
     private final Map<String, String> variables = new LinkedHashMap<>();
     private @Nullable CachedToken current;
 
@@ -45,7 +45,7 @@ final class AccessTokenProvider {
      *
      * @throws IllegalArgumentException if a secret is missing or the request is invalid
      */
-    AccessTokenProvider(BoundedHttpClient client, ServiceSpec.Auth auth, Secrets secrets) {
+    AccessTokenProvider(BoundedHttpClient client, ServiceSpec.Auth auth, SecretReferences secrets) {
         this.client = client;
         this.auth = auth;
         this.secrets = secrets;

@@ -11,7 +11,7 @@ import io.patchbay.support.http.BoundedHttpClient;
 import io.patchbay.support.http.PercentEncoding;
 import io.patchbay.support.http.ResponseTooLargeException;
 import io.patchbay.support.retry.Backoff;
-import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -69,7 +69,7 @@ final class HttpServiceInvoker {
     private final Optional<AccessTokenProvider> tokenProvider;
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    HttpServiceInvoker(BoundedHttpClient client, ServiceSpec service, Secrets secrets) {
+    HttpServiceInvoker(BoundedHttpClient client, ServiceSpec service, SecretReferences secrets) {
         this.client = client;
         this.service = service;
         this.tokenProvider =
@@ -78,12 +78,12 @@ final class HttpServiceInvoker {
     }
 
     LocalSession.CallHandler handler(Procedure procedure) {
-        PathTemplate path = PathTemplate.parse(procedure.path());
+        ServicePathTemplate path = ServicePathTemplate.parse(procedure.path());
         return (details, payload) -> invoke(procedure, path, payload);
     }
 
     private CompletionStage<Payload> invoke(
-            Procedure procedure, PathTemplate path, Payload payload) {
+            Procedure procedure, ServicePathTemplate path, Payload payload) {
         if (inFlight.incrementAndGet() > service.pool().size()) {
             inFlight.decrementAndGet();
             throw new WampException(
@@ -117,7 +117,8 @@ final class HttpServiceInvoker {
         private final byte[] body;
         private final CompletableFuture<?> finished = new CompletableFuture<>();
 
-        PendingRequest(Procedure procedure, PathTemplate template, Map<String, Object> arguments) {
+        PendingRequest(
+                Procedure procedure, ServicePathTemplate template, Map<String, Object> arguments) {
             headers = parseHeaders(arguments.remove(HEADERS));
             method = procedure.method().name();
             String path = baseUrl + template.expand(arguments);

@@ -12,7 +12,7 @@ import io.patchbay.api.management.ManagementProcedures;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.store.Store;
 import io.patchbay.support.http.BoundedHttpClient;
-import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.support.spec.DottedKeys;
 import io.patchbay.support.spec.SpecRepository;
 import io.patchbay.wamp.Payload;
@@ -62,7 +62,7 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     private final LocalSessions sessions;
     private final Store store;
     private final BoundedHttpClient http = new BoundedHttpClient(Duration.ofSeconds(8));
-    private final Secrets secrets = new Secrets();
+    private final SecretReferences secrets = new SecretReferences();
     private final Map<String, RunningService> running = new HashMap<>();
     private final Map<String, String> errors = new HashMap<>();
     private final ListenerRegistration storeRegistration;
@@ -126,8 +126,8 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     }
 
     @Override
-    public Optional<String> waitingFor() {
-        return specs.waitingFor();
+    public Optional<String> unmetCondition() {
+        return specs.unmetCondition();
     }
 
     /** Starts and stops services to match their specifications. Unchanged services keep running. */
@@ -208,7 +208,8 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
                     NAME);
         }
         Map<String, Object> data =
-                Secrets.restoreRedacted(call.dictArg(DATA), findStored(name).orElseGet(Map::of));
+                SecretReferences.restoreRedacted(
+                        call.dictArg(DATA), findStored(name).orElseGet(Map::of));
         specs.parse(data, DATA, this::createInvoker);
         return apply(specs.put(store, name, data));
     }
@@ -216,7 +217,7 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     private CompletionStage<Payload> get(ManagementCall call) {
         String name = call.stringArg(NAME);
         Map<?, ?> found = findStored(name).orElseThrow(() -> specs.notFound(name));
-        return CompletableFuture.completedStage(Payload.of(Secrets.redact(found)));
+        return CompletableFuture.completedStage(Payload.of(SecretReferences.redact(found)));
     }
 
     /** Returns the specification of a service created through the management API. */

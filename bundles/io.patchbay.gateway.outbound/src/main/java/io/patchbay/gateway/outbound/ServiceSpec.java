@@ -6,7 +6,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.support.spec.Default;
 import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.RecordBinder;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Uri;
 
 import java.net.URI;
@@ -113,7 +113,7 @@ record ServiceSpec(
         require(!procedures.isEmpty(), "procedures", "at least one procedure");
     }
 
-    static ServiceSpec read(ConfigReader source, UnknownKeys unknownKeys) {
+    static ServiceSpec read(ConfigReader source, UnknownKeyPolicy unknownKeys) {
         return BINDER.bind(source, unknownKeys);
     }
 

@@ -9,8 +9,8 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.session.LocalSession.CallHandler;
 import io.patchbay.api.session.WampException;
 import io.patchbay.support.http.BoundedHttpClient;
-import io.patchbay.support.secret.Secrets;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.secret.SecretReferences;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
@@ -103,8 +103,8 @@ class HttpServiceInvokerTest {
         var spec = new HashMap<>(settings);
         spec.put("base_url", url());
         spec.put("procedures", Map.of("get", Map.of("realm", "com.acme", "uri", "com.thing.get")));
-        ServiceSpec service = ServiceSpec.read(ConfigReader.of(spec), UnknownKeys.REJECT);
-        return new HttpServiceInvoker(http, service, new Secrets())
+        ServiceSpec service = ServiceSpec.read(ConfigReader.of(spec), UnknownKeyPolicy.REJECT);
+        return new HttpServiceInvoker(http, service, new SecretReferences())
                 .handler(service.procedures().get("get"));
     }
 

@@ -3,11 +3,11 @@ package io.patchbay.gateway.rest;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.store.WriteOrigin;
-import io.patchbay.gateway.rest.spec.Api;
+import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.reload.FileReloader;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,9 +32,9 @@ record ApiFileLoader(ApiRegistry registry, ApiSpecRepository repository, ApiProc
                 document.value() instanceof Map
                         ? List.of(document)
                         : document.items("an API or an array of APIs");
-        var apis = new ArrayList<Api>();
+        var apis = new ArrayList<CompiledApi>();
         for (ConfigReader spec : specs) {
-            Api api = compile(spec);
+            CompiledApi api = compile(spec);
             if (apis.stream().anyMatch(other -> other.id().equals(api.id()))) {
                 throw spec.invalid("id", "a unique ID");
             }
@@ -56,9 +56,9 @@ record ApiFileLoader(ApiRegistry registry, ApiSpecRepository repository, ApiProc
         }
     }
 
-    private Api compile(ConfigReader spec) {
+    private CompiledApi compile(ConfigReader spec) {
         try {
-            return registry.compile(spec.asMap(), UnknownKeys.REJECT);
+            return registry.compile(spec.asMap(), UnknownKeyPolicy.REJECT);
         } catch (ConfigException e) {
             throw new ConfigException(
                     "API " + spec.getString("id", spec.path()) + ": " + e.getMessage());

@@ -10,9 +10,9 @@ import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.gateway.rest.ApiSpecRepository.SpecRevision;
 import io.patchbay.gateway.rest.openapi.OpenApiExporter;
 import io.patchbay.gateway.rest.openapi.OpenApiImporter;
-import io.patchbay.gateway.rest.spec.Api;
 import io.patchbay.gateway.rest.spec.ApiVersion;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.gateway.rest.spec.CompiledApi;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Payload;
 
 import org.slf4j.Logger;
@@ -61,7 +61,8 @@ final class ApiProcedures {
     }
 
     private CompletionStage<Payload> load(ManagementCall call) {
-        return load(specification(call), UnknownKeys.REJECT, call.caller().identity().authid());
+        return load(
+                specification(call), UnknownKeyPolicy.REJECT, call.caller().identity().authid());
     }
 
     /**
@@ -80,8 +81,8 @@ final class ApiProcedures {
     }
 
     private CompletionStage<Payload> load(
-            Map<String, Object> spec, UnknownKeys unknownKeys, String author) {
-        Api api = compileAndValidate(spec, unknownKeys);
+            Map<String, Object> spec, UnknownKeyPolicy unknownKeys, String author) {
+        CompiledApi api = compileAndValidate(spec, unknownKeys);
         return store(api, spec, author, WriteOrigin.USER)
                 .thenApply(
                         stored -> {
@@ -93,7 +94,7 @@ final class ApiProcedures {
 
     /** Stores a new revision. The API is active on this node when the returned stage completes. */
     CompletionStage<SpecRevision> store(
-            Api api, Map<String, Object> spec, String author, WriteOrigin origin) {
+            CompiledApi api, Map<String, Object> spec, String author, WriteOrigin origin) {
         warnings(api).forEach(warning -> LOG.warn("API {}: {}", api.id(), warning));
         return repository
                 .put(api.id(), spec, author, origin)
@@ -104,15 +105,15 @@ final class ApiProcedures {
                         });
     }
 
-    private static List<String> warnings(Api api) {
+    private static List<String> warnings(CompiledApi api) {
         return api.ignoredFields().stream()
                 .map(pointer -> "ignoring unsupported field " + pointer)
                 .toList();
     }
 
-    private Api compileAndValidate(Map<String, Object> spec, UnknownKeys unknownKeys) {
+    private CompiledApi compileAndValidate(Map<String, Object> spec, UnknownKeyPolicy unknownKeys) {
         try {
-            Api api = registry.compile(spec, unknownKeys);
+            CompiledApi api = registry.compile(spec, unknownKeys);
             registry.checkConflicts(List.of(api));
             realmTracker.requireRealm(api);
             return api;
@@ -127,7 +128,7 @@ final class ApiProcedures {
     }
 
     private CompletionStage<Payload> validate(ManagementCall call) {
-        Api api = compileAndValidate(specification(call), UnknownKeys.REJECT);
+        CompiledApi api = compileAndValidate(specification(call), UnknownKeyPolicy.REJECT);
         var paths = new ArrayList<String>();
         api.versions()
                 .forEach(
@@ -168,7 +169,8 @@ final class ApiProcedures {
 
     /** Exports an API version as an OpenAPI document that can be imported again. */
     private CompletionStage<Payload> exportOpenApi(ManagementCall call) {
-        Api api = compileAndValidate(requireApi(call.stringArg(ID)).spec(), UnknownKeys.WARN);
+        CompiledApi api =
+                compileAndValidate(requireApi(call.stringArg(ID)).spec(), UnknownKeyPolicy.WARN);
         ApiVersion selected =
                 api.versions().stream()
                         .filter(
@@ -233,6 +235,6 @@ final class ApiProcedures {
                         .filter(stored -> stored.revision() == revision)
                         .findFirst()
                         .orElseThrow(() -> notFound("revision " + revision + " not found"));
-        return load(target.spec(), UnknownKeys.WARN, call.caller().identity().authid());
+        return load(target.spec(), UnknownKeyPolicy.WARN, call.caller().identity().authid());
     }
 }

@@ -9,16 +9,16 @@ import io.patchbay.api.http.RequestHandling;
 import io.patchbay.gateway.rest.ApiSpecRepository.SpecRevision;
 import io.patchbay.gateway.rest.openapi.OpenApiExporter;
 import io.patchbay.gateway.rest.route.ApiRouteTable;
-import io.patchbay.gateway.rest.route.Endpoint;
-import io.patchbay.gateway.rest.spec.Api;
+import io.patchbay.gateway.rest.route.PathEndpoint;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
+import io.patchbay.gateway.rest.spec.ApiResource;
 import io.patchbay.gateway.rest.spec.ApiVersion;
-import io.patchbay.gateway.rest.spec.Resource;
+import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.json.InvalidJsonException;
 import io.patchbay.json.Json;
 import io.patchbay.support.http.PathPattern;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,7 +58,7 @@ final class ApiRegistry {
     /**
      * @param api the compiled API, or {@code null} if compilation failed
      */
-    private record CompileResult(byte[] source, @Nullable Api api, String error) {}
+    private record CompileResult(byte[] source, @Nullable CompiledApi api, String error) {}
 
     ApiRegistry(
             ApiSpecRepository repository,
@@ -125,25 +125,25 @@ final class ApiRegistry {
         try {
             SpecRevision revision = SpecRevision.decode(stored.getValue());
             return new CompileResult(
-                    stored.getValue(), compile(revision.spec(), UnknownKeys.WARN), "");
+                    stored.getValue(), compile(revision.spec(), UnknownKeyPolicy.WARN), "");
         } catch (InvalidJsonException | RuntimeException e) {
             return new CompileResult(stored.getValue(), null, String.valueOf(e.getMessage()));
         }
     }
 
-    Api compile(Map<String, Object> spec, UnknownKeys unknownKeys) {
+    CompiledApi compile(Map<String, Object> spec, UnknownKeyPolicy unknownKeys) {
         return new ApiCompiler(actionTypes.get(), nodeCount).compile(spec, unknownKeys);
     }
 
     /** Rejects path conflicts among new API revisions and with the other APIs. */
-    synchronized void checkConflicts(List<Api> apis) {
+    synchronized void checkConflicts(List<CompiledApi> apis) {
         var others = new HashMap<>(compiled);
         apis.forEach(api -> others.remove(api.id()));
         var newErrors = new HashMap<String, String>();
         ApiRouteTable table =
                 buildRouteTable(
                         others.values().stream().map(CompileResult::api).toList(), new HashMap<>());
-        for (Api api : apis) {
+        for (CompiledApi api : apis) {
             add(api, table, newErrors);
             if (!newErrors.isEmpty()) {
                 throw ConfigReader.at("API " + api.id(), "/versions", "")
@@ -153,9 +153,9 @@ final class ApiRegistry {
     }
 
     private ApiRouteTable buildRouteTable(
-            Collection<@Nullable Api> apis, Map<String, String> newErrors) {
+            Collection<@Nullable CompiledApi> apis, Map<String, String> newErrors) {
         var table = new ApiRouteTable();
-        for (Api api : apis) {
+        for (CompiledApi api : apis) {
             if (api != null) {
                 add(api, table, newErrors);
             }
@@ -163,14 +163,14 @@ final class ApiRegistry {
         return table;
     }
 
-    private void add(Api api, ApiRouteTable table, Map<String, String> newErrors) {
+    private void add(CompiledApi api, ApiRouteTable table, Map<String, String> newErrors) {
         boolean isWeighted =
                 api.versions().stream()
                         .anyMatch(version -> version.source().containsKey("traffic"));
         var weightedEndpoints = new HashMap<String, WeightedEndpoint>();
         for (ApiVersion version : api.versions()) {
             var securitySchemes = new HashSet<SecurityScheme>();
-            for (Resource resource : version.resources()) {
+            for (ApiResource resource : version.resources()) {
                 resource.operations()
                         .values()
                         .forEach(
@@ -183,7 +183,7 @@ final class ApiRegistry {
                         previous.add(version, endpoint);
                         continue;
                     }
-                    Endpoint served = endpoint;
+                    PathEndpoint served = endpoint;
                     if (isWeighted) {
                         var weighted = new WeightedEndpoint();
                         weighted.add(version, endpoint);
@@ -209,7 +209,7 @@ final class ApiRegistry {
     }
 
     /** Adds {@code /openapi.json}, unless the API defines that path itself. */
-    private static void addOpenApiRoute(Api api, ApiVersion version, ApiRouteTable table) {
+    private static void addOpenApiRoute(CompiledApi api, ApiVersion version, ApiRouteTable table) {
         byte[] document = Json.write(new OpenApiExporter(api, version, false).document());
         HttpResponse response = HttpResponse.of(200, "application/json", document);
         RequestHandling handling =
@@ -228,7 +228,7 @@ final class ApiRegistry {
      * paths share these endpoints.
      */
     private void addLogin(
-            Api api,
+            CompiledApi api,
             ApiVersion version,
             SecurityScheme security,
             ApiRouteTable table,
@@ -250,7 +250,11 @@ final class ApiRegistry {
     }
 
     private static void addLogin(
-            Api api, ApiVersion version, String path, HttpHandler handler, ApiRouteTable table) {
+            CompiledApi api,
+            ApiVersion version,
+            String path,
+            HttpHandler handler,
+            ApiRouteTable table) {
         RequestHandling handling = RequestHandling.aggregated(handler);
         for (PathPattern fullPath : paths(version, PathPattern.parse(path))) {
             table.add(api.host(), fullPath, (head, bindings) -> handling);

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Publishes the last valid gateway settings as a service. {@link Gateway} depends on that service,
- * so it restarts after a valid change and keeps running after an invalid one.
+ * Publishes the last valid gateway settings as a service. {@link ApiGatewayComponent} depends on
+ * that service, so it restarts after a valid change and keeps running after an invalid one.
  */
 @Component(
         name = GatewayConfiguration.PID,

@@ -8,12 +8,12 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.expression.EvaluationException;
 import io.patchbay.expression.Template;
+import io.patchbay.gateway.rest.spec.ApiOperation;
+import io.patchbay.gateway.rest.spec.ApiOperation.Action;
 import io.patchbay.gateway.rest.spec.ApiVersion;
-import io.patchbay.gateway.rest.spec.Operation;
-import io.patchbay.gateway.rest.spec.Operation.Action;
 import io.patchbay.gateway.rest.spec.RequestPolicy;
 import io.patchbay.gateway.rest.traffic.BodySchema;
-import io.patchbay.gateway.rest.traffic.CircuitBreakers;
+import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.gateway.rest.traffic.RateLimiter;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
@@ -45,7 +45,7 @@ final class GatewayExchange {
     private static final String INVALID_EXPRESSION = "bondy.error.http_gateway.invalid_expression";
 
     private final Services services;
-    private final Operation operation;
+    private final ApiOperation operation;
     private final Action action;
     private final boolean isBodyDeferred;
     private final TraceContext trace;
@@ -61,7 +61,7 @@ final class GatewayExchange {
             SessionPool sessionPool,
             BodyCodec bodyCodec,
             ResponseRenderer renderer,
-            CircuitBreakers breakers,
+            CircuitBreakerRegistry breakers,
             GatewayMetrics metrics) {}
 
     /**
@@ -71,7 +71,7 @@ final class GatewayExchange {
      */
     GatewayExchange(
             Services services,
-            Operation operation,
+            ApiOperation operation,
             Action action,
             HttpRequest http,
             Map<String, String> bindings,
@@ -140,7 +140,7 @@ final class GatewayExchange {
     private CompletionStage<LocalSession> readBody(LocalSession session) {
         if (RequestCredentials.isRequired(operation.requestPolicy().security())
                 && !session.identity().authmethod().equals("anonymous")) {
-            http.exchange().trust();
+            http.exchange().markAuthenticated();
         }
         if (!isBodyDeferred) {
             decodeBody();
@@ -167,7 +167,9 @@ final class GatewayExchange {
         try {
             Object body = services.bodyCodec().decode(given, http.body(), newDecodeBudget());
             validateBody(body);
-            context.put("request", RequestView.request(http, bindings, body, language, trace.id()));
+            context.put(
+                    "request",
+                    RequestVariables.request(http, bindings, body, language, trace.id()));
         } catch (DecodeLimitException e) {
             throw new GatewayException(
                     413, GatewayException.INVALID_DATA, "the decoded body is too large");
@@ -225,7 +227,7 @@ final class GatewayExchange {
 
     private CompletionStage<ActionResult> perform(
             LocalSession session, Optional<ProgressiveResponse> stream) {
-        context.put("security", RequestView.security(session, language));
+        context.put("security", RequestVariables.security(session, language));
         Map<String, Object> params = evaluateParams();
         var request =
                 new ActionRequest(
@@ -246,7 +248,7 @@ final class GatewayExchange {
      * circuit breaker.
      */
     private CompletionStage<ActionResult> performWithCircuitBreaker(
-            ActionRequest request, CircuitBreakers.Policy limit) {
+            ActionRequest request, CircuitBreakerRegistry.Policy limit) {
         String upstreamKey = upstreamKey(request.action());
         if (!services.breakers().allowRequest(upstreamKey, limit)) {
             return CompletableFuture.completedStage(
@@ -301,7 +303,8 @@ final class GatewayExchange {
             return params;
         }
         Template path = action.path().get();
-        var variables = RequestView.pathContext(context, bindings, path.referencedPaths(List.of()));
+        var variables =
+                RequestVariables.pathContext(context, bindings, path.referencedPaths(List.of()));
         var paramsWithPath = new HashMap<>(params);
         paramsWithPath.put("path", String.valueOf(evaluate(path, variables)));
         return paramsWithPath;

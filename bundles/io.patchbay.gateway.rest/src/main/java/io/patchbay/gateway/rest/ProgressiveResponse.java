@@ -22,7 +22,8 @@ final class ProgressiveResponse {
 
     private final BodyCodec bodyCodec;
     private final boolean isSse;
-    private final StreamBuffer buffer = new StreamBuffer(MAX_BUFFERED_BYTES, BurstBudget.SHARED);
+    private final ResponsePartQueue buffer =
+            new ResponsePartQueue(MAX_BUFFERED_BYTES, BurstBudget.SHARED);
     private final BodyWriter body = buffer.body();
     private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
 

@@ -4,7 +4,7 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.listener.ListenerRegistration;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.LocalSessions.RealmListener;
-import io.patchbay.gateway.rest.spec.Api;
+import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.wamp.Uri;
 
 import java.util.Collection;
@@ -32,7 +32,7 @@ final class RealmTracker implements AutoCloseable {
     }
 
     /** Verifies that the realm of an API exists. */
-    void requireRealm(Api api) {
+    void requireRealm(CompiledApi api) {
         if (!openRealms.contains(api.realm())) {
             throw ConfigReader.at("", "/realm_uri", api.realm().toString())
                     .invalid("an existing realm");

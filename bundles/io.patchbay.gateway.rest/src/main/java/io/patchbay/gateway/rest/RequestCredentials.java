@@ -3,7 +3,7 @@ package io.patchbay.gateway.rest;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
-import io.patchbay.http.spi.Credentials;
+import io.patchbay.http.spi.HttpCredentials;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
@@ -20,7 +20,7 @@ import java.util.Set;
  *
  * @param connection the connection details, including cookies for the {@code oidc} scheme
  */
-record RequestCredentials(Credentials credentials, ConnectionInfo connection) {
+record RequestCredentials(HttpCredentials credentials, ConnectionInfo connection) {
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
     /**
@@ -28,14 +28,14 @@ record RequestCredentials(Credentials credentials, ConnectionInfo connection) {
      */
     static RequestCredentials of(Uri realm, SecurityScheme security, HttpRequest request) {
         ConnectionInfo connection = request.connection();
-        Optional<Credentials> credentials =
+        Optional<HttpCredentials> credentials =
                 switch (security.type()) {
-                    case "basic" -> Credentials.basic(request);
-                    case "oauth2", "ticket" -> Credentials.bearer(request);
+                    case "basic" -> HttpCredentials.basic(request);
+                    case "oauth2", "ticket" -> HttpCredentials.bearer(request);
                     case "api_key" -> apiKey(security, request);
-                    case "tls" -> Credentials.certificate(request);
+                    case "tls" -> HttpCredentials.certificate(request);
                     case "oidc" -> cookie(realm, request);
-                    default -> Optional.of(Credentials.ANONYMOUS);
+                    default -> Optional.of(HttpCredentials.ANONYMOUS);
                 };
         return new RequestCredentials(
                 credentials.orElseThrow(() -> unauthorized(realm, security)),
@@ -56,20 +56,20 @@ record RequestCredentials(Credentials credentials, ConnectionInfo connection) {
     }
 
     /** Extracts an API key, which is a long-lived, revocable ticket of the realm. */
-    private static Optional<Credentials> apiKey(SecurityScheme security, HttpRequest request) {
+    private static Optional<HttpCredentials> apiKey(SecurityScheme security, HttpRequest request) {
         List<String> values = request.header(security.header());
         if (values.size() != 1) {
             return Optional.empty();
         }
         String value = values.getFirst().strip();
-        return Credentials.token(value.substring(value.lastIndexOf(' ') + 1));
+        return HttpCredentials.token(value.substring(value.lastIndexOf(' ') + 1));
     }
 
     /**
      * Extracts cookie credentials. Unsafe methods require a double-submit CSRF token: another site
      * can make the browser send the cookie, but cannot read it.
      */
-    private static Optional<Credentials> cookie(Uri realm, HttpRequest request) {
+    private static Optional<HttpCredentials> cookie(Uri realm, HttpRequest request) {
         String expected = request.cookies().getOrDefault(cookie("csrf", realm), "");
         String actual = String.join(",", request.header("x-csrf-token"));
         boolean isSafe =
@@ -85,7 +85,7 @@ record RequestCredentials(Credentials credentials, ConnectionInfo connection) {
                     "x-csrf-token header does not match the CSRF cookie");
         }
         return request.cookies().containsKey(cookie("ticket", realm))
-                ? Optional.of(new Credentials(Dict.of("authmethods", List.of("cookie")), ""))
+                ? Optional.of(new HttpCredentials(Dict.of("authmethods", List.of("cookie")), ""))
                 : Optional.empty();
     }
 

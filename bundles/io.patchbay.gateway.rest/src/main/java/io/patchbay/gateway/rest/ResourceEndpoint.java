@@ -4,10 +4,10 @@ import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.RequestHandling;
-import io.patchbay.gateway.rest.route.Endpoint;
-import io.patchbay.gateway.rest.spec.Operation;
+import io.patchbay.gateway.rest.route.PathEndpoint;
+import io.patchbay.gateway.rest.spec.ApiOperation;
+import io.patchbay.gateway.rest.spec.ApiResource;
 import io.patchbay.gateway.rest.spec.RequestPolicy;
-import io.patchbay.gateway.rest.spec.Resource;
 
 import java.time.Duration;
 import java.util.Map;
@@ -15,18 +15,18 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** Serves one API path. Checks the method, scheme and content type before the body is read. */
-final class ResourceEndpoint implements Endpoint {
+final class ResourceEndpoint implements PathEndpoint {
     /** Added to the action timeout to obtain the response timeout. */
     private static final Duration RESPONSE_GRACE_PERIOD = Duration.ofSeconds(5);
 
     /** A longer body is not even received until the client has authenticated. */
     private static final int EAGER_BODY_BYTES = 16 * 1024;
 
-    private final Resource resource;
+    private final ApiResource resource;
     private final GatewayExchange.Services services;
     private final String allowedMethods;
 
-    ResourceEndpoint(Resource resource, GatewayExchange.Services services) {
+    ResourceEndpoint(ApiResource resource, GatewayExchange.Services services) {
         this.resource = resource;
         this.services = services;
         var all = new TreeSet<>(resource.operations().keySet());
@@ -37,7 +37,7 @@ final class ResourceEndpoint implements Endpoint {
     @Override
     public RequestHandling accept(HttpRequest received, Map<String, String> bindings) {
         HttpRequest head = withEffectiveMethod(received);
-        Operation operation = resource.operations().get(head.method());
+        ApiOperation operation = resource.operations().get(head.method());
         boolean hasAction = operation != null && operation.action().isPresent();
         if (!hasAction && head.method().equals("OPTIONS")) {
             return respondImmediately(

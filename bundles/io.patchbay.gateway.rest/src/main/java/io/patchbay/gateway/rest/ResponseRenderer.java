@@ -1,8 +1,8 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.gateway.rest.spec.HeaderName;
-import io.patchbay.gateway.rest.spec.StatusCodes;
+import io.patchbay.gateway.rest.spec.ErrorStatusMapping;
+import io.patchbay.gateway.rest.spec.HeaderNameValidator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -90,16 +90,17 @@ final class ResponseRenderer {
     }
 
     private static int status(Object code) {
-        return StatusCodes.parseStatus(code)
+        return ErrorStatusMapping.parseStatus(code)
                 .orElseThrow(
                         () ->
                                 new InvalidResponseException(
-                                        "invalid response status, expected " + StatusCodes.EXPECTED,
+                                        "invalid response status, expected "
+                                                + ErrorStatusMapping.EXPECTED,
                                         "status_code"));
     }
 
     private static String headerName(String name) {
-        if (!HeaderName.isValid(name)) {
+        if (!HeaderNameValidator.isValid(name)) {
             throw new InvalidResponseException("invalid response header name", HEADERS, name);
         }
         return name.toLowerCase(Locale.ROOT);

@@ -5,7 +5,7 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.http.spi.Credentials;
+import io.patchbay.http.spi.HttpCredentials;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.support.crypto.RandomSecrets;
 import io.patchbay.wamp.Uri;
@@ -67,7 +67,7 @@ final class SessionPool implements AutoCloseable {
      */
     PooledSession acquire(
             Uri realm,
-            Credentials credentials,
+            HttpCredentials credentials,
             ConnectionInfo connection,
             Optional<EventLoopExecutor> loop) {
         var poolKey =
@@ -97,15 +97,15 @@ final class SessionPool implements AutoCloseable {
         return created;
     }
 
-    private long ttlNanos(Credentials credentials) {
+    private long ttlNanos(HttpCredentials credentials) {
         List<String> methods = credentials.hello().strings("authmethods");
         return Collections.disjoint(methods, TOKEN_METHODS)
                 ? ttlNanos
                 : Math.min(ttlNanos, TOKEN_TTL_NANOS);
     }
 
-    private String digest(Credentials credentials, ConnectionInfo connection) {
-        if (credentials == Credentials.ANONYMOUS) {
+    private String digest(HttpCredentials credentials, ConnectionInfo connection) {
+        if (credentials == HttpCredentials.ANONYMOUS) {
             return "";
         }
         try {
@@ -156,14 +156,14 @@ final class SessionPool implements AutoCloseable {
          * The rights at login. The realm keeps a session open that changes its own password, so
          * stale rights force a new login.
          */
-        private volatile @Nullable SessionPermissions rights;
+        private volatile @Nullable SessionPermissions permissions;
 
         PooledSession(String key, CompletionStage<LocalSession> session, long expiresAtNanos) {
             this.key = key;
             this.session =
                     session.thenApply(
                             joined -> {
-                                rights = joined.permissions();
+                                permissions = joined.permissions();
                                 return joined;
                             });
             this.expiresAtNanos = expiresAtNanos;
@@ -184,7 +184,7 @@ final class SessionPool implements AutoCloseable {
 
         private boolean isReusable() {
             var joined = session.toCompletableFuture();
-            SessionPermissions atLogin = rights;
+            SessionPermissions atLogin = permissions;
             return clock.getAsLong() - expiresAtNanos < 0
                     && (atLogin == null || atLogin.isCurrent())
                     && !joined.isCompletedExceptionally()

@@ -2,7 +2,7 @@ package io.patchbay.gateway.rest;
 
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.RequestHandling;
-import io.patchbay.gateway.rest.route.Endpoint;
+import io.patchbay.gateway.rest.route.PathEndpoint;
 import io.patchbay.gateway.rest.spec.ApiVersion;
 
 import java.util.ArrayList;
@@ -14,18 +14,18 @@ import java.util.concurrent.ThreadLocalRandom;
  * Splits the traffic for one path between API versions by weighted random selection, unless a
  * request header selects a version. All versions must be added before the first request.
  */
-final class WeightedEndpoint implements Endpoint {
+final class WeightedEndpoint implements PathEndpoint {
     private final List<Candidate> candidates = new ArrayList<>();
     private long totalWeight;
 
-    private record Candidate(ApiVersion version, Endpoint endpoint) {
+    private record Candidate(ApiVersion version, PathEndpoint endpoint) {
         boolean isRequestedBy(HttpRequest head) {
             String header = version.weighting().header();
             return !header.isEmpty() && head.header(header).contains(version.name());
         }
     }
 
-    void add(ApiVersion version, Endpoint endpoint) {
+    void add(ApiVersion version, PathEndpoint endpoint) {
         candidates.add(new Candidate(version, endpoint));
         totalWeight += version.weighting().weight();
     }

@@ -12,7 +12,7 @@ import io.patchbay.api.session.RawSessionHandler;
 import io.patchbay.api.session.Session;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.api.transport.EventLoopExecutor;
-import io.patchbay.http.spi.Credentials;
+import io.patchbay.http.spi.HttpCredentials;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 
@@ -80,7 +80,7 @@ class SessionPoolTest {
     }
 
     private SessionPool.PooledSession acquire(String method) {
-        var credentials = new Credentials(Dict.of("authmethods", List.of(method)), "secret");
+        var credentials = new HttpCredentials(Dict.of("authmethods", List.of(method)), "secret");
         return pool.acquire(Uri.of("com.example"), credentials, CONNECTION, Optional.empty());
     }
 

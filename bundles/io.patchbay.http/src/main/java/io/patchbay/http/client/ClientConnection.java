@@ -44,12 +44,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     /** Shorter than typical server keep-alive timeouts, such as five seconds. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(4);
 
-    private static final int HEAD_BYTES_MAX = 64 * 1024;
+    private static final int MAX_HEAD_BYTES = 64 * 1024;
     private static final byte[] EMPTY = {};
 
     private final Channel channel;
     private final Upstream server;
-    private final ClientPool pool;
+    private final ClientConnectionPool pool;
     private final Consumer<ClientCall> retry;
     private final InboundQueue inboundQueue;
     private final Deadline deadline;
@@ -67,7 +67,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
      * @param retry resends a call on a new connection if this one cannot complete it
      */
     ClientConnection(
-            Channel channel, Upstream server, ClientPool pool, Consumer<ClientCall> retry) {
+            Channel channel,
+            Upstream server,
+            ClientConnectionPool pool,
+            Consumer<ClientCall> retry) {
         this.channel = channel;
         this.server = server;
         this.pool = pool;
@@ -89,8 +92,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
         var config =
                 new HttpDecoderConfig()
-                        .setMaxInitialLineLength(HEAD_BYTES_MAX)
-                        .setMaxHeaderSize(HEAD_BYTES_MAX);
+                        .setMaxInitialLineLength(MAX_HEAD_BYTES)
+                        .setMaxHeaderSize(MAX_HEAD_BYTES);
         channel.pipeline().addLast(new HttpClientCodec(config, false, false), this);
         call = firstCall;
     }

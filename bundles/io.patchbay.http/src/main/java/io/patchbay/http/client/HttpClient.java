@@ -29,7 +29,7 @@ import javax.net.ssl.SSLException;
 @Component(service = HttpClient.class)
 public final class HttpClient {
     private final Dialer dialer;
-    private final ClientPool pool = new ClientPool();
+    private final ClientConnectionPool pool = new ClientConnectionPool();
     private volatile @Nullable SslContext tls;
 
     @Activate

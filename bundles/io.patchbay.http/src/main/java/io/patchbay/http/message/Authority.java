@@ -12,8 +12,8 @@ import java.util.Optional;
 record Authority(String host, int port) {
     static final Authority NONE = new Authority("", 0);
 
-    private static final int PORT_MAX = 65_535;
-    private static final int HOST_MAX = 255;
+    private static final int MAX_PORT = 65_535;
+    private static final int MAX_HOST = 255;
 
     /**
      * Parses an authority, returning empty if it is invalid. Only plain hosts are accepted, because
@@ -42,11 +42,11 @@ record Authority(String host, int port) {
             }
             port = 10 * port + digit;
         }
-        return port <= PORT_MAX ? port : -1;
+        return port <= MAX_PORT ? port : -1;
     }
 
     private static boolean isValidHost(String host) {
-        if (host.isEmpty() || host.length() > HOST_MAX) {
+        if (host.isEmpty() || host.length() > MAX_HOST) {
             return false;
         }
         boolean isIpv6Literal = host.startsWith("[") && host.endsWith("]") && host.length() > 2;

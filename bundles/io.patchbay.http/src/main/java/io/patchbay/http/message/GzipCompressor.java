@@ -75,7 +75,7 @@ public final class GzipCompressor implements AutoCloseable {
     public static boolean isCompressible(HttpResponse response, int minBytes) {
         boolean isLargeEnough = response.stream().isPresent() || response.body().length >= minBytes;
         return isLargeEnough
-                && ResponseHead.mayHaveBody(response.status())
+                && NettyResponseFactory.mayHaveBody(response.status())
                 && response.status() != 206
                 && header(response, "content-encoding").isEmpty()
                 && !header(response, "cache-control").orElse("").contains("no-transform")

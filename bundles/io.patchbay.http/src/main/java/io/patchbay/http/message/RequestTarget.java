@@ -23,7 +23,7 @@ public record RequestTarget(
         String path,
         Map<String, List<String>> query) {
     /** More than fit in the longest request line, so that no parameter is silently dropped. */
-    private static final int PARAMETERS_MAX = 1 << 20;
+    private static final int MAX_PARAMETERS = 1 << 20;
 
     private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
@@ -46,7 +46,7 @@ public record RequestTarget(
                                             rawQuery,
                                             StandardCharsets.UTF_8,
                                             false,
-                                            PARAMETERS_MAX,
+                                            MAX_PARAMETERS,
                                             true)
                                     .parameters();
             return isUnambiguous(path) && isValidUtf8(query)

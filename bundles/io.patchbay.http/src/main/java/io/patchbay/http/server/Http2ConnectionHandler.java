@@ -30,14 +30,14 @@ import org.slf4j.LoggerFactory;
 final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Http2ConnectionHandler.class);
     private static final PathSanitizer PATH_SANITIZER = new PathSanitizer();
-    private static final int QUEUED_CONTROL_FRAMES_MAX = 512;
+    private static final int MAX_QUEUED_CONTROL_FRAMES = 512;
 
     private final Channel channel;
     private final ListenerContext listenerContext;
     private final ListenerContext streamContext;
     private final boolean overLimit;
     private final Deadline deadline;
-    private final Http2Memory memory;
+    private final Http2MemoryAccount memory;
     private @Nullable ConnectionInfo info;
     private int openStreams;
     private int requestCount;
@@ -48,7 +48,7 @@ final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
         this.listenerContext = listenerContext;
         this.streamContext = listenerContext.withInfoProvider(stream -> info());
         this.overLimit = overLimit;
-        this.memory = new Http2Memory(channel, listenerContext.limits());
+        this.memory = new Http2MemoryAccount(channel, listenerContext.limits());
         this.deadline = new Deadline(channel.eventLoop(), channel::close);
     }
 
@@ -71,7 +71,7 @@ final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
                                         .maxConcurrentStreams(limits.streamsMax())
                                         .maxHeaderListSize(limits.headerBytes()))
                         .gracefulShutdownTimeoutMillis(limits.responseTimeout().toMillis())
-                        .encoderEnforceMaxQueuedControlFrames(QUEUED_CONTROL_FRAMES_MAX)
+                        .encoderEnforceMaxQueuedControlFrames(MAX_QUEUED_CONTROL_FRAMES)
                         .build(),
                 connection.memory,
                 new Http2MultiplexHandler(connection.new StreamInitializer()),

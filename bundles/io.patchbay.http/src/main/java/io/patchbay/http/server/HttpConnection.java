@@ -26,7 +26,7 @@ import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.InboundQueue;
 import io.patchbay.http.stream.OutgoingBody;
-import io.patchbay.net.ChannelMemory;
+import io.patchbay.net.ChannelMemoryAccount;
 import io.patchbay.net.ShutdownEvent;
 
 import org.jspecify.annotations.Nullable;
@@ -74,7 +74,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     private final Deadline deadline;
     private final ResponseWriter responseWriter;
     private final InboundQueue inboundQueue;
-    private final ChannelMemory memory;
+    private final ChannelMemoryAccount memory;
     private long lingerEndNanos;
     private @Nullable ConnectionInfo info;
     private @Nullable InboundRequest currentRequest;
@@ -95,7 +95,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         this.deadline = new Deadline(channel.eventLoop(), this::onTimeout);
         this.responseWriter = new ResponseWriter(channel, listenerContext, deadline, this);
         this.inboundQueue = new InboundQueue(channel, this);
-        this.memory = ChannelMemory.of(channel);
+        this.memory = ChannelMemoryAccount.of(channel);
     }
 
     @Override
@@ -305,7 +305,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     private void handleContent(InboundRequest request, HttpContent content) {
         if (phase == Phase.DRAINING) {
             request.discard(content);
-            if (request.isComplete()) {
+            if (request.isBodyComplete()) {
                 awaitNextRequest();
             }
         } else if (phase == Phase.RECEIVING || request.canAccept(content)) {
@@ -315,13 +315,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     }
 
     private void onBodyProgress(InboundRequest request) {
-        if (phase == Phase.RECEIVING && request.isComplete()) {
+        if (phase == Phase.RECEIVING && request.isBodyComplete()) {
             dispatch(request);
         } else if (phase == Phase.RECEIVING) {
-            request.extendOnProgress(deadline);
+            request.resetDeadlineOnProgress(deadline);
         } else if (phase == Phase.HANDLING && request.waitsForClient()) {
             if (request.isReadingDeferredBody()) {
-                request.extendOnProgress(deadline);
+                request.resetDeadlineOnProgress(deadline);
             } else {
                 deadline.set(request.bodyTimeout());
             }
@@ -430,7 +430,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     @Override
     public void onWritten(int bytes) {
         if (currentRequest != null) {
-            currentRequest.written(bytes);
+            currentRequest.onBytesWritten(bytes);
         }
     }
 
@@ -442,7 +442,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         currentRequest().complete();
         if (!keepAlive) {
             closeGracefully();
-        } else if (currentRequest().isComplete()) {
+        } else if (currentRequest().isBodyComplete()) {
             awaitNextRequest();
         } else {
             phase = Phase.DRAINING;
@@ -469,7 +469,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         inboundQueue.setAutoRead(true);
         lingerEndNanos =
                 System.nanoTime()
-                        + (currentRequest().isComplete()
+                        + (currentRequest().isBodyComplete()
                                 ? 0
                                 : listenerContext.limits().requestTimeout().toNanos());
         if (channel instanceof DuplexChannel duplex
@@ -478,11 +478,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
             deadline.set(LINGER);
             return;
         }
-        if (channel instanceof DuplexChannel && !currentRequest().isComplete()) {
+        if (channel instanceof DuplexChannel && !currentRequest().isBodyComplete()) {
             deadline.set(LINGER);
             return;
         }
-        if (channel instanceof Http2StreamChannel && !currentRequest().isComplete()) {
+        if (channel instanceof Http2StreamChannel && !currentRequest().isBodyComplete()) {
             // RFC 9113 section 8.1: stop the request body without invalidating the response.
             channel.write(new DefaultHttp2ResetFrame(Http2Error.NO_ERROR));
         }

@@ -9,8 +9,8 @@ import io.patchbay.api.transport.Transport;
 import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.stream.BodyBudget;
 import io.patchbay.net.EventLoops;
-import io.patchbay.net.Listener;
 import io.patchbay.net.ListenerSettings;
+import io.patchbay.net.SocketListener;
 import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
@@ -173,7 +173,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     private final HttpCounters counters = new HttpCounters();
     private final BodyBudget budget = new BodyBudget(0);
     private volatile @Nullable HttpSettings settings;
-    private volatile @Nullable Listener listener;
+    private volatile @Nullable SocketListener listener;
     private volatile @Nullable String configError;
     private volatile boolean stopped;
 
@@ -248,21 +248,21 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
 
     @Override
     public List<SocketAddress> addresses() {
-        Listener activeListener = listener;
+        SocketListener activeListener = listener;
         return activeListener == null ? List.of() : activeListener.addresses();
     }
 
     @Override
     public void stopAccepting() {
         stopped = true;
-        Listener activeListener = listener;
+        SocketListener activeListener = listener;
         if (activeListener != null) {
             activeListener.stopAccepting();
         }
     }
 
     @Override
-    public Optional<String> waitingFor() {
+    public Optional<String> unmetCondition() {
         String error = configError;
         if (error != null) {
             return Optional.of(error);
@@ -275,7 +275,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     @Override
     public void collect(Sink sink) {
         counters.collect(sink, name());
-        Listener activeListener = listener;
+        SocketListener activeListener = listener;
         if (activeListener != null) {
             collect(activeListener, sink);
         }
@@ -293,7 +293,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
                 name());
     }
 
-    private void collect(Listener activeListener, Sink sink) {
+    private void collect(SocketListener activeListener, Sink sink) {
         sink.counter(
                 "patchbay_http_connections_rejected_total",
                 "Connections closed immediately because of a connection limit",
@@ -345,7 +345,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     }
 
     private void close() {
-        Listener activeListener = listener;
+        SocketListener activeListener = listener;
         listener = null;
         if (activeListener != null) {
             activeListener.close(WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD);
@@ -354,7 +354,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
 
     private void open(HttpSettings currentSettings) {
         try {
-            listener = Listener.open(loops, currentSettings.listener(), this::accept);
+            listener = SocketListener.open(loops, currentSettings.listener(), this::accept);
             configError = null;
         } catch (ConfigException e) {
             reportConfigError(e);
@@ -373,16 +373,16 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
      *     active
      */
     private void rebind(ListenerSettings previous, ListenerSettings next) {
-        Listener old = listener;
+        SocketListener old = listener;
         if (old == null || stopped || old.tryUpdateSettings(next)) {
             return;
         }
         if (!next.collidesWith(previous)) {
-            listener = Listener.open(loops, next, this::accept);
+            listener = SocketListener.open(loops, next, this::accept);
         } else {
             old.stopAccepting();
             try {
-                listener = Listener.open(loops, next, this::accept);
+                listener = SocketListener.open(loops, next, this::accept);
             } catch (ConfigException e) {
                 old.startAccepting();
                 throw e;
@@ -394,7 +394,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     /**
      * Initializes an accepted channel with the current settings. Later changes do not affect it.
      */
-    private void accept(Listener acceptedBy, Channel channel, boolean overLimit) {
+    private void accept(SocketListener acceptedBy, Channel channel, boolean overLimit) {
         HttpSettings currentSettings = settings;
         if (currentSettings == null) {
             channel.close();

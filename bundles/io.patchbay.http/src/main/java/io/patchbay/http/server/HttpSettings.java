@@ -27,8 +27,8 @@ record HttpSettings(
         Map<String, String> headers) {
 
     private static final int DAY_MS = 86_400_000;
-    private static final int BYTES_MIN = 128;
-    private static final int HEADERS_MAX = 1000;
+    private static final int MIN_BYTES = 128;
+    private static final int MAX_HEADERS = 1000;
 
     /**
      * Parses and validates the settings.
@@ -61,9 +61,9 @@ record HttpSettings(
 
     private static HttpLimits limits(ConfigReader settings) {
         return new HttpLimits(
-                settings.getInt("url.limit.bytes", BYTES_MIN, 1 << 20),
-                settings.getInt("header.limit.bytes", BYTES_MIN, 1 << 20),
-                settings.getInt("headers.max", 1, HEADERS_MAX),
+                settings.getInt("url.limit.bytes", MIN_BYTES, 1 << 20),
+                settings.getInt("header.limit.bytes", MIN_BYTES, 1 << 20),
+                settings.getInt("headers.max", 1, MAX_HEADERS),
                 settings.getInt("body.limit.bytes", 0, 1 << 30),
                 settings.getInt("requests.max", 0, Integer.MAX_VALUE),
                 settings.getInt("http2.streams.max", 0, 10_000),

@@ -15,9 +15,9 @@ import io.patchbay.http.message.RequestHead;
 import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.IncomingBody;
-import io.patchbay.http.stream.RequestBody;
-import io.patchbay.http.stream.RequestMemory;
-import io.patchbay.net.ChannelMemory;
+import io.patchbay.http.stream.RequestBodyAggregator;
+import io.patchbay.http.stream.RequestMemoryAccount;
+import io.patchbay.net.ChannelMemoryAccount;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,17 +40,17 @@ final class InboundRequest {
     private static final int MAX_DRAIN_BYTES = 64 * 1024;
 
     /** Each time this much of a body has arrived, the body timeout restarts. */
-    private static final int PROGRESS_BYTES_MIN = 16 * 1024;
+    private static final int MIN_PROGRESS_BYTES = 16 * 1024;
 
     /** The output that a route may queue for a client that does not read a streamed response. */
     private static final int RESPONSE_BACKLOG_BYTES = 1 << 20;
 
     private final ListenerContext listenerContext;
     private final RequestHead head;
-    private final RequestBody body;
+    private final RequestBodyAggregator body;
     private final ServerExchange exchange;
     private final EventLoop loop;
-    private final RequestMemory memory;
+    private final RequestMemoryAccount memory;
     private Runnable onBodyWanted = () -> {};
     private @Nullable CompletableFuture<byte[]> deferredBody;
     private @Nullable CompletableFuture<Boolean> handlerDone;
@@ -62,25 +62,25 @@ final class InboundRequest {
     private @Nullable IncomingBody stream;
     private boolean isComplete;
     private boolean continueSent;
-    private long lengthAtExtension;
+    private long bodyLengthAtDeadlineReset;
 
     InboundRequest(
             ListenerContext listenerContext,
             RequestHead head,
             EventLoop loop,
-            ChannelMemory channelMemory,
+            ChannelMemoryAccount channelMemory,
             Runnable onShed) {
         this.listenerContext = listenerContext;
         this.head = head;
         this.loop = loop;
         EventLoopExecutor owner = listenerContext.loops().loop(loop);
         this.memory =
-                new RequestMemory(
+                new RequestMemoryAccount(
                         listenerContext.loops().unauthenticatedBudget(),
                         head,
                         () -> owner.execute(onShed));
         this.body =
-                new RequestBody(
+                new RequestBodyAggregator(
                         listenerContext.budget(),
                         memory,
                         head.head().decoderResult().isSuccess() ? head.contentLength() : 0);
@@ -88,7 +88,7 @@ final class InboundRequest {
                 new ServerExchange(owner, head.isHead(), memory, channelMemory, this::readBody);
     }
 
-    RequestMemory memory() {
+    RequestMemoryAccount memory() {
         return memory;
     }
 
@@ -260,7 +260,7 @@ final class InboundRequest {
         return head;
     }
 
-    boolean isComplete() {
+    boolean isBodyComplete() {
         return isComplete;
     }
 
@@ -279,14 +279,14 @@ final class InboundRequest {
                 : requireRouted(request).withBody(body.take());
     }
 
-    void extendOnProgress(Deadline deadline) {
-        if (body.length() - lengthAtExtension >= PROGRESS_BYTES_MIN) {
-            lengthAtExtension = body.length();
+    void resetDeadlineOnProgress(Deadline deadline) {
+        if (body.length() - bodyLengthAtDeadlineReset >= MIN_PROGRESS_BYTES) {
+            bodyLengthAtDeadlineReset = body.length();
             deadline.set(bodyTimeout());
         }
     }
 
-    void written(int bytes) {
+    void onBytesWritten(int bytes) {
         exchange.written(bytes);
     }
 

@@ -8,11 +8,11 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.http.message.GzipCompressor;
+import io.patchbay.http.message.NettyResponseFactory;
 import io.patchbay.http.message.RequestHead;
-import io.patchbay.http.message.ResponseHead;
 import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.OutgoingBody;
-import io.patchbay.net.ChannelMemory;
+import io.patchbay.net.ChannelMemoryAccount;
 import io.patchbay.support.http.ProblemException;
 
 import org.jspecify.annotations.Nullable;
@@ -94,7 +94,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
         } else if (response.body().length <= MAX_INLINE_COMPRESSION_BYTES) {
             transmit(request, compressed(response, headers), false, keepOpen);
         } else {
-            ChannelMemory memory = ChannelMemory.of(channel);
+            ChannelMemoryAccount memory = ChannelMemoryAccount.of(channel);
             memory.adjust(response.body().length);
             Runnable releaseMemory = memory.retain();
             Thread.startVirtualThread(
@@ -130,7 +130,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
                 stream(request, response, response.stream().get(), compressesStream, keepOpen);
             } else {
                 send(
-                        ResponseHead.full(
+                        NettyResponseFactory.full(
                                 request, response, listenerContext.defaultHeaders(), keepOpen),
                         keepOpen);
             }
@@ -142,7 +142,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
             OutgoingBody.discard(response);
             HttpResponse errorResponse = problem(HttpResponseStatus.INTERNAL_SERVER_ERROR);
             send(
-                    ResponseHead.full(
+                    NettyResponseFactory.full(
                             request, errorResponse, listenerContext.defaultHeaders(), keepOpen),
                     keepOpen);
         }
@@ -176,11 +176,12 @@ final class ResponseWriter implements OutgoingBody.Callback {
             Flow.Publisher<ByteBuffer> body,
             boolean compressesStream,
             boolean keepOpen) {
-        long length = ResponseHead.length(response);
-        boolean sendsBody = !request.isHead() && ResponseHead.mayHaveBody(response.status());
+        long length = NettyResponseFactory.length(response);
+        boolean sendsBody =
+                !request.isHead() && NettyResponseFactory.mayHaveBody(response.status());
         keepAlive = keepOpen && (length >= 0 || !sendsBody || request.supportsChunked());
         DefaultHttpResponse head =
-                ResponseHead.streamed(
+                NettyResponseFactory.streamed(
                         request, response, listenerContext.defaultHeaders(), keepAlive);
         listenerContext.counters().responded(head.status().code());
         channel.writeAndFlush(head);

@@ -4,8 +4,8 @@ import io.patchbay.api.http.BodyWriter;
 import io.patchbay.api.http.HttpExchange;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.http.stream.IncomingBody;
-import io.patchbay.http.stream.RequestMemory;
-import io.patchbay.net.ChannelMemory;
+import io.patchbay.http.stream.RequestMemoryAccount;
+import io.patchbay.net.ChannelMemoryAccount;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,8 +34,8 @@ final class ServerExchange implements HttpExchange {
 
     private final EventLoopExecutor loop;
     private final boolean isHead;
-    private final RequestMemory memory;
-    private final ChannelMemory channelMemory;
+    private final RequestMemoryAccount memory;
+    private final ChannelMemoryAccount channelMemory;
     private Consumer<CompletableFuture<byte[]>> bodyReader;
     private final List<Runnable> abortCallbacks = new ArrayList<>(0);
     private final AtomicLong written = new AtomicLong();
@@ -45,8 +45,8 @@ final class ServerExchange implements HttpExchange {
     ServerExchange(
             EventLoopExecutor loop,
             boolean isHead,
-            RequestMemory memory,
-            ChannelMemory channelMemory,
+            RequestMemoryAccount memory,
+            ChannelMemoryAccount channelMemory,
             Consumer<CompletableFuture<byte[]>> bodyReader) {
         this.memory = memory;
         this.channelMemory = channelMemory;
@@ -82,19 +82,19 @@ final class ServerExchange implements HttpExchange {
     }
 
     @Override
-    public void trust() {
-        memory.trust();
+    public void markAuthenticated() {
+        memory.markAuthenticated();
         if (loop.inLoop()) {
-            trustChannel();
+            markChannelAuthenticated();
         } else {
-            loop.execute(this::trustChannel);
+            loop.execute(this::markChannelAuthenticated);
         }
     }
 
     /** After the request has ended, the channel may belong to another protocol. */
-    private void trustChannel() {
+    private void markChannelAuthenticated() {
         if (isOpen()) {
-            channelMemory.trust();
+            channelMemory.markAuthenticated();
         }
     }
 

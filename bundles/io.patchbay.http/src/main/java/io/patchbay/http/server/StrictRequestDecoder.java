@@ -14,8 +14,8 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.util.AsciiString;
 import io.netty.util.ByteProcessor;
-import io.patchbay.http.stream.RequestMemory;
-import io.patchbay.net.ChannelMemory;
+import io.patchbay.http.stream.RequestMemoryAccount;
+import io.patchbay.net.ChannelMemoryAccount;
 
 import java.util.List;
 
@@ -60,12 +60,12 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
         onBytesRead.run();
         super.channelRead(ctx, msg);
         if (!ctx.isRemoved()) {
-            ChannelMemory.of(ctx.channel())
+            ChannelMemoryAccount.of(ctx.channel())
                     .setInput(
                             internalBuffer().capacity()
                                     + lineBufferBytes
                                     + pendingBytes
-                                    + (long) pendingFields * RequestMemory.OBJECT_BYTES);
+                                    + (long) pendingFields * RequestMemoryAccount.OBJECT_BYTES);
         }
     }
 

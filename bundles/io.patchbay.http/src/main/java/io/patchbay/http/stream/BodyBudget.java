@@ -24,7 +24,7 @@ public final class BodyBudget {
 
     /**
      * Grows a body's reservation, or returns false. Small unauthenticated bodies such as login
-     * forms are always admitted: {@link RequestMemory} bounds their total.
+     * forms are always admitted: {@link RequestMemoryAccount} bounds their total.
      */
     boolean tryReserve(int reserved, int capacity, boolean trusted) {
         int bytes = capacity - reserved;

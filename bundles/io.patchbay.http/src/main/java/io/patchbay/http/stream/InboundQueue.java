@@ -3,7 +3,7 @@ package io.patchbay.http.stream;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.util.ReferenceCountUtil;
-import io.patchbay.net.ChannelMemory;
+import io.patchbay.net.ChannelMemoryAccount;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -36,9 +36,9 @@ public final class InboundQueue {
         queue.add(part);
         drain();
         if (!queue.isEmpty()) {
-            long bytes = RequestMemory.sizeOf(part);
+            long bytes = RequestMemoryAccount.sizeOf(part);
             chargedBytes += bytes;
-            ChannelMemory.of(channel).adjust(bytes);
+            ChannelMemoryAccount.of(channel).adjust(bytes);
         }
     }
 
@@ -75,7 +75,7 @@ public final class InboundQueue {
 
     private void releaseIfEmpty() {
         if (chargedBytes > 0 && queue.isEmpty()) {
-            ChannelMemory.of(channel).adjust(-chargedBytes);
+            ChannelMemoryAccount.of(channel).adjust(-chargedBytes);
             chargedBytes = 0;
             queue = new ArrayDeque<>(); // a deque never shrinks
         }

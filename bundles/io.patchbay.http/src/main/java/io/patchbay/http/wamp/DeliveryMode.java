@@ -56,7 +56,7 @@ public interface DeliveryMode {
     record ReceiveContext(
             HttpRequest request,
             Subprotocol subprotocol,
-            Outbox outbox,
+            SequencedMessageQueue outbox,
             Executor loop,
             Runnable onWritable,
             CompletableFuture<HttpResponse> response) {

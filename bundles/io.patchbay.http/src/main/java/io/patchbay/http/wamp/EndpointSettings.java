@@ -23,8 +23,8 @@ record EndpointSettings(
         int messageLimitBytes,
         Duration reconnectTimeout) {
     private static final int DAY_MS = 86_400_000;
-    private static final int LIMIT_BYTES_MIN = 128;
-    private static final int LIMIT_BYTES_MAX = 1 << 30;
+    private static final int MIN_LIMIT_BYTES = 128;
+    private static final int MAX_LIMIT_BYTES = 1 << 30;
 
     /**
      * Parses and validates the settings.
@@ -45,7 +45,7 @@ record EndpointSettings(
                 path,
                 AllowedOrigins.of(settings, "origins"),
                 settings.getInt("connections.max", 0, Integer.MAX_VALUE),
-                settings.getInt("message.limit.bytes", LIMIT_BYTES_MIN, LIMIT_BYTES_MAX),
+                settings.getInt("message.limit.bytes", MIN_LIMIT_BYTES, MAX_LIMIT_BYTES),
                 Duration.ofMillis(settings.getInt("reconnect.timeout.ms", 1, DAY_MS)));
     }
 

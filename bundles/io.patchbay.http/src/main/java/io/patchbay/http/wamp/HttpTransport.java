@@ -126,7 +126,7 @@ public final class HttpTransport {
     }
 
     /** Returns the configuration error that prevents the transport from starting, if any. */
-    public Optional<String> waitingFor() {
+    public Optional<String> unmetCondition() {
         return Optional.ofNullable(configError);
     }
 

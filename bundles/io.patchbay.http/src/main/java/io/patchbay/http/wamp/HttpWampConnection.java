@@ -40,10 +40,10 @@ final class HttpWampConnection implements Connection {
     private static final int MAX_BYTES_PER_ITERATION = 64 * 1024;
 
     /** The number of bytes that may be queued beyond the message limit while reading is paused. */
-    private static final int BACKLOG_BYTES_MAX = 1 << 20;
+    private static final int MAX_BACKLOG_BYTES = 1 << 20;
 
     /** A client that downloads this much per timeout is still busy with its last response. */
-    private static final int PROGRESS_BYTES_MIN = 32 * 1024;
+    private static final int MIN_PROGRESS_BYTES = 32 * 1024;
 
     /** The estimated heap size of an idle connection and its peer. */
     private static final int CONNECTION_BYTES = 4096;
@@ -57,7 +57,7 @@ final class HttpWampConnection implements Connection {
     private final TrafficCounters.PerLoop traffic;
     private final Runnable onClosed;
     private final Deadline deadline;
-    private final Outbox outbox = new Outbox();
+    private final SequencedMessageQueue outbox = new SequencedMessageQueue();
     private final Deque<SendRequest> sendRequests = new ArrayDeque<>(2);
     private long queuedBytes;
     private HttpExchange download = HttpExchange.NONE;
@@ -104,7 +104,7 @@ final class HttpWampConnection implements Connection {
         handler = newHandler;
         deadline.set(settings.reconnectTimeout());
         if (!trusted) {
-            distrust();
+            markUnauthenticated();
         }
     }
 
@@ -117,11 +117,11 @@ final class HttpWampConnection implements Connection {
     public void markAuthenticated() {
         trusted = true;
         closeAccount();
-        download.trust();
+        download.markAuthenticated();
     }
 
     @Override
-    public void distrust() {
+    public void markUnauthenticated() {
         trusted = false;
         if (account == null && !closed) {
             account = budget.open(() -> loop.execute(this::closeNow));
@@ -227,7 +227,7 @@ final class HttpWampConnection implements Connection {
                     subprotocol.isBatched() ? new BatchReader(body, 0, body.length, isText) : null;
             sendRequests.addLast(new SendRequest(body, batch, response));
             queuedBytes += body.length;
-            if (queuedBytes - settings.messageLimitBytes() > BACKLOG_BYTES_MAX) {
+            if (queuedBytes - settings.messageLimitBytes() > MAX_BACKLOG_BYTES) {
                 onProtocolViolation("inbound queue limit exceeded");
             }
         } catch (MalformedDocumentException e) {
@@ -314,7 +314,7 @@ final class HttpWampConnection implements Connection {
         download = request.exchange();
 
         if (trusted) {
-            download.trust();
+            download.markAuthenticated();
         }
         request.exchange().onAbort(() -> loop.execute(() -> onReceiveAborted(opened.get())));
         if (closeReason == null) {
@@ -371,7 +371,7 @@ final class HttpWampConnection implements Connection {
 
     private void onTimeout() {
         long written = writtenBytes();
-        boolean downloading = written - writtenAtCheck >= PROGRESS_BYTES_MIN;
+        boolean downloading = written - writtenAtCheck >= MIN_PROGRESS_BYTES;
         writtenAtCheck = written;
         if (closeReason != null || receiveRequest == null) {
             if (downloading && closeReason != CloseReason.TOO_SLOW) {

@@ -34,7 +34,7 @@ import java.util.function.Function;
  * Thread-safe.
  */
 final class HttpWampEndpoint implements HttpRoute {
-    private static final int OPEN_BYTES_MAX = 8 * 1024;
+    private static final int MAX_OPEN_BYTES = 8 * 1024;
     private static final int ID_BYTES = 16;
 
     /** Added to the delivery mode's idle timeout to obtain the HTTP response timeout. */
@@ -101,7 +101,7 @@ final class HttpWampEndpoint implements HttpRoute {
         HttpWampConnection connection = connections.get(operation.id());
         int limit = settings.messageLimitBytes();
         if (connection != null && connection.isTrusted()) {
-            head.exchange().trust();
+            head.exchange().markAuthenticated();
         } else if (connection != null) {
             limit = Math.min(limit, Connection.MAX_PRE_AUTH_MESSAGE_BYTES);
         }
@@ -113,7 +113,7 @@ final class HttpWampEndpoint implements HttpRoute {
                     .withBodyLimit(limit);
         }
         return RequestHandling.aggregated(this)
-                .withBodyLimit(OPEN_BYTES_MAX)
+                .withBodyLimit(MAX_OPEN_BYTES)
                 .withResponseTimeout(deliveryMode.idleTimeout().plus(RESPONSE_TIMEOUT_MARGIN));
     }
 

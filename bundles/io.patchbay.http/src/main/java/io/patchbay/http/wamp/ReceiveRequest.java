@@ -13,7 +13,7 @@ public interface ReceiveRequest {
      *
      * @return whether the request stays open; if not, the client must issue a new one
      */
-    boolean send(Outbox outbox);
+    boolean send(SequencedMessageQueue outbox);
 
     /**
      * Called each time {@link DeliveryMode#idleTimeout} elapses.
@@ -33,5 +33,5 @@ public interface ReceiveRequest {
      *
      * @return false if the client missed messages that cannot be replayed
      */
-    boolean onAborted(Outbox outbox);
+    boolean onAborted(SequencedMessageQueue outbox);
 }

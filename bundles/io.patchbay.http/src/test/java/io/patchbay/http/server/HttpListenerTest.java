@@ -43,7 +43,7 @@ class HttpListenerTest {
     @Test
     void listensOnlyWhileRouteIsMounted() throws IOException {
         assertThat(fixture.listener().addresses()).isEmpty();
-        assertThat(fixture.listener().waitingFor()).isEmpty();
+        assertThat(fixture.listener().unmetCondition()).isEmpty();
 
         HttpRoute first = fixture.mountEcho("/first");
         HttpRoute second = fixture.mountEcho("/second");
@@ -163,7 +163,7 @@ class HttpListenerTest {
             assertThat(fixture.port()).isEqualTo(originalPort);
             assertThat(client.send(GET).readResponse()).startsWith("HTTP/1.1 200 ");
         }
-        assertThat(fixture.listener().waitingFor()).isEmpty();
+        assertThat(fixture.listener().unmetCondition()).isEmpty();
     }
 
     @Test
@@ -196,7 +196,7 @@ class HttpListenerTest {
         fixture.mountEcho("/echo");
 
         assertThat(fixture.listener().addresses()).isEmpty();
-        assertThat(fixture.listener().waitingFor())
+        assertThat(fixture.listener().unmetCondition())
                 .hasValueSatisfying(
                         text ->
                                 assertThat(text)
@@ -205,7 +205,7 @@ class HttpListenerTest {
         fixture.listener().modified(ListenerFixture.properties());
 
         assertThat(fixture.listener().addresses()).hasSize(1);
-        assertThat(fixture.listener().waitingFor()).isEmpty();
+        assertThat(fixture.listener().unmetCondition()).isEmpty();
     }
 
     @Test
@@ -266,7 +266,7 @@ class HttpListenerTest {
             assertThat(client.read(4)).asString().isEqualTo("LATE");
             // Apart from the listener's handlers, only the new protocol and the tail remain.
             assertThat(upgrade.pipelines.poll(10, TimeUnit.SECONDS))
-                    .filteredOn(name -> !name.matches("(ChannelMemory|NioTransport).*"))
+                    .filteredOn(name -> !name.matches("(ChannelMemoryAccount|NioTransport).*"))
                     .hasSize(2);
 
             fixture.listener().unbindUpgrade(upgrade);

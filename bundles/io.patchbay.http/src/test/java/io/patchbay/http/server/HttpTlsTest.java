@@ -121,7 +121,7 @@ class HttpTlsTest {
                         other.key().toString())) {
             fixture.mountEcho("/echo");
 
-            assertThat(fixture.listener().waitingFor())
+            assertThat(fixture.listener().unmetCondition())
                     .hasValueSatisfying(
                             text ->
                                     assertThat(text)

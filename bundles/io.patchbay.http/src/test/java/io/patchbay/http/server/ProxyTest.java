@@ -159,7 +159,7 @@ class ProxyTest {
     void proxyProtocolRequiresTrustedProxies() {
         configure("proxy.protocol", "true");
 
-        assertThat(fixture.listener().waitingFor())
+        assertThat(fixture.listener().unmetCondition())
                 .hasValueSatisfying(
                         text -> assertThat(text).contains("proxy.trusted = : expected"));
     }

@@ -136,7 +136,7 @@ public final class LoginMount implements ReadyCheck {
     }
 
     @Override
-    public Optional<String> waitingFor() {
+    public Optional<String> unmetCondition() {
         return mount == null ? Optional.of(configError) : Optional.empty();
     }
 

@@ -43,7 +43,7 @@ record CallbackEndpoint(
                                         new OidcLoginException(
                                                 403,
                                                 "The login state is missing, invalid or expired"));
-        if (!LoginEndpoint.parameter(request, "error").isEmpty()) {
+        if (!LoginRedirectEndpoint.parameter(request, "error").isEmpty()) {
             throw new OidcLoginException(403, "The identity provider denied the login");
         }
         OidcProvider provider = providers.get(pending.provider());
@@ -55,10 +55,12 @@ record CallbackEndpoint(
     private static boolean matchesPendingLogin(HttpRequest request, PendingLogin login) {
         return request.method().equals("GET")
                 && request.path()
-                        .endsWith(LoginEndpoint.PATH_PREFIX + login.provider() + "/callback")
+                        .endsWith(
+                                LoginRedirectEndpoint.PATH_PREFIX + login.provider() + "/callback")
                 && MessageDigest.isEqual(
                         login.state().getBytes(StandardCharsets.UTF_8),
-                        LoginEndpoint.parameter(request, "state").getBytes(StandardCharsets.UTF_8));
+                        LoginRedirectEndpoint.parameter(request, "state")
+                                .getBytes(StandardCharsets.UTF_8));
     }
 
     /**
@@ -73,8 +75,8 @@ record CallbackEndpoint(
         var fields =
                 Map.of(
                         "grant_type", "authorization_code",
-                        "code", LoginEndpoint.parameter(request, "code"),
-                        "redirect_uri", LoginEndpoint.callbackUri(request, provider),
+                        "code", LoginRedirectEndpoint.parameter(request, "code"),
+                        "redirect_uri", LoginRedirectEndpoint.callbackUri(request, provider),
                         "code_verifier", pending.verifier());
         return client.post(metadata.endpoint("token_endpoint"), provider, fields)
                 .thenCompose(
@@ -137,7 +139,7 @@ record CallbackEndpoint(
                 .thenApply(
                         ticket ->
                                 cookies.setTicket(
-                                        LoginEndpoint.redirect(pending.target()),
+                                        LoginRedirectEndpoint.redirect(pending.target()),
                                         request,
                                         provider,
                                         ticket));

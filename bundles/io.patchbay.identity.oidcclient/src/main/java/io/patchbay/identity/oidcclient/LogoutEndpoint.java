@@ -38,7 +38,7 @@ record LogoutEndpoint(
             throw new OidcLoginException(
                     403, "The x-csrf-token header is missing or does not match the CSRF cookie");
         }
-        OidcProvider provider = providers.get(LoginEndpoint.parameter(request, "provider"));
+        OidcProvider provider = providers.get(LoginRedirectEndpoint.parameter(request, "provider"));
         return cookies.ticket(request)
                 .map(ticket -> logins.revoke(realm, ticket))
                 .orElseGet(() -> CompletableFuture.completedStage(null))
@@ -52,17 +52,18 @@ record LogoutEndpoint(
     private static HttpResponse logoutRedirect(
             HttpRequest request, OidcProvider provider, IssuerMetadata metadata) {
         if (!metadata.has("end_session_endpoint")) {
-            String requestedUri = LoginEndpoint.parameter(request, "redirect_uri");
-            return LoginEndpoint.redirect(PendingLogin.sanitizeTarget(requestedUri, request));
+            String requestedUri = LoginRedirectEndpoint.parameter(request, "redirect_uri");
+            return LoginRedirectEndpoint.redirect(
+                    PendingLogin.sanitizeTarget(requestedUri, request));
         }
         String endpoint = metadata.endpoint("end_session_endpoint").toString();
         var query = new LinkedHashMap<String, String>();
         query.put("client_id", provider.clientId());
-        String postLogoutUri = LoginEndpoint.parameter(request, "redirect_uri");
+        String postLogoutUri = LoginRedirectEndpoint.parameter(request, "redirect_uri");
         if (!postLogoutUri.isEmpty()) {
             query.put("post_logout_redirect_uri", postLogoutUri);
         }
-        return LoginEndpoint.redirect(
+        return LoginRedirectEndpoint.redirect(
                 endpoint + (endpoint.contains("?") ? "&" : "?") + OidcClient.encodeForm(query));
     }
 }

@@ -4,7 +4,7 @@ import io.patchbay.api.auth.FederatedLogins;
 import io.patchbay.api.config.SecretProvider;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.LoginEndpoints;
-import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.wamp.Uri;
 
 import org.osgi.service.component.annotations.Activate;
@@ -21,7 +21,7 @@ import java.util.Map;
 public final class OidcLogin implements LoginEndpoints {
     private final FederatedLogins logins;
     private final OidcClient client = new OidcClient();
-    private final Secrets secrets = new Secrets();
+    private final SecretReferences secrets = new SecretReferences();
 
     @Activate
     public OidcLogin(@Reference FederatedLogins logins) {
@@ -50,7 +50,7 @@ public final class OidcLogin implements LoginEndpoints {
         var cookies = new LoginCookies(realm);
         var callback = new CallbackEndpoint(realm, logins, providers, cookies, client);
         return Map.of(
-                "/oidc/login", new LoginEndpoint(providers, cookies, client),
+                "/oidc/login", new LoginRedirectEndpoint(providers, cookies, client),
                 "/oidc/logout", new LogoutEndpoint(realm, logins, providers, cookies, client),
                 "/oidc/:provider/callback", callback);
     }

@@ -1,6 +1,6 @@
 package io.patchbay.identity.oidcclient;
 
-import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.secret.SecretReferences;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ record OidcProvider(
      *
      * @throws IllegalArgumentException if it is invalid
      */
-    static OidcProvider of(String name, Map<?, ?> config, Secrets secrets) {
+    static OidcProvider of(String name, Map<?, ?> config, SecretReferences secrets) {
         URI issuer = URI.create(getString(config, "issuer", ""));
         boolean isSchemeAllowed =
                 "https".equals(issuer.getScheme())

@@ -1,7 +1,7 @@
 package io.patchbay.identity.oidcclient;
 
 import io.patchbay.api.auth.FederatedLogins;
-import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.secret.SecretReferences;
 import io.patchbay.wamp.Uri;
 
 import java.util.Map;
@@ -11,7 +11,8 @@ import java.util.Map;
  *
  * @param defaultName the provider to use if a request names none; may be empty if there is only one
  */
-record OidcProviders(Uri realm, FederatedLogins logins, String defaultName, Secrets secrets) {
+record OidcProviders(
+        Uri realm, FederatedLogins logins, String defaultName, SecretReferences secrets) {
     private static final String FIELD = "oidc_providers";
 
     /**

@@ -62,7 +62,7 @@ public final class ReadyRoute implements HttpRoute {
     private static boolean passes(BundleContext bundle, ServiceReference<ReadyCheck> reference) {
         ReadyCheck check = bundle.getService(reference);
         try {
-            return check != null && waitingFor(check).isEmpty();
+            return check != null && unmetCondition(check).isEmpty();
         } finally {
             bundle.ungetService(reference);
         }
@@ -93,7 +93,7 @@ public final class ReadyRoute implements HttpRoute {
 
         List<String> pending =
                 checks.stream()
-                        .map(ReadyRoute::waitingFor)
+                        .map(ReadyRoute::unmetCondition)
                         .flatMap(Optional::stream)
                         .sorted()
                         .toList();
@@ -110,9 +110,9 @@ public final class ReadyRoute implements HttpRoute {
      * Runs one check. A check that throws counts as not ready and does not hide the results of the
      * others.
      */
-    private static Optional<String> waitingFor(ReadyCheck check) {
+    private static Optional<String> unmetCondition(ReadyCheck check) {
         try {
-            return check.waitingFor();
+            return check.unmetCondition();
         } catch (RuntimeException | LinkageError e) {
             return Optional.of(check.getClass().getName() + " (readiness check failed: " + e + ")");
         }

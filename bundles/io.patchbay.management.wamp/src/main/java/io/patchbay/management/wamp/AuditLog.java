@@ -105,7 +105,7 @@ final class AuditLog {
         }
         var entry = new LinkedHashMap<String, Object>();
         entry.put("time", Instant.now().toString());
-        entry.put("procedure", ProcedureName.PREFIX + name);
+        entry.put("procedure", ProcedureNameResolver.PREFIX + name);
         entry.put("outcome", failure == null ? "done" : reason(failure));
         entry.put("authid", caller.identity().authid());
         entry.put("authrole", caller.identity().authrole());

@@ -70,7 +70,7 @@ public final class ManagementComponent implements ManagementEvents {
         }
         LocalSession session = opened.get();
         realmSessions.put(realm, session);
-        for (String prefix : ProcedureName.PREFIXES) {
+        for (String prefix : ProcedureNameResolver.PREFIXES) {
             session.register(
                             Uri.of(prefix),
                             REGISTER_OPTIONS,

@@ -97,7 +97,7 @@ final class ManagementDispatcher {
 
     private ManagementProcedure findProcedure(Dict details) {
         String uri = details.string("procedure", "");
-        return ProcedureName.of(uri)
+        return ProcedureNameResolver.of(uri)
                 .flatMap(registry::find)
                 .orElseThrow(
                         () ->
@@ -117,7 +117,7 @@ final class ManagementDispatcher {
 
     /** Checks the permission for the canonical URI, so that an alias cannot bypass it. */
     private static void checkGranted(Session caller, ManagementProcedure procedure) {
-        Uri uri = Uri.of(ProcedureName.PREFIX + procedure.name());
+        Uri uri = Uri.of(ProcedureNameResolver.PREFIX + procedure.name());
         if (!caller.permissions().isAllowed(Action.CALL, uri, MatchPolicy.EXACT)) {
             throw ManagementError.exception(
                     WampError.NOT_AUTHORIZED,

@@ -1,6 +1,6 @@
 package io.patchbay.relay.link;
 
-import io.patchbay.relay.spec.KeySpec;
+import io.patchbay.relay.spec.CryptosignKeySpec;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.InvalidOptionException;
 
@@ -36,14 +36,14 @@ final class CryptosignSigner {
      *
      * @throws IOException if the key is missing or invalid
      */
-    static CryptosignSigner of(KeySpec spec) throws IOException {
+    static CryptosignSigner of(CryptosignKeySpec spec) throws IOException {
         String hexKey =
                 switch (spec.source()) {
                     case PRIVKEY -> spec.value();
                     case PRIVKEY_ENV_VAR -> String.valueOf(System.getenv(spec.value())).strip();
                     case PRIVKEY_FILE -> Files.readString(Path.of(spec.value())).strip();
                 };
-        if (!KeySpec.isKey(hexKey)) {
+        if (!CryptosignKeySpec.isKey(hexKey)) {
             throw new IOException(
                     "the private key in "
                             + spec.value()
@@ -69,7 +69,7 @@ final class CryptosignSigner {
      */
     String signChallenge(Dict extra) {
         String challenge = extra.string("challenge", "");
-        if (!KeySpec.isKey(challenge)) {
+        if (!CryptosignKeySpec.isKey(challenge)) {
             throw new InvalidOptionException("challenge", challenge, "32 bytes in hexadecimal");
         }
         try {

@@ -10,7 +10,7 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
-import io.patchbay.relay.spec.KeySpec;
+import io.patchbay.relay.spec.CryptosignKeySpec;
 import io.patchbay.relay.spec.RealmSpec;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.support.retry.Backoff;
@@ -171,7 +171,7 @@ public final class RealmLink {
 
     private void connect(Serializer serializer) {
         try {
-            KeySpec key = realm.key().orElse(null);
+            CryptosignKeySpec key = realm.key().orElse(null);
             CryptosignSigner signer = key == null ? null : CryptosignSigner.of(key);
             context.transport()
                     .connect(

@@ -10,7 +10,7 @@ import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.WampError;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 
 import org.jspecify.annotations.Nullable;
@@ -94,7 +94,7 @@ final class RemoteSession implements ConnectionHandler, RelayClient.MessageSende
             @Nullable CryptosignSigner signer,
             Listener listener) {
         this.connection = connection;
-        this.codec = serializer.codec(new Codecs());
+        this.codec = serializer.codec(new CodecCache());
         this.realm = realm;
         this.signer = signer;
         this.listener = listener;

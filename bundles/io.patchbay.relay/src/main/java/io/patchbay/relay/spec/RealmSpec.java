@@ -13,6 +13,6 @@ import java.util.Optional;
 public record RealmSpec(
         Uri uri,
         Optional<String> authid,
-        Optional<KeySpec> key,
+        Optional<CryptosignKeySpec> key,
         List<RelayRoute> procedures,
         List<RelayRoute> topics) {}

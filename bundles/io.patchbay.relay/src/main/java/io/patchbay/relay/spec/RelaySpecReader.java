@@ -5,11 +5,11 @@ import static io.patchbay.support.spec.RecordBinder.require;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.transport.ConnectOptions;
-import io.patchbay.relay.spec.KeySpec.Source;
+import io.patchbay.relay.spec.CryptosignKeySpec.Source;
 import io.patchbay.support.spec.Default;
 import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.RecordBinder;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
@@ -156,8 +156,11 @@ public final class RelaySpecReader {
             Optional<String> privkeyFile,
             Optional<String> privkey) {
         Cryptosign {
-            require(KeySpec.isKey(pubkey), "pubkey", "32 bytes in hexadecimal");
-            require(privkey.map(KeySpec::isKey).orElse(true), "privkey", "32 bytes in hexadecimal");
+            require(CryptosignKeySpec.isKey(pubkey), "pubkey", "32 bytes in hexadecimal");
+            require(
+                    privkey.map(CryptosignKeySpec::isKey).orElse(true),
+                    "privkey",
+                    "32 bytes in hexadecimal");
             require(
                     Stream.of(privkeyEnvVar, privkeyFile, privkey)
                                     .filter(Optional::isPresent)
@@ -167,14 +170,15 @@ public final class RelaySpecReader {
                     "exactly one of privkey_env_var, privkey_file and privkey");
         }
 
-        KeySpec toSpec(Path base) {
+        CryptosignKeySpec toSpec(Path base) {
             if (privkeyFile.isPresent()) {
-                return new KeySpec(
+                return new CryptosignKeySpec(
                         pubkey, Source.PRIVKEY_FILE, base.resolve(privkeyFile.get()).toString());
             }
             return privkey.isPresent()
-                    ? new KeySpec(pubkey, Source.PRIVKEY, privkey.get())
-                    : new KeySpec(pubkey, Source.PRIVKEY_ENV_VAR, privkeyEnvVar.orElseThrow());
+                    ? new CryptosignKeySpec(pubkey, Source.PRIVKEY, privkey.get())
+                    : new CryptosignKeySpec(
+                            pubkey, Source.PRIVKEY_ENV_VAR, privkeyEnvVar.orElseThrow());
         }
     }
 
@@ -220,7 +224,7 @@ public final class RelaySpecReader {
 
     /** Parses a specification and rejects unknown keys. */
     public RelaySpec read(Map<String, Object> json) {
-        return read(ConfigReader.of(json), UnknownKeys.REJECT);
+        return read(ConfigReader.of(json), UnknownKeyPolicy.REJECT);
     }
 
     /**
@@ -228,9 +232,9 @@ public final class RelaySpecReader {
      *
      * @throws ConfigException for the first invalid field
      */
-    public RelaySpec read(ConfigReader source, UnknownKeys unknownKeys) {
+    public RelaySpec read(ConfigReader source, UnknownKeyPolicy unknownKeys) {
         Document relay = Document.BINDER.bind(source, unknownKeys);
-        if (unknownKeys == UnknownKeys.REJECT) {
+        if (unknownKeys == UnknownKeyPolicy.REJECT) {
             // Reject settings that are given under both of their names.
             source.get("connect_timeout", "timeout");
             source.getSection("ping").get("idle_timeout", "interval");

@@ -192,7 +192,7 @@ final class RealmLoginAttempt implements LoginAttempt {
             decision = JoinDecision.AUTHENTICATION_FAILED;
         }
         if (decision.equals(JoinDecision.AUTHENTICATION_FAILED)) {
-            failed();
+            recordFailure();
         }
         return decision;
     }
@@ -262,7 +262,7 @@ final class RealmLoginAttempt implements LoginAttempt {
     }
 
     @Override
-    public void failed() {
+    public void recordFailure() {
         service.counters.failed.increment();
         connection
                 .address()

@@ -1,9 +1,9 @@
 package io.patchbay.security.file;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.security.record.JsonTree;
+import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmReader;
-import io.patchbay.security.record.RealmTree;
+import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.RecordLookup;
 
 import java.nio.file.Path;
@@ -18,8 +18,8 @@ record RealmFile(Path file) {
     /**
      * @param lookup the existing records that the file may reference
      */
-    List<RealmTree> read(RecordLookup lookup) {
-        var root = ConfigReader.of(file.toString(), JsonTree.read(file));
+    List<RealmDefinition> read(RecordLookup lookup) {
+        var root = ConfigReader.of(file.toString(), RecordJsonCodec.read(file));
         return new RealmReader(lookup).read(root.items("an array of realms"));
     }
 }

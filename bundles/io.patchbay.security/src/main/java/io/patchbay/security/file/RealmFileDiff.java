@@ -4,10 +4,10 @@ import io.patchbay.api.store.Change;
 import io.patchbay.security.record.BlockingPasswordHasher;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
-import io.patchbay.security.record.JsonTree;
+import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmRecord;
-import io.patchbay.security.record.RealmTree;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserChanges;
@@ -77,7 +77,7 @@ final class RealmFileDiff {
     static List<Change> of(
             SecurityRepository repository,
             BlockingPasswordHasher hasher,
-            List<RealmTree> trees,
+            List<RealmDefinition> trees,
             boolean baselineOnly) {
         var diff = new RealmFileDiff(repository, hasher);
         diff.previousIds.addAll(repository.fileRecordIds());
@@ -86,11 +86,11 @@ final class RealmFileDiff {
         return diff.changes(baselineOnly);
     }
 
-    private void addDesired(RealmTree tree) {
+    private void addDesired(RealmDefinition tree) {
         RealmRecord realm = tree.realm();
         Uri uri = realm.uri();
         addDesired(RecordId.realm(uri), withStoredKeys(realm).toJson());
-        declarations.put(RecordId.realm(uri), JsonTree.write(realm.toJson()));
+        declarations.put(RecordId.realm(uri), RecordJsonCodec.write(realm.toJson()));
         for (GroupRecord group : tree.groups()) {
             addDesired(RecordId.group(uri, group.name()), group.toJson());
         }
@@ -127,7 +127,7 @@ final class RealmFileDiff {
     }
 
     private void addDesired(RecordId id, Map<String, Object> json) {
-        byte[] value = JsonTree.write(json);
+        byte[] value = RecordJsonCodec.write(json);
         desired.put(id, value);
         declarations.put(id, value);
     }

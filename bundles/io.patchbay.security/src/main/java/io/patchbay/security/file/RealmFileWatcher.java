@@ -3,7 +3,7 @@ package io.patchbay.security.file;
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.WriteOrigin;
 import io.patchbay.security.record.BlockingPasswordHasher;
-import io.patchbay.security.record.RealmTree;
+import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
@@ -61,8 +61,8 @@ public final class RealmFileWatcher {
     }
 
     /** Returns the error until a valid file has been applied. Thread-safe. */
-    public Optional<String> waitingFor() {
-        return reloader.waitingFor();
+    public Optional<String> unmetCondition() {
+        return reloader.unmetCondition();
     }
 
     private void load(Path file) {
@@ -75,7 +75,7 @@ public final class RealmFileWatcher {
             markBaseline(); // even if the file is invalid, so that its correction is applied
         }
         var lookup = new NonFileRecords(repository, repository.fileRecordIds());
-        List<RealmTree> trees = new RealmFile(file).read(lookup);
+        List<RealmDefinition> trees = new RealmFile(file).read(lookup);
         apply(RealmFileDiff.of(repository, hasher, trees, isJoining));
         markBaseline();
         LOG.info(

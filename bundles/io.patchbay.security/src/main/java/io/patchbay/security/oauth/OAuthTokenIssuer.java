@@ -7,7 +7,7 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.security.authentication.TokenSubject;
 import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.operation.OperationExecutor;
-import io.patchbay.security.operation.SigningKeys;
+import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.CredentialBinding;
 import io.patchbay.security.realm.StoredRealmDirectory;
@@ -48,7 +48,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
     private final StoredRealmDirectory directory;
     private final OperationExecutor executor;
     private final SecurityRepository repository;
-    private final SigningKeys keys;
+    private final SigningKeyProvider keys;
     private final InstantSource clock;
     private volatile OAuthSettings settings;
 
@@ -56,7 +56,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
             StoredRealmDirectory directory,
             OperationExecutor executor,
             SecurityRepository repository,
-            SigningKeys keys,
+            SigningKeyProvider keys,
             OAuthSettings settings,
             InstantSource clock) {
         this.directory = directory;

@@ -92,7 +92,7 @@ public final class GrantOperations {
     /**
      * Returns the grants assigned directly to a role.
      *
-     * @param role the role in {@link io.patchbay.security.record.Role} format
+     * @param role the role in {@link io.patchbay.security.record.RoleNameFormat} format
      */
     public List<Map<String, Object>> list(Uri realm, String role) {
         return loadAll(executor.records(), realm).stream()

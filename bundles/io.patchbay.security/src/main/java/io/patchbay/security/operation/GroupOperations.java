@@ -8,7 +8,7 @@ import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
-import io.patchbay.security.record.Role;
+import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
@@ -105,7 +105,7 @@ public final class GroupOperations {
                             put(transaction, realm, withoutParent(other, group.name()));
                         }
                     }
-                    removeGrants(transaction, realm, Role.group(group.name()));
+                    removeGrants(transaction, realm, RoleNameFormat.group(group.name()));
                     events.add(event(realm, "deleted", group.name()));
                 });
     }

@@ -4,9 +4,9 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.store.StoreException;
 import io.patchbay.api.store.WriteOrigin;
-import io.patchbay.security.record.JsonTree;
 import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SecurityRepository;
@@ -262,7 +262,8 @@ public final class OperationExecutor implements AutoCloseable {
     /** Compares values by canonical JSON, so that the Java type of numbers is irrelevant. */
     private static boolean jsonEquals(@Nullable Object left, @Nullable Object right) {
         return Arrays.equals(
-                JsonTree.write(Arrays.asList(left)), JsonTree.write(Arrays.asList(right)));
+                RecordJsonCodec.write(Arrays.asList(left)),
+                RecordJsonCodec.write(Arrays.asList(right)));
     }
 
     /** Overlays request data on the current fields, rejecting changes to immutable fields. */

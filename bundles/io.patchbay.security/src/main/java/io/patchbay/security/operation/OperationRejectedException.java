@@ -1,7 +1,7 @@
 package io.patchbay.security.operation;
 
 import io.patchbay.api.config.ConfigException;
-import io.patchbay.security.record.ReferenceException;
+import io.patchbay.security.record.RecordReferenceException;
 
 /**
  * Indicates that an operation was rejected. The message is returned to the caller. Has no stack
@@ -47,7 +47,7 @@ public final class OperationRejectedException extends RuntimeException {
 
     static OperationRejectedException of(ConfigException invalid) {
         String error = invalid.isMissing() ? MISSING : INVALID_DATA;
-        if (invalid instanceof ReferenceException reference) {
+        if (invalid instanceof RecordReferenceException reference) {
             error =
                     switch (reference.reason()) {
                         case EXISTS -> ALREADY_EXISTS;

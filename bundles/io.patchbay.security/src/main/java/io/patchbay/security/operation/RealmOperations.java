@@ -6,9 +6,9 @@ import io.patchbay.security.key.KeyRing;
 import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.GroupRecord;
 import io.patchbay.security.record.InheritableSettings;
+import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RealmRecord;
-import io.patchbay.security.record.RealmTree;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
@@ -51,7 +51,7 @@ public final class RealmOperations {
                         hashes ->
                                 executor.submit(
                                         (transaction, events) -> {
-                                            RealmTree tree =
+                                            RealmDefinition tree =
                                                     read(
                                                             transaction,
                                                             OperationExecutor.cursor(fields));
@@ -61,7 +61,7 @@ public final class RealmOperations {
                                         }));
     }
 
-    private CompletionStage<RealmTree> parseTree(Map<String, Object> data) {
+    private CompletionStage<RealmDefinition> parseTree(Map<String, Object> data) {
         try {
             return CompletableFuture.completedStage(
                     read(executor.records(), OperationExecutor.cursor(data)));
@@ -73,7 +73,7 @@ public final class RealmOperations {
     }
 
     /** Hashes the passwords of the realm's users and returns the hashes by username. */
-    private CompletionStage<Map<String, Map<String, Object>>> hashPasswords(RealmTree tree) {
+    private CompletionStage<Map<String, Map<String, Object>>> hashPasswords(RealmDefinition tree) {
         CompletionStage<Map<String, Map<String, Object>>> result =
                 CompletableFuture.completedStage(new HashMap<>());
         for (UserDefinition user : tree.users()) {
@@ -91,7 +91,7 @@ public final class RealmOperations {
         return result;
     }
 
-    private static RealmTree read(RecordView records, ConfigReader data) {
+    private static RealmDefinition read(RecordView records, ConfigReader data) {
         Uri uri = RealmRecord.readUri(data.get("uri"));
         if (records.realm(uri).isPresent()) {
             throw new OperationRejectedException(
@@ -103,9 +103,9 @@ public final class RealmOperations {
 
     private static RealmRecord create(
             RecordTransaction transaction,
-            RealmTree tree,
+            RealmDefinition tree,
             Map<String, Map<String, Object>> hashes) {
-        RealmRecord realm = SigningKeys.ensureKey(tree.realm());
+        RealmRecord realm = SigningKeyProvider.ensureKey(tree.realm());
         Uri uri = realm.uri();
         transaction.put(RecordId.realm(uri), realm.toJson());
         for (GroupRecord group : tree.groups()) {
@@ -149,7 +149,7 @@ public final class RealmOperations {
                                     IMMUTABLE_FIELDS);
                     checkSecured(uri, merged);
                     RealmRecord realm =
-                            SigningKeys.ensureKey(
+                            SigningKeyProvider.ensureKey(
                                     new RealmReader(transaction)
                                             .read(List.of(merged))
                                             .get(0)

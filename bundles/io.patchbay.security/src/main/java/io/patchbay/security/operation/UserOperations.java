@@ -8,7 +8,7 @@ import io.patchbay.security.record.RealmRecord;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
-import io.patchbay.security.record.Role;
+import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.security.record.UserChanges;
 import io.patchbay.security.record.UserDefinition;
@@ -353,7 +353,8 @@ public final class UserOperations {
                     transaction.remove(RecordId.user(realm, user.username()));
                     user.aliases()
                             .forEach(alias -> transaction.remove(RecordId.alias(realm, alias)));
-                    GroupOperations.removeGrants(transaction, realm, Role.user(user.username()));
+                    GroupOperations.removeGrants(
+                            transaction, realm, RoleNameFormat.user(user.username()));
                     removeSources(transaction, realm, user.username());
                     events.add(event(realm, "deleted", user.username()));
                 });
@@ -452,12 +453,12 @@ public final class UserOperations {
 
     /** Hashes the password in the request data. The result is empty if there is none. */
     private CompletionStage<Map<String, Object>> hashPassword(Uri realm, Map<String, Object> data) {
-        ConfigReader cursor = OperationExecutor.cursor(data).get("password");
-        if (cursor.value() == null) {
+        ConfigReader reader = OperationExecutor.cursor(data).get("password");
+        if (reader.value() == null) {
             return CompletableFuture.completedStage(Map.of());
         }
         try {
-            String password = UserDefinition.readPassword(cursor);
+            String password = UserDefinition.readPassword(reader);
             return hasher.hash(password, credentialRealm(realm, data));
         } catch (ConfigException e) {
             return CompletableFuture.failedStage(OperationRejectedException.of(e));

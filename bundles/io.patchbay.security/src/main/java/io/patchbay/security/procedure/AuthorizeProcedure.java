@@ -1,7 +1,7 @@
 package io.patchbay.security.procedure;
 
-import static io.patchbay.security.procedure.AccessProcedures.invalid;
-import static io.patchbay.security.procedure.AccessProcedures.notFound;
+import static io.patchbay.security.procedure.SourceAndGrantProcedures.invalid;
+import static io.patchbay.security.procedure.SourceAndGrantProcedures.notFound;
 
 import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.permission.Action;

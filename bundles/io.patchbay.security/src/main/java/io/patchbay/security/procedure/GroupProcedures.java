@@ -6,7 +6,7 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.GroupOperations;
-import io.patchbay.security.record.Role;
+import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.wamp.Payload;
 
 import java.util.List;
@@ -74,6 +74,7 @@ final class GroupProcedures {
 
     private CompletionStage<Payload> grants(ManagementCall call) {
         Object name = groups.get(call.realm(), name(call)).get("name");
-        return ProcedureResults.of(grants.list(call.realm(), Role.group(String.valueOf(name))));
+        return ProcedureResults.of(
+                grants.list(call.realm(), RoleNameFormat.group(String.valueOf(name))));
     }
 }

@@ -38,7 +38,7 @@ public final class SecurityProcedures {
                         new RealmProcedures(realms, grants).all(),
                         new UserProcedures(users, grants).all(),
                         new GroupProcedures(groups, grants).all(),
-                        new AccessProcedures(sources, grants, directory).all(),
+                        new SourceAndGrantProcedures(sources, grants, directory).all(),
                         new TicketProcedures(tickets).all(),
                         new OAuthProcedures(
                                         tokens,

@@ -6,7 +6,7 @@ import io.patchbay.api.management.ManagementCall;
 import io.patchbay.api.management.ManagementProcedure;
 import io.patchbay.security.operation.GrantOperations;
 import io.patchbay.security.operation.UserOperations;
-import io.patchbay.security.record.Role;
+import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.wamp.Payload;
 
 import java.util.List;
@@ -125,6 +125,7 @@ final class UserProcedures {
      */
     private CompletionStage<Payload> grants(ManagementCall call) {
         Object name = users.get(call.realm(), username(call)).get("username");
-        return ProcedureResults.of(grants.list(call.realm(), Role.user(String.valueOf(name))));
+        return ProcedureResults.of(
+                grants.list(call.realm(), RoleNameFormat.user(String.valueOf(name))));
     }
 }

@@ -17,7 +17,7 @@ import java.util.Map;
  */
 public record CredentialBinding(String credentials, @Nullable Issuer issuer) {
     /** The binding of a ticket whose holder is not a realm user. */
-    public static final CredentialBinding GUEST = new CredentialBinding("", null);
+    public static final CredentialBinding FEDERATED_USER = new CredentialBinding("", null);
 
     /**
      * The issuing session.

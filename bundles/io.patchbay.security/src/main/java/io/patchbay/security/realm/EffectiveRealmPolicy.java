@@ -6,12 +6,12 @@ import io.patchbay.security.key.KeyRing;
 import io.patchbay.security.password.PasswordOptions;
 import io.patchbay.security.record.DynamicAuthConfig;
 import io.patchbay.security.record.GrantRecord;
+import io.patchbay.security.record.GroupMembershipGraph;
 import io.patchbay.security.record.GroupRecord;
-import io.patchbay.security.record.GroupTree;
 import io.patchbay.security.record.InheritableSettings;
 import io.patchbay.security.record.PrincipalNames;
 import io.patchbay.security.record.RealmRecord;
-import io.patchbay.security.record.Role;
+import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.security.record.SourceRecord;
 import io.patchbay.wamp.Uri;
 
@@ -39,7 +39,7 @@ public final class EffectiveRealmPolicy {
 
     private final RealmState state;
     private final InheritableSettings settings;
-    private final GroupTree groups;
+    private final GroupMembershipGraph groups;
     private final Map<String, List<CompiledGrant>> grants = new HashMap<>();
     private final List<SourceRecord> sources = new ArrayList<>();
     private final Map<RoleSet, CompiledPermissions> permissionsCache = new ConcurrentHashMap<>();
@@ -62,7 +62,7 @@ public final class EffectiveRealmPolicy {
             inherit(prototype, allGroups);
         }
         allGroups.putAll(state.groups());
-        this.groups = new GroupTree(allGroups);
+        this.groups = new GroupMembershipGraph(allGroups);
         state.grantsByRole().forEach(this::addGrants);
         sources.sort(Comparator.comparingInt(source -> -source.cidr().prefixLength()));
     }
@@ -87,9 +87,9 @@ public final class EffectiveRealmPolicy {
      * the prototype's, and user grants are never inherited.
      */
     private boolean isInherited(String role) {
-        return role.startsWith(Role.GROUP_PREFIX)
-                ? !state.groups().containsKey(role.substring(Role.GROUP_PREFIX.length()))
-                : !role.startsWith(Role.USER_PREFIX);
+        return role.startsWith(RoleNameFormat.GROUP_PREFIX)
+                ? !state.groups().containsKey(role.substring(RoleNameFormat.GROUP_PREFIX.length()))
+                : !role.startsWith(RoleNameFormat.USER_PREFIX);
     }
 
     private void addGrants(String role, List<GrantRecord> roleGrants) {
@@ -232,7 +232,7 @@ public final class EffectiveRealmPolicy {
     /** Returns the permissions of a user with the given active groups and memberships. */
     CompiledPermissions permissions(
             String username, Collection<String> activeGroups, Collection<String> memberGroups) {
-        String role = Role.user(username);
+        String role = RoleNameFormat.user(username);
         boolean isNamed =
                 grants.containsKey(role)
                         || state.realm().trustRules().stream()
@@ -257,12 +257,12 @@ public final class EffectiveRealmPolicy {
         }
         var applicable = new ArrayList<>(CompiledGrant.IMPLICIT_GRANTS);
         collect(roles.base(), applicable);
-        collect(Role.user(roles.user()), applicable);
+        collect(RoleNameFormat.user(roles.user()), applicable);
         Set<String> activeGroups = groups.expand(roles.activeGroups());
-        activeGroups.forEach(name -> collect(Role.group(name), applicable));
+        activeGroups.forEach(name -> collect(RoleNameFormat.group(name), applicable));
         var memberGrants = new ArrayList<CompiledGrant>();
         groups.expand(roles.memberGroups())
-                .forEach(name -> collect(Role.group(name), memberGrants));
+                .forEach(name -> collect(RoleNameFormat.group(name), memberGrants));
         memberGrants.stream().filter(CompiledGrant::denies).forEach(applicable::add);
         return new CompiledPermissions(
                 applicable, TrustLevels.of(state.realm().trustRules(), roles, activeGroups));

@@ -1,7 +1,7 @@
 package io.patchbay.security.realm;
 
 import io.patchbay.api.permission.SessionPermissions;
-import io.patchbay.security.record.Role;
+import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.security.record.TrustRule;
 import io.patchbay.wamp.Uri;
 
@@ -38,8 +38,9 @@ final class TrustLevels {
         Set<String> ruleRoles = rule.roles();
         return ruleRoles.isEmpty()
                 || ruleRoles.contains(roles.base())
-                || ruleRoles.contains(Role.user(roles.user()))
-                || groups.stream().anyMatch(group -> ruleRoles.contains(Role.group(group)));
+                || ruleRoles.contains(RoleNameFormat.user(roles.user()))
+                || groups.stream()
+                        .anyMatch(group -> ruleRoles.contains(RoleNameFormat.group(group)));
     }
 
     int levelFor(Uri uri) {

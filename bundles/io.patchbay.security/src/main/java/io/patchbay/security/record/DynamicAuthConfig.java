@@ -45,10 +45,10 @@ public record DynamicAuthConfig(Map<String, Uri> authenticators, @Nullable Uri a
                 byMethod, authorizer.value() == null ? null : procedure(authorizer));
     }
 
-    private static Uri procedure(ConfigReader cursor) {
-        Uri uri = Uri.of(cursor.asString());
+    private static Uri procedure(ConfigReader reader) {
+        Uri uri = Uri.of(reader.asString());
         if (!uri.isValid(UriRule.LOOSE) || uri.isReserved()) {
-            throw cursor.invalid("the URI of a procedure, such as \"com.example.authenticate\"");
+            throw reader.invalid("the URI of a procedure, such as \"com.example.authenticate\"");
         }
         return uri;
     }

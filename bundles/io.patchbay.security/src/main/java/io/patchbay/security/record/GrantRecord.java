@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * A grant that allows or denies permissions to a role on a URI pattern.
  *
- * @param role the role in {@link Role} format
+ * @param role the role in {@link RoleNameFormat} format
  * @param denies whether it denies the permissions, overriding all grants that allow them
  * @param permissions the permissions of {@link Action}, or custom permission URIs
  */
@@ -53,7 +53,7 @@ public record GrantRecord(
     /** Resolves the role names in a grant definition. */
     @FunctionalInterface
     public interface RoleNameResolver {
-        /** Returns the role in {@link Role} format. */
+        /** Returns the role in {@link RoleNameFormat} format. */
         String resolve(ConfigReader name);
     }
 
@@ -108,11 +108,11 @@ public record GrantRecord(
                 : List.of(grant);
     }
 
-    private static boolean denies(ConfigReader cursor) {
-        return switch (cursor.asString("allow")) {
+    private static boolean denies(ConfigReader reader) {
+        return switch (reader.asString("allow")) {
             case "allow" -> false;
             case "deny" -> true;
-            default -> throw cursor.invalid("\"allow\" or \"deny\"");
+            default -> throw reader.invalid("\"allow\" or \"deny\"");
         };
     }
 
@@ -144,8 +144,8 @@ public record GrantRecord(
         }
     }
 
-    static Uri uri(ConfigReader cursor) {
-        String text = cursor.asString();
+    static Uri uri(ConfigReader reader) {
+        String text = reader.asString();
         if (text.isEmpty() || text.equals("*") || text.equals("any")) {
             return Uri.of("");
         }
@@ -153,19 +153,19 @@ public record GrantRecord(
         if (!uri.isValidPattern(UriRule.LOOSE)
                 || text.length() > MAX_URI_LENGTH
                 || text.chars().anyMatch(Character::isISOControl)) {
-            throw cursor.invalid("a URI or a pattern of up to " + MAX_URI_LENGTH + " characters");
+            throw reader.invalid("a URI or a pattern of up to " + MAX_URI_LENGTH + " characters");
         }
         return uri;
     }
 
-    static MatchPolicy match(ConfigReader cursor, Uri uri) {
-        String match = cursor.asString(inferMatchPolicy(uri));
+    static MatchPolicy match(ConfigReader reader, Uri uri) {
+        String match = reader.asString(inferMatchPolicy(uri));
         return switch (match) {
             case "exact", "prefix", "wildcard" ->
                     uri.toString().isEmpty()
                             ? MatchPolicy.PREFIX
                             : MatchPolicy.valueOf(match.toUpperCase(Locale.ROOT));
-            default -> throw cursor.invalid("\"exact\", \"prefix\" or \"wildcard\"");
+            default -> throw reader.invalid("\"exact\", \"prefix\" or \"wildcard\"");
         };
     }
 

@@ -55,15 +55,15 @@ final class PasswordOptionsReader {
                 defaults.craIterations());
     }
 
-    private static Kdf kdf(ConfigReader cursor, Kdf defaultValue) {
-        return Kdf.of(cursor.asString(defaultValue.wireName()))
-                .orElseThrow(() -> cursor.invalid("\"argon2id13\" or \"pbkdf2\""));
+    private static Kdf kdf(ConfigReader reader, Kdf defaultValue) {
+        return Kdf.of(reader.asString(defaultValue.wireName()))
+                .orElseThrow(() -> reader.invalid("\"argon2id13\" or \"pbkdf2\""));
     }
 
-    private static int intInRange(ConfigReader cursor, int defaultValue, int min, int max) {
-        int number = cursor.asInt(defaultValue);
+    private static int intInRange(ConfigReader reader, int defaultValue, int min, int max) {
+        int number = reader.asInt(defaultValue);
         if (number < min || number > max) {
-            throw cursor.invalid("an integer from %d to %d".formatted(min, max));
+            throw reader.invalid("an integer from %d to %d".formatted(min, max));
         }
         return number;
     }

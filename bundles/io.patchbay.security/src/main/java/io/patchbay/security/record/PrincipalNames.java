@@ -26,12 +26,12 @@ public final class PrincipalNames {
     }
 
     /** Parses a username or alias. */
-    public static String readUsername(ConfigReader cursor) {
-        return readName(cursor, MIN_USERNAME_BYTES, "a username");
+    public static String readUsername(ConfigReader reader) {
+        return readName(reader, MIN_USERNAME_BYTES, "a username");
     }
 
-    public static String readGroup(ConfigReader cursor) {
-        return readName(cursor, 1, "the name of a group");
+    public static String readGroup(ConfigReader reader) {
+        return readName(reader, 1, "the name of a group");
     }
 
     /** Parses a list of group names, rejecting duplicates. */
@@ -47,23 +47,26 @@ public final class PrincipalNames {
         return names;
     }
 
-    private static String readName(ConfigReader cursor, int minBytes, String description) {
-        String name = normalize(cursor.asString());
+    private static String readName(ConfigReader reader, int minBytes, String description) {
+        String name = normalize(reader.asString());
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         if (bytes < minBytes || bytes > MAX_NAME_BYTES) {
-            throw cursor.invalid(
+            throw reader.invalid(
                     "%s of %d to %d bytes".formatted(description, minBytes, MAX_NAME_BYTES));
         }
         if (RESERVED.contains(name)) {
-            throw cursor.invalid(
+            throw reader.invalid(
                     "%s other than %s, which are reserved".formatted(description, reserved()));
         }
         if (name.chars().anyMatch(Character::isISOControl)
-                || name.startsWith(Role.USER_PREFIX)
-                || name.startsWith(Role.GROUP_PREFIX)) {
-            throw cursor.invalid(
+                || name.startsWith(RoleNameFormat.USER_PREFIX)
+                || name.startsWith(RoleNameFormat.GROUP_PREFIX)) {
+            throw reader.invalid(
                     "%s without control characters that does not begin with \"%s\" or \"%s\""
-                            .formatted(description, Role.USER_PREFIX, Role.GROUP_PREFIX));
+                            .formatted(
+                                    description,
+                                    RoleNameFormat.USER_PREFIX,
+                                    RoleNameFormat.GROUP_PREFIX));
         }
         return name;
     }

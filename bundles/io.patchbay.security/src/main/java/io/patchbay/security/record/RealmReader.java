@@ -2,7 +2,7 @@ package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.key.SigningKey;
-import io.patchbay.security.record.ReferenceException.Reason;
+import io.patchbay.security.record.RecordReferenceException.Reason;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ public final class RealmReader {
      * Parses realms and returns them with prototypes and SSO realms first, as others may reference
      * those.
      */
-    public List<RealmTree> read(List<ConfigReader> items) {
+    public List<RealmDefinition> read(List<ConfigReader> items) {
         for (ConfigReader item : items) {
             readRealm(item);
         }
@@ -58,7 +58,7 @@ public final class RealmReader {
             checkReferences(entry.getValue(), get(realms, entry.getKey()));
             readGroups(entry.getKey(), entry.getValue().get("groups"));
         }
-        var trees = new ArrayList<RealmTree>();
+        var trees = new ArrayList<RealmDefinition>();
         for (Map.Entry<Uri, ConfigReader> entry : cursors.entrySet()) {
             checkParents(entry.getKey(), entry.getValue().get("groups"));
             readUsers(entry.getKey(), entry.getValue().get("users"));
@@ -149,24 +149,24 @@ public final class RealmReader {
         }
     }
 
-    private void checkPrototype(ConfigReader cursor, RealmRecord realm) {
+    private void checkPrototype(ConfigReader reader, RealmRecord realm) {
         Uri uri = realm.prototypeUri();
         if (uri == null) {
             return;
         }
         Optional<RealmRecord> prototype = realm(uri);
         if (!prototype.map(RealmRecord::isPrototype).orElse(false)) {
-            throw cursor.invalid("a prototype realm");
+            throw reader.invalid("a prototype realm");
         }
         if (realm.isSso() && prototype.get().inheritable().ssoRealmUri() != null) {
-            throw cursor.invalid("a prototype without sso_realm_uri (this realm is an SSO realm)");
+            throw reader.invalid("a prototype without sso_realm_uri (this realm is an SSO realm)");
         }
     }
 
-    private void checkSso(ConfigReader cursor, RealmRecord realm) {
+    private void checkSso(ConfigReader reader, RealmRecord realm) {
         Uri sso = realm.inheritable().ssoRealmUri();
         if (sso != null && !realm(sso).map(RealmRecord::isSso).orElse(false)) {
-            throw cursor.invalid("an SSO realm");
+            throw reader.invalid("an SSO realm");
         }
     }
 
@@ -220,7 +220,7 @@ public final class RealmReader {
     private static void checkParents(ConfigReader item, Map<String, GroupRecord> allGroups) {
         checkGroups(item.get("groups"), allGroups);
         String name = PrincipalNames.readGroup(item.get("name"));
-        if (new GroupTree(allGroups).expand(parents(allGroups, name)).contains(name)) {
+        if (new GroupMembershipGraph(allGroups).expand(parents(allGroups, name)).contains(name)) {
             throw item.get("groups")
                     .invalid("groups that do not form a cycle with \"" + name + "\"");
         }
@@ -273,7 +273,8 @@ public final class RealmReader {
     private static void checkGroups(ConfigReader list, Map<String, GroupRecord> allGroups) {
         for (ConfigReader item : list.optionalItems("an array of group names")) {
             if (!allGroups.containsKey(PrincipalNames.readGroup(item))) {
-                throw new ReferenceException(item, "a group of this realm", Reason.NO_SUCH_GROUP);
+                throw new RecordReferenceException(
+                        item, "a group of this realm", Reason.NO_SUCH_GROUP);
             }
         }
     }
@@ -318,10 +319,10 @@ public final class RealmReader {
             return user;
         }
 
-        private void checkSso(ConfigReader cursor, @Nullable Uri sso) {
+        private void checkSso(ConfigReader reader, @Nullable Uri sso) {
             Uri expected = ssoOf(realm);
             if (sso != null && !Objects.equals(sso, expected)) {
-                throw cursor.invalid(
+                throw reader.invalid(
                         expected == null
                                 ? "no value (the realm has no SSO realm)"
                                 : "\"" + expected + "\" (the realm's SSO realm)");
@@ -333,7 +334,7 @@ public final class RealmReader {
             String username = PrincipalNames.readUsername(item.get("username"));
             String owner = lookup.alias(realm, username).orElse(username);
             if (!owner.equals(username) && !byName.containsKey(owner)) {
-                throw new ReferenceException(
+                throw new RecordReferenceException(
                         item.get("username"),
                         "a name that is not an alias of another user",
                         Reason.EXISTS);
@@ -343,14 +344,14 @@ public final class RealmReader {
             }
         }
 
-        private void checkAlias(ConfigReader cursor, String username) {
-            String alias = PrincipalNames.readUsername(cursor);
+        private void checkAlias(ConfigReader reader, String username) {
+            String alias = PrincipalNames.readUsername(reader);
             String duplicateOwner = aliases.putIfAbsent(alias, username);
             String storedOwner = lookup.alias(realm, alias).orElse(username);
             boolean isTaken = !storedOwner.equals(username) && !byName.containsKey(storedOwner);
             if (duplicateOwner != null || isTaken || hasUser(realm, alias)) {
-                throw new ReferenceException(
-                        cursor, "a name that no other user has", Reason.EXISTS);
+                throw new RecordReferenceException(
+                        reader, "a name that no other user has", Reason.EXISTS);
             }
         }
     }
@@ -371,8 +372,8 @@ public final class RealmReader {
         return (parsed != null && parsed.byName.containsKey(name)) || lookup.hasUser(realm, name);
     }
 
-    private RealmTree tree(Uri uri, ConfigReader item) {
-        return new RealmTree(
+    private RealmDefinition tree(Uri uri, ConfigReader item) {
+        return new RealmDefinition(
                 get(realms, uri),
                 List.copyOf(get(groups, uri).values()),
                 List.copyOf(get(users, uri).byName.values()),
@@ -396,7 +397,7 @@ public final class RealmReader {
             if (!name.equals(PrincipalNames.ALL)
                     && !name.equals(PrincipalNames.ANONYMOUS)
                     && !hasUser(realm, name)) {
-                throw new ReferenceException(
+                throw new RecordReferenceException(
                         item.get("usernames").oneOrMore().get(i),
                         "a user of this realm",
                         Reason.NO_SUCH_USER);
@@ -432,27 +433,27 @@ public final class RealmReader {
         return GrantRecord.read(item, name -> role(realm, name, allGroups));
     }
 
-    private String role(Uri realm, ConfigReader cursor, Map<String, GroupRecord> allGroups) {
-        String name = PrincipalNames.normalize(cursor.asString());
+    private String role(Uri realm, ConfigReader reader, Map<String, GroupRecord> allGroups) {
+        String name = PrincipalNames.normalize(reader.asString());
         if (name.equals(PrincipalNames.ALL) || name.equals(PrincipalNames.ANONYMOUS)) {
             return name;
         }
-        boolean namesUser = name.startsWith(Role.USER_PREFIX);
-        boolean namesGroup = name.startsWith(Role.GROUP_PREFIX);
+        boolean namesUser = name.startsWith(RoleNameFormat.USER_PREFIX);
+        boolean namesGroup = name.startsWith(RoleNameFormat.GROUP_PREFIX);
         String unqualified = namesUser || namesGroup ? name.substring(name.indexOf('/') + 1) : name;
         boolean isUser = !namesGroup && hasUser(realm, unqualified);
         boolean isGroup = !namesUser && allGroups.containsKey(unqualified);
         if (isUser && isGroup) {
-            throw cursor.invalid(
+            throw reader.invalid(
                     "\"user/%s\" or \"group/%s\" (the name is ambiguous)"
                             .formatted(unqualified, unqualified));
         }
         if (!isUser && !isGroup) {
-            throw new ReferenceException(
-                    cursor,
+            throw new RecordReferenceException(
+                    reader,
                     "\"all\", \"anonymous\", or a user or a group of this realm",
                     Reason.NO_SUCH_ROLE);
         }
-        return isUser ? Role.user(unqualified) : Role.group(unqualified);
+        return isUser ? RoleNameFormat.user(unqualified) : RoleNameFormat.group(unqualified);
     }
 }

@@ -125,17 +125,17 @@ public record RealmRecord(
     }
 
     /** Parses and normalizes a realm URI. */
-    public static Uri readUri(ConfigReader cursor) {
-        Uri uri = Uri.of(PrincipalNames.normalize(cursor.asString()));
+    public static Uri readUri(ConfigReader reader) {
+        Uri uri = Uri.of(PrincipalNames.normalize(reader.asString()));
         if (!uri.isValid(UriRule.LOOSE)
                 || uri.toString().length() > MAX_URI_LENGTH
                 || uri.toString().chars().anyMatch(Character::isISOControl)) {
-            throw cursor.invalid(
+            throw reader.invalid(
                     "a URI of up to %d characters, such as \"com.example.realm\""
                             .formatted(MAX_URI_LENGTH));
         }
         if (uri.toString().startsWith(MASTER + ".")) {
-            throw cursor.invalid("a URI that does not begin with the master realm's URI");
+            throw reader.invalid("a URI that does not begin with the master realm's URI");
         }
         return uri;
     }
@@ -150,10 +150,10 @@ public record RealmRecord(
         return authmethods.contains("wampcra") ? options : options.withCra(0);
     }
 
-    private static String description(ConfigReader cursor) {
-        String text = cursor.asString("");
+    private static String description(ConfigReader reader) {
+        String text = reader.asString("");
         if (text.getBytes(StandardCharsets.UTF_8).length > MAX_DESCRIPTION_BYTES) {
-            throw cursor.invalid("up to " + MAX_DESCRIPTION_BYTES + " bytes");
+            throw reader.invalid("up to " + MAX_DESCRIPTION_BYTES + " bytes");
         }
         return text;
     }

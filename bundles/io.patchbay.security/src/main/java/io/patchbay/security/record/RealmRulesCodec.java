@@ -39,11 +39,11 @@ final class RealmRulesCodec {
                 history(realm.get("history")));
     }
 
-    private static UriRule uriRule(ConfigReader cursor) {
-        return switch (cursor.asString("loose")) {
+    private static UriRule uriRule(ConfigReader reader) {
+        return switch (reader.asString("loose")) {
             case "loose" -> UriRule.LOOSE;
             case "strict" -> UriRule.STRICT;
-            default -> throw cursor.invalid("\"loose\" or \"strict\"");
+            default -> throw reader.invalid("\"loose\" or \"strict\"");
         };
     }
 
@@ -59,22 +59,22 @@ final class RealmRulesCodec {
         return features;
     }
 
-    private static Disclosure disclosure(ConfigReader cursor) {
-        return switch (cursor.asString("on_request")) {
+    private static Disclosure disclosure(ConfigReader reader) {
+        return switch (reader.asString("on_request")) {
             case "on_request" -> Disclosure.ON_REQUEST;
             case "always" -> Disclosure.ALWAYS;
             case "never" -> Disclosure.NEVER;
-            default -> throw cursor.invalid("\"on_request\", \"always\" or \"never\"");
+            default -> throw reader.invalid("\"on_request\", \"always\" or \"never\"");
         };
     }
 
-    private static Retention retention(ConfigReader cursor) {
+    private static Retention retention(ConfigReader reader) {
         Retention defaults = Retention.DEFAULT;
         return new Retention(
-                cursor.get("events_max").asInt(defaults.events()),
-                (int) cursor.getSize("bytes_max", defaults.bytes(), 0, Integer.MAX_VALUE),
+                reader.get("events_max").asInt(defaults.events()),
+                (int) reader.getSize("bytes_max", defaults.bytes(), 0, Integer.MAX_VALUE),
                 (int)
-                        cursor.getSize(
+                        reader.getSize(
                                 "event_bytes_max", defaults.eventBytes(), 0, Integer.MAX_VALUE));
     }
 
@@ -103,12 +103,12 @@ final class RealmRulesCodec {
                 rule.get("is_durable").asBoolean(false));
     }
 
-    private static MatchPolicy match(ConfigReader cursor) {
-        return switch (cursor.asString("exact")) {
+    private static MatchPolicy match(ConfigReader reader) {
+        return switch (reader.asString("exact")) {
             case "exact" -> MatchPolicy.EXACT;
             case "prefix" -> MatchPolicy.PREFIX;
             case "wildcard" -> MatchPolicy.WILDCARD;
-            default -> throw cursor.invalid("\"exact\", \"prefix\" or \"wildcard\"");
+            default -> throw reader.invalid("\"exact\", \"prefix\" or \"wildcard\"");
         };
     }
 

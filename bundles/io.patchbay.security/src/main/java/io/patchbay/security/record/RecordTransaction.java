@@ -25,7 +25,7 @@ public final class RecordTransaction implements RecordView {
     }
 
     public void put(RecordId id, Map<String, Object> json) {
-        put(id, JsonTree.write(json));
+        put(id, RecordJsonCodec.write(json));
     }
 
     public void remove(RecordId id) {

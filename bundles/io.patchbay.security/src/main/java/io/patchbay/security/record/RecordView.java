@@ -35,7 +35,7 @@ public interface RecordView extends UserLookup, RecordLookup {
 
     static <R> R parse(RecordId id, byte[] value, Parser<R> parser) {
         String document = id.toString();
-        return parser.read(ConfigReader.of(document, JsonTree.read(document, value)));
+        return parser.read(ConfigReader.of(document, RecordJsonCodec.read(document, value)));
     }
 
     /** Parses a record, or logs the error and returns empty if it is invalid. */

@@ -41,29 +41,29 @@ public record SourceRecord(
         return read(source).get(0);
     }
 
-    private static String username(ConfigReader cursor) {
-        return switch (PrincipalNames.normalize(cursor.asString())) {
+    private static String username(ConfigReader reader) {
+        return switch (PrincipalNames.normalize(reader.asString())) {
             case PrincipalNames.ALL -> PrincipalNames.ALL;
             case PrincipalNames.ANONYMOUS -> PrincipalNames.ANONYMOUS;
-            default -> PrincipalNames.readUsername(cursor);
+            default -> PrincipalNames.readUsername(reader);
         };
     }
 
-    private static String authmethod(ConfigReader cursor) {
-        String method = cursor.asString();
+    private static String authmethod(ConfigReader reader) {
+        String method = reader.asString();
         if (method.isEmpty()
                 || method.length() > MAX_METHOD_LENGTH
                 || method.chars().anyMatch(Character::isISOControl)) {
-            throw cursor.invalid("the name of an authentication method");
+            throw reader.invalid("the name of an authentication method");
         }
         return method;
     }
 
-    private static Cidr cidr(ConfigReader cursor) {
+    private static Cidr cidr(ConfigReader reader) {
         try {
-            return Cidr.parse(cursor.asString());
+            return Cidr.parse(reader.asString());
         } catch (IllegalArgumentException e) {
-            throw cursor.invalid("an address range, such as \"127.0.0.0/8\" or \"::1/128\"");
+            throw reader.invalid("an address range, such as \"127.0.0.0/8\" or \"::1/128\"");
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * rule applies. Specification: Advanced Profile, "Call Trust Levels" and "Publication Trust
  * Levels".
  *
- * @param roles the roles of callers and publishers, in {@link Role} format; empty for all
+ * @param roles the roles of callers and publishers, in {@link RoleNameFormat} format; empty for all
  * @param level the trust level; 0 is the lowest
  */
 public record TrustRule(Set<String> roles, Uri uri, MatchPolicy match, int level) {
@@ -61,12 +61,13 @@ public record TrustRule(Set<String> roles, Uri uri, MatchPolicy match, int level
         String text = PrincipalNames.normalize(name.asString());
         return switch (text) {
             case PrincipalNames.ALL, PrincipalNames.ANONYMOUS -> text;
-            case "", Role.USER_PREFIX, Role.GROUP_PREFIX ->
+            case "", RoleNameFormat.USER_PREFIX, RoleNameFormat.GROUP_PREFIX ->
                     throw name.invalid("\"all\", \"anonymous\", a group, or \"user/\" and a name");
             default ->
-                    text.startsWith(Role.USER_PREFIX) || text.startsWith(Role.GROUP_PREFIX)
+                    text.startsWith(RoleNameFormat.USER_PREFIX)
+                                    || text.startsWith(RoleNameFormat.GROUP_PREFIX)
                             ? text
-                            : Role.group(text);
+                            : RoleNameFormat.group(text);
         };
     }
 

@@ -107,7 +107,7 @@ public final class UserChanges {
 
     private void put(Map<RecordId, byte[]> changes, Uri realm, UserRecord user) {
         UserRecord stored = user.withRevision(revision(realm, user));
-        changes.put(RecordId.user(realm, user.username()), JsonTree.write(stored.toJson()));
+        changes.put(RecordId.user(realm, user.username()), RecordJsonCodec.write(stored.toJson()));
         for (String alias : user.aliases()) {
             changes.put(
                     RecordId.alias(realm, alias), user.username().getBytes(StandardCharsets.UTF_8));

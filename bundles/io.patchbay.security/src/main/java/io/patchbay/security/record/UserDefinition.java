@@ -18,13 +18,13 @@ public record UserDefinition(UserRecord user, @Nullable String password) {
     }
 
     /** Parses and validates a clear-text password. */
-    public static String readPassword(ConfigReader cursor) {
-        if (cursor.value() instanceof String text
+    public static String readPassword(ConfigReader reader) {
+        if (reader.value() instanceof String text
                 && text.length() >= PasswordHashExecutor.MIN_PASSWORD_LENGTH
                 && text.length() <= PasswordHashExecutor.MAX_PASSWORD_LENGTH) {
             return text;
         }
-        throw cursor.invalidSecret(
+        throw reader.invalidSecret(
                 "a string of %d to %d characters"
                         .formatted(
                                 PasswordHashExecutor.MIN_PASSWORD_LENGTH,

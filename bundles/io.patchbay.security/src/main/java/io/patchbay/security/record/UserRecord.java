@@ -135,10 +135,10 @@ public record UserRecord(
         return keys;
     }
 
-    private static String key(ConfigReader cursor) {
-        String key = PrincipalNames.normalize(cursor.asString());
+    private static String key(ConfigReader reader) {
+        String key = PrincipalNames.normalize(reader.asString());
         if (!KEY_PATTERN.matcher(key).matches()) {
-            throw cursor.invalid("an Ed25519 public key of 64 hexadecimal digits");
+            throw reader.invalid("an Ed25519 public key of 64 hexadecimal digits");
         }
         return key;
     }
@@ -185,7 +185,7 @@ public record UserRecord(
         if (!revision.id().isEmpty()) {
             json.put("id", revision.id());
         }
-        byte[] digest = Hashes.sha256(JsonTree.write(json));
+        byte[] digest = Hashes.sha256(RecordJsonCodec.write(json));
         return HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);
     }
 

@@ -10,7 +10,7 @@ import io.patchbay.security.authentication.TokenSubject;
 import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.OperationRejectedException;
-import io.patchbay.security.operation.SigningKeys;
+import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.realm.Account;
 import io.patchbay.security.realm.CredentialBinding;
 import io.patchbay.security.realm.StoredRealmDirectory;
@@ -48,7 +48,7 @@ public final class TicketIssuer implements AutoCloseable {
     private final StoredRealmDirectory directory;
     private final OperationExecutor executor;
     private final SecurityRepository repository;
-    private final SigningKeys keys;
+    private final SigningKeyProvider keys;
     private final InstantSource clock;
     private final ListenerRegistration storeRegistration;
     private volatile TicketSettings settings;
@@ -57,7 +57,7 @@ public final class TicketIssuer implements AutoCloseable {
             StoredRealmDirectory directory,
             OperationExecutor executor,
             SecurityRepository repository,
-            SigningKeys keys,
+            SigningKeyProvider keys,
             TicketSettings settings,
             InstantSource clock) {
         this.directory = directory;
@@ -143,7 +143,7 @@ public final class TicketIssuer implements AutoCloseable {
             throw invalid("client_ticket", "the ticket of another user");
         }
         if (request.clientId() != null && !ticket.authid().equals(request.clientId())) {
-            throw invalid("client_id", "the authid of 'client_ticket', or omitted");
+            throw invalid("client_id", "no value or the authid of 'client_ticket'");
         }
         return ticket.authid();
     }
@@ -251,7 +251,7 @@ public final class TicketIssuer implements AutoCloseable {
                                                     realm, null, UUID.randomUUID().toString()),
                                             key.kid(),
                                             List.copyOf(roles));
-                            return store(ticket, CredentialBinding.GUEST)
+                            return store(ticket, CredentialBinding.FEDERATED_USER)
                                     .thenApply(stored -> Jws.sign(key, ticket.claims()))
                                     .thenApply(token -> new IssuedTicket(ticket, token));
                         });

@@ -34,8 +34,8 @@ public record TicketScope(
                 optionalString(json.get(DEVICE)));
     }
 
-    private static @Nullable String optionalString(ConfigReader cursor) {
-        return cursor.value() == null ? null : cursor.asString();
+    private static @Nullable String optionalString(ConfigReader reader) {
+        return reader.value() == null ? null : reader.asString();
     }
 
     @SuppressWarnings("NullAway") // JSON values may be null

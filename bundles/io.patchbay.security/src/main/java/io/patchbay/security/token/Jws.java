@@ -4,7 +4,7 @@ import com.nimbusds.jose.JWSObject;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.security.key.SigningKey;
-import io.patchbay.security.record.JsonTree;
+import io.patchbay.security.record.RecordJsonCodec;
 
 import java.text.ParseException;
 import java.util.Map;
@@ -28,12 +28,13 @@ public final class Jws {
         this.jws = jws;
         this.claims =
                 ConfigReader.of(
-                        "claims", JsonTree.readUntrusted("claims", jws.getPayload().toBytes()));
+                        "claims",
+                        RecordJsonCodec.readUntrusted("claims", jws.getPayload().toBytes()));
     }
 
     /** Signs the claims. Takes a few hundred microseconds. */
     public static String sign(SigningKey key, Map<String, Object> claims) {
-        return key.sign(JsonTree.write(claims));
+        return key.sign(RecordJsonCodec.write(claims));
     }
 
     /**

@@ -219,7 +219,7 @@ class RealmLoginAttemptTest {
         for (String authid : new String[] {"joe", "nobody"}) {
             for (int i = 0; i < 3; i++) {
                 assertThat(login(authid).rejection()).isEmpty();
-                login(authid).failed();
+                login(authid).recordFailure();
             }
 
             assertThat(login(authid).rejection())
@@ -243,7 +243,7 @@ class RealmLoginAttemptTest {
     @Test
     void throttlesAddressWithRepeatedFailures() {
         for (int i = 0; i < 10; i++) {
-            login("user" + i).failed();
+            login("user" + i).recordFailure();
         }
 
         assertThat(login("joe").rejection()).isPresent();
@@ -255,14 +255,14 @@ class RealmLoginAttemptTest {
 
     @Test
     void resetsFailureCountAfterSuccessfulLogin() {
-        login("joe").failed();
-        login("joe").failed();
+        login("joe").recordFailure();
+        login("joe").recordFailure();
 
         assertThat(authorizeJoin(login("joe"), "joe", "password"))
                 .isInstanceOf(JoinDecision.Admitted.class);
 
-        login("joe").failed();
-        login("joe").failed();
+        login("joe").recordFailure();
+        login("joe").recordFailure();
         assertThat(login("joe").rejection()).isEmpty();
     }
 
@@ -308,12 +308,12 @@ class RealmLoginAttemptTest {
                 .isInstanceOf(JoinDecision.Admitted.class);
 
         for (int i = 0; i < 3; i++) {
-            login("com.realm", "joe", "198.51.100.7").failed();
+            login("com.realm", "joe", "198.51.100.7").recordFailure();
         }
 
         assertThat(login("joe").rejection()).isEmpty();
         assertThat(login("com.realm", "joe", "198.51.100.8").rejection()).isPresent();
-        login("joe").failed();
+        login("joe").recordFailure();
         assertThat(login("joe").rejection()).isPresent();
     }
 

@@ -10,8 +10,8 @@ import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.record.GroupRecord;
-import io.patchbay.security.record.JsonTree;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.testkit.MemoryStore;
 import io.patchbay.wamp.Dict;
@@ -102,8 +102,9 @@ class RealmFileDiffTest {
                 .commit(
                         List.of(
                                 RecordId.realm(other)
-                                        .put(JsonTree.write(Map.of("uri", "com.other"))),
-                                RecordId.user(REALM, "jim").put(JsonTree.write(jim.toJson()))));
+                                        .put(RecordJsonCodec.write(Map.of("uri", "com.other"))),
+                                RecordId.user(REALM, "jim")
+                                        .put(RecordJsonCodec.write(jim.toJson()))));
 
         fixture.loadRealms(REALMS.replace("com.a", "com.b"));
         var restarted = new RealmFixture(REALMS.replace("com.a", "com.c"), fixture.store());
@@ -121,7 +122,7 @@ class RealmFileDiffTest {
                         List.of(
                                 RecordId.group(REALM, "more")
                                         .put(
-                                                JsonTree.write(
+                                                RecordJsonCodec.write(
                                                         new GroupRecord("more", List.of(), Map.of())
                                                                 .toJson()))));
 
@@ -197,7 +198,8 @@ class RealmFileDiffTest {
                 .commit(
                         List.of(
                                 RecordId.user(REALM, "joe").remove(),
-                                RecordId.user(SSO, "jane").put(JsonTree.write(jane.toJson()))));
+                                RecordId.user(SSO, "jane")
+                                        .put(RecordJsonCodec.write(jane.toJson()))));
 
         for (MemoryStore store : List.of(joinedStore(), fixture.store())) {
             new RealmFixture(REALMS, store);

@@ -15,8 +15,8 @@ import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.realm.LoginAttemptFactory;
 import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmReader;
-import io.patchbay.security.record.RealmTree;
 import io.patchbay.security.record.RecordLookup;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.testkit.MemoryStore;
@@ -247,11 +247,11 @@ class RealmFileTest {
                 new RealmFileWatcher(
                         file, repository, (username, password, realm, previous) -> Map.of());
         watcher.reloadIfChanged();
-        assertThat(watcher.waitingFor().orElseThrow()).contains("realms.json");
+        assertThat(watcher.unmetCondition().orElseThrow()).contains("realms.json");
 
         Files.writeString(file, "[]");
         watcher.reloadIfChanged();
-        assertThat(watcher.waitingFor()).isEmpty();
+        assertThat(watcher.unmetCondition()).isEmpty();
     }
 
     @Test
@@ -341,13 +341,13 @@ class RealmFileTest {
         var logger = (Logger) LoggerFactory.getLogger(RealmReader.class);
         logger.addAppender(log);
 
-        List<RealmTree> trees = new RealmFile(file).read(RecordLookup.EMPTY);
+        List<RealmDefinition> trees = new RealmFile(file).read(RecordLookup.EMPTY);
         logger.detachAppender(log);
 
         assertThat(trees)
                 .extracting(tree -> tree.realm().uri().toString())
                 .containsExactly("com.example.sso", "com.example.proto", "com.example.realm");
-        RealmTree realm = trees.get(2);
+        RealmDefinition realm = trees.get(2);
         assertThat(realm.groups()).hasSize(1);
         assertThat(realm.users().get(0).user().groups()).containsExactly("ops", "inherited");
         assertThat(realm.sources()).hasSize(3);

@@ -7,7 +7,7 @@ import io.patchbay.api.auth.AccessTokens.TokenResponse;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.authentication.TokenSubject;
 import io.patchbay.security.operation.OperationExecutor;
-import io.patchbay.security.operation.SigningKeys;
+import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.token.Jws;
 import io.patchbay.wamp.Uri;
@@ -39,7 +39,7 @@ class OAuthTokenIssuerTest {
                     fixture.directory(),
                     executor,
                     fixture.repository(),
-                    new SigningKeys(fixture.directory(), executor),
+                    new SigningKeyProvider(fixture.directory(), executor),
                     new OAuthSettings(900, 10_000, 3),
                     () -> now);
 

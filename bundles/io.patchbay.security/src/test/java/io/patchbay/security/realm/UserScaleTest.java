@@ -9,8 +9,8 @@ import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.password.PasswordHashExecutor;
 import io.patchbay.security.password.PasswordOptions;
-import io.patchbay.security.record.JsonTree;
 import io.patchbay.security.record.RecordId;
+import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.UserRecord;
 import io.patchbay.testkit.MemoryStore;
@@ -56,7 +56,8 @@ class UserScaleTest {
                                     PasswordOptions.DEFAULT.withCra(4096))
                             .toMap();
         }
-        var realm = RecordId.realm(REALM).put(JsonTree.write(Map.of("uri", REALM.toString())));
+        var realm =
+                RecordId.realm(REALM).put(RecordJsonCodec.write(Map.of("uri", REALM.toString())));
         commit(realm);
         int bytes = 0;
         for (int i = 0; i < USERS; i++) {
@@ -70,7 +71,7 @@ class UserScaleTest {
                             Map.of(),
                             null,
                             password);
-            byte[] value = JsonTree.write(user.toJson());
+            byte[] value = RecordJsonCodec.write(user.toJson());
             bytes = value.length;
             commit(RecordId.user(REALM, name(i)).put(value));
         }

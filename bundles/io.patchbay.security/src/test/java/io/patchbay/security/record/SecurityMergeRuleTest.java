@@ -30,7 +30,7 @@ class SecurityMergeRuleTest {
         return rule.priority(
                 RecordId.USERS,
                 RecordId.user(REALM, "alice").key(),
-                json == null ? null : JsonTree.write(json));
+                json == null ? null : RecordJsonCodec.write(json));
     }
 
     @Test
@@ -60,7 +60,7 @@ class SecurityMergeRuleTest {
         return rule.priority(
                 RecordId.GRANTS,
                 RecordId.grant(REALM, grant).key(),
-                exists ? JsonTree.write(grant.toJson()) : null);
+                exists ? RecordJsonCodec.write(grant.toJson()) : null);
     }
 
     private static GrantRecord record(boolean denies, String... permissions) {

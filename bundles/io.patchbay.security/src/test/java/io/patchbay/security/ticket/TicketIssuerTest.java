@@ -7,7 +7,7 @@ import io.patchbay.api.session.Identity;
 import io.patchbay.security.RealmFixture;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.OperationRejectedException;
-import io.patchbay.security.operation.SigningKeys;
+import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.token.Jws;
 import io.patchbay.wamp.Uri;
@@ -49,7 +49,7 @@ class TicketIssuerTest {
 
     private final RealmFixture fixture = new RealmFixture(REALMS);
     private final OperationExecutor executor = new OperationExecutor(fixture.repository());
-    private final SigningKeys keys = new SigningKeys(fixture.directory(), executor);
+    private final SigningKeyProvider keys = new SigningKeyProvider(fixture.directory(), executor);
     private Instant now = Instant.ofEpochSecond(1_700_000_000);
     private final TicketIssuer tickets =
             new TicketIssuer(

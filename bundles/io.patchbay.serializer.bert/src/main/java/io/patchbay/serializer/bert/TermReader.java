@@ -1,7 +1,7 @@
 package io.patchbay.serializer.bert;
 
 import io.patchbay.wamp.format.BinaryReader;
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.Utf8;
@@ -74,7 +74,7 @@ final class TermReader extends BinaryReader {
 
     /** Reads an unsigned 32-bit element count and checks that the elements fit in the document. */
     private int size(int at, int elementBytes) {
-        int size = Bytes.getInt(data, requireBytes(at, Integer.BYTES));
+        int size = ByteArrayAccess.getInt(data, requireBytes(at, Integer.BYTES));
         requireBytes(at + Integer.BYTES, size < 0 ? size : (long) size * elementBytes);
         return size;
     }
@@ -145,7 +145,7 @@ final class TermReader extends BinaryReader {
         }
         int start = at + (isShort ? 2 : 3);
         requireBytes(at, start - at);
-        int length = isShort ? octet(at + 1) : Bytes.getShort(data, at + 1) & 0xffff;
+        int length = isShort ? octet(at + 1) : ByteArrayAccess.getShort(data, at + 1) & 0xffff;
         atomEnd = requireBytes(start, length) + length;
         if (Utf8.firstNonAscii(data, start, atomEnd) == atomEnd) {
             return atoms.get(data, start, length);
@@ -196,7 +196,8 @@ final class TermReader extends BinaryReader {
             case TermTag.LIST ->
                     begin(at + 1 + Integer.BYTES, size(at + 1, 1), ContainerEncoding.LIST);
             case TermTag.STRING -> {
-                int length = Bytes.getShort(data, requireBytes(at + 1, Short.BYTES)) & 0xffff;
+                int length =
+                        ByteArrayAccess.getShort(data, requireBytes(at + 1, Short.BYTES)) & 0xffff;
                 begin(requireBytes(at + 3, length), length, ContainerEncoding.OCTETS);
             }
             case TermTag.SMALL_TUPLE -> beginTuple(at);
@@ -319,7 +320,7 @@ final class TermReader extends BinaryReader {
             }
             case TermTag.INTEGER -> {
                 pos = requireBytes(at + 1, Integer.BYTES) + Integer.BYTES;
-                return Bytes.getInt(data, at + 1);
+                return ByteArrayAccess.getInt(data, at + 1);
             }
             default -> {
                 return consumeBignum(at).longValue();
@@ -374,7 +375,9 @@ final class TermReader extends BinaryReader {
         int length = isText ? DECIMAL_LENGTH : Double.BYTES;
         pos = requireBytes(at + 1, length) + length;
         double value =
-                isText ? decimal(at + 1) : Double.longBitsToDouble(Bytes.getLong(data, at + 1));
+                isText
+                        ? decimal(at + 1)
+                        : Double.longBitsToDouble(ByteArrayAccess.getLong(data, at + 1));
         if (!Double.isFinite(value)) {
             throw new MalformedDocumentException("non-finite float", at);
         }

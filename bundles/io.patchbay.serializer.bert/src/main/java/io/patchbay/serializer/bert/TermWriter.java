@@ -1,7 +1,7 @@
 package io.patchbay.serializer.bert;
 
 import io.patchbay.wamp.format.BinaryWriter;
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.Utf8;
 import io.patchbay.wamp.format.ValueReader;
 
@@ -82,7 +82,7 @@ final class TermWriter extends BinaryWriter {
     @Override
     public void endWithTail(int tailCount) {
         int size = counts[depth] + tailCount;
-        Bytes.putInt(out.array(), sizeOffsets[depth], size);
+        ByteArrayAccess.putInt(out.array(), sizeOffsets[depth], size);
         if (size == 0) {
             out.length(sizeOffsets[depth] - 1); // The empty list has no header.
         }
@@ -108,7 +108,7 @@ final class TermWriter extends BinaryWriter {
         if (isBert) {
             endList();
         } else {
-            Bytes.putInt(out.array(), sizeOffsets[depth], counts[depth]);
+            ByteArrayAccess.putInt(out.array(), sizeOffsets[depth], counts[depth]);
             depth--;
         }
     }

@@ -1,6 +1,6 @@
 package io.patchbay.serializer.cbor;
 
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.MalformedDocumentException;
 
 /**
@@ -72,9 +72,9 @@ final class Cbor {
         }
         return switch (info) {
             case ONE_BYTE -> data[at + 1] & 0xff;
-            case TWO_BYTES -> Bytes.getShort(data, at + 1) & 0xffff;
-            case FOUR_BYTES -> Bytes.getInt(data, at + 1) & 0xffff_ffffL;
-            default -> Bytes.getLong(data, at + 1);
+            case TWO_BYTES -> ByteArrayAccess.getShort(data, at + 1) & 0xffff;
+            case FOUR_BYTES -> ByteArrayAccess.getInt(data, at + 1) & 0xffff_ffffL;
+            default -> ByteArrayAccess.getLong(data, at + 1);
         };
     }
 

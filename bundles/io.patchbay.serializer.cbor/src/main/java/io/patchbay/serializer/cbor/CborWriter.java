@@ -1,7 +1,7 @@
 package io.patchbay.serializer.cbor;
 
 import io.patchbay.wamp.format.BinaryWriter;
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.SizeBackpatcher;
 
 import java.math.BigInteger;
@@ -140,10 +140,10 @@ final class CborWriter extends BinaryWriter {
                 array[at + 1] = (byte) size;
             } else if (size < 1 << 16) {
                 array[at] = (byte) (placeholder | Cbor.TWO_BYTES);
-                Bytes.putShort(array, at + 1, size);
+                ByteArrayAccess.putShort(array, at + 1, size);
             } else {
                 array[at] = (byte) (placeholder | Cbor.FOUR_BYTES);
-                Bytes.putInt(array, at + 1, size);
+                ByteArrayAccess.putInt(array, at + 1, size);
             }
         }
     }

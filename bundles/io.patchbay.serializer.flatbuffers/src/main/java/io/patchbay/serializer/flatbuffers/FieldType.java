@@ -182,18 +182,18 @@ interface FieldType {
     record Bytes() implements Reference {
         @Override
         public boolean accepts(Object value) {
-            return value instanceof Slice;
+            return value instanceof ByteSlice;
         }
 
         @Override
         public void read(TableReader reader, int at, ValueWriter writer) {
-            Slice bytes = reader.bytes(at);
+            ByteSlice bytes = reader.bytes(at);
             writer.writeBinary(bytes.data(), bytes.offset(), bytes.length());
         }
 
         @Override
         public void write(TableWriter writer, int at, Object value) {
-            writer.writeBytes(at, (Slice) value);
+            writer.writeBytes(at, (ByteSlice) value);
         }
     }
 

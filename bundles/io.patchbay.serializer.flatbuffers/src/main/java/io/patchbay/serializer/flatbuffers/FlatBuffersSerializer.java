@@ -1,7 +1,7 @@
 package io.patchbay.serializer.flatbuffers;
 
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
@@ -41,7 +41,7 @@ public final class FlatBuffersSerializer implements Serializer {
     }
 
     @Override
-    public MessageCodec codec(Codecs codecs) {
+    public MessageCodec codec(CodecCache codecs) {
         return new TableCodec(this, cbor, codecs);
     }
 

@@ -4,7 +4,7 @@ import static io.patchbay.serializer.flatbuffers.TableReader.ABSENT;
 
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
-import io.patchbay.wamp.codec.Codecs;
+import io.patchbay.wamp.codec.CodecCache;
 import io.patchbay.wamp.codec.MessageCodec;
 import io.patchbay.wamp.codec.ProtocolViolationException;
 import io.patchbay.wamp.format.DecodeLimitException;
@@ -33,7 +33,7 @@ final class TableCodec implements MessageCodec {
      * @param cbor the payload format
      * @param codecs the codec cache of the current thread
      */
-    TableCodec(Format format, Format cbor, Codecs codecs) {
+    TableCodec(Format format, Format cbor, CodecCache codecs) {
         this.format = format;
         this.listCodec = codecs.of(cbor);
         this.listReader = codecs.reader(cbor);
@@ -117,8 +117,8 @@ final class TableCodec implements MessageCodec {
             new FieldType.Bytes().read(reader, payload, listWriter);
             listWriter.endList();
         }
-        Slice args = reader.bytes(field(reader, table, schema, WampSchema.ARGS));
-        Slice kwargs = reader.bytes(field(reader, table, schema, WampSchema.KWARGS));
+        ByteSlice args = reader.bytes(field(reader, table, schema, WampSchema.ARGS));
+        ByteSlice kwargs = reader.bytes(field(reader, table, schema, WampSchema.KWARGS));
         if (args.isEmpty() && !kwargs.isEmpty()) {
             listWriter.beginList(0);
             listWriter.endList();
@@ -174,10 +174,10 @@ final class TableCodec implements MessageCodec {
         return fields;
     }
 
-    private Slice nextSlice(byte[] list) {
+    private ByteSlice nextSlice(byte[] list) {
         int start = listReader.position();
         listReader.skip();
-        return new Slice(list, start, listReader.position() - start);
+        return new ByteSlice(list, start, listReader.position() - start);
     }
 
     /** Moves a single binary argument to the dedicated field for payload passthru mode. */
@@ -190,7 +190,7 @@ final class TableCodec implements MessageCodec {
         }
         if (args.size() == 1 && args.getFirst() instanceof byte[] bytes) {
             fields.remove(WampSchema.ARGS);
-            fields.put(WampSchema.PAYLOAD, new Slice(bytes, 0, bytes.length));
+            fields.put(WampSchema.PAYLOAD, new ByteSlice(bytes, 0, bytes.length));
         }
     }
 

@@ -115,11 +115,11 @@ final class TableReader {
     }
 
     /** Returns the byte vector referenced at the index, or an empty slice for {@link #ABSENT}. */
-    Slice bytes(int at) {
+    ByteSlice bytes(int at) {
         if (at == ABSENT) {
-            return Slice.EMPTY;
+            return ByteSlice.EMPTY;
         }
         int vector = dereference(at);
-        return new Slice(data, vector + Integer.BYTES, vectorLength(vector, 1));
+        return new ByteSlice(data, vector + Integer.BYTES, vectorLength(vector, 1));
     }
 }

@@ -108,11 +108,11 @@ final class TableWriter {
 
     void writeString(int referenceIndex, String text) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        writeBytes(referenceIndex, new Slice(utf8, 0, utf8.length));
+        writeBytes(referenceIndex, new ByteSlice(utf8, 0, utf8.length));
         extend(1);
     }
 
-    void writeBytes(int referenceIndex, Slice bytes) {
+    void writeBytes(int referenceIndex, ByteSlice bytes) {
         int at = allocateVector(referenceIndex, bytes.length(), 1);
         bytes.copyTo(out.array(), at);
     }

@@ -1,6 +1,6 @@
 package io.patchbay.serializer.json;
 
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.ValueKind;
@@ -111,7 +111,7 @@ final class JsonReader implements ValueReader {
         if (end - pos < 8
                 || data[pos + 1] != '\\'
                 || data[pos + 2] != 'u'
-                || Bytes.getInt(data, pos + 3) != FOUR_ZEROS) {
+                || ByteArrayAccess.getInt(data, pos + 3) != FOUR_ZEROS) {
             return false;
         }
         if (textStart != pos) {

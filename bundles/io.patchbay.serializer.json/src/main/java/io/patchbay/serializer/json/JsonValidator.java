@@ -1,6 +1,6 @@
 package io.patchbay.serializer.json;
 
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.Utf8;
 import io.patchbay.wamp.format.ValueReader;
@@ -96,7 +96,7 @@ final class JsonValidator {
     }
 
     private static int literal(byte[] data, int at, int word, int end, int expected) {
-        if (end - word < Integer.BYTES || Bytes.getInt(data, word) != expected) {
+        if (end - word < Integer.BYTES || ByteArrayAccess.getInt(data, word) != expected) {
             throw new MalformedDocumentException("expected a value", at);
         }
         return word + Integer.BYTES;
@@ -160,7 +160,7 @@ final class JsonValidator {
             i += 2 * Long.BYTES;
         }
         for (; i <= end - Long.BYTES; i += Long.BYTES) {
-            long word = Bytes.word(data, i);
+            long word = ByteArrayAccess.word(data, i);
             long special = (needsEscape(word) | word) & HIGH_BITS;
             if (special != 0) {
                 return i + (Long.numberOfTrailingZeros(special) >>> 3);
@@ -173,7 +173,7 @@ final class JsonValidator {
     }
 
     private static boolean isPlain(byte[] data, int i) {
-        long word = Bytes.word(data, i);
+        long word = ByteArrayAccess.word(data, i);
         return ((needsEscape(word) | word) & HIGH_BITS) == 0;
     }
 
@@ -184,7 +184,7 @@ final class JsonValidator {
     static int scanUnescaped(byte[] data, int from, int end) {
         int i = from;
         for (; i <= end - Long.BYTES; i += Long.BYTES) {
-            long word = Bytes.word(data, i);
+            long word = ByteArrayAccess.word(data, i);
             long special = needsEscape(word) & ~word & HIGH_BITS;
             if (special != 0) {
                 return i + (Long.numberOfTrailingZeros(special) >>> 3);

@@ -1,7 +1,7 @@
 package io.patchbay.serializer.json;
 
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.ByteSink;
-import io.patchbay.wamp.format.Bytes;
 import io.patchbay.wamp.format.ValueReader;
 import io.patchbay.wamp.format.ValueWriter;
 
@@ -169,7 +169,7 @@ final class JsonWriter implements ValueWriter {
         while (rest >= 10) {
             long quotient = rest / 100;
             at -= 2;
-            Bytes.putShort(buffer, at, DIGIT_PAIRS[(int) (rest - quotient * 100)]);
+            ByteArrayAccess.putShort(buffer, at, DIGIT_PAIRS[(int) (rest - quotient * 100)]);
             rest = quotient;
         }
         if (rest > 0 || value == 0) {

@@ -37,7 +37,7 @@ import static io.patchbay.serializer.msgpack.MsgPack.UINT64;
 import static io.patchbay.serializer.msgpack.MsgPack.UINT8;
 
 import io.patchbay.wamp.format.BinaryReader;
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.ValueKind;
 
@@ -150,13 +150,13 @@ final class MsgPackReader extends BinaryReader {
         }
         return switch (first & 0xff) {
             case UINT8 -> advance(1)[pos - 1] & 0xff;
-            case UINT16 -> Bytes.getShort(advance(2), pos - 2) & 0xffff;
-            case UINT32 -> Bytes.getInt(advance(4), pos - 4) & 0xffff_ffffL;
+            case UINT16 -> ByteArrayAccess.getShort(advance(2), pos - 2) & 0xffff;
+            case UINT32 -> ByteArrayAccess.getInt(advance(4), pos - 4) & 0xffff_ffffL;
             case UINT64 -> unsigned();
             case INT8 -> advance(1)[pos - 1];
-            case INT16 -> Bytes.getShort(advance(2), pos - 2);
-            case INT32 -> Bytes.getInt(advance(4), pos - 4);
-            case INT64 -> Bytes.getLong(advance(8), pos - 8);
+            case INT16 -> ByteArrayAccess.getShort(advance(2), pos - 2);
+            case INT32 -> ByteArrayAccess.getInt(advance(4), pos - 4);
+            case INT64 -> ByteArrayAccess.getLong(advance(8), pos - 8);
             default -> throw expected("an integer");
         };
     }
@@ -165,7 +165,7 @@ final class MsgPackReader extends BinaryReader {
         if (longAt(pos + 1) < 0) {
             throw expected("an integer below 2^63");
         }
-        return Bytes.getLong(advance(8), pos - 8);
+        return ByteArrayAccess.getLong(advance(8), pos - 8);
     }
 
     @Override
@@ -179,8 +179,8 @@ final class MsgPackReader extends BinaryReader {
     @Override
     public double readDouble() {
         return switch (formatByte()) {
-            case FLOAT32 -> Float.intBitsToFloat(Bytes.getInt(advance(4), pos - 4));
-            case FLOAT64 -> Double.longBitsToDouble(Bytes.getLong(advance(8), pos - 8));
+            case FLOAT32 -> Float.intBitsToFloat(ByteArrayAccess.getInt(advance(4), pos - 4));
+            case FLOAT64 -> Double.longBitsToDouble(ByteArrayAccess.getLong(advance(8), pos - 8));
             default -> throw expected("a float");
         };
     }
@@ -237,11 +237,11 @@ final class MsgPackReader extends BinaryReader {
     }
 
     private int shortSize() {
-        return Bytes.getShort(advance(2), pos - 2) & 0xffff;
+        return ByteArrayAccess.getShort(advance(2), pos - 2) & 0xffff;
     }
 
     private int intSize() {
-        return checkedSize(Bytes.getInt(advance(4), pos - 4));
+        return checkedSize(ByteArrayAccess.getInt(advance(4), pos - 4));
     }
 
     private int fixed(int first, int base, int mask, int sizeMask, String description) {
@@ -282,7 +282,7 @@ final class MsgPackReader extends BinaryReader {
         if (end - at < 8) {
             throw truncated();
         }
-        return Bytes.getLong(data, at);
+        return ByteArrayAccess.getLong(data, at);
     }
 
     @Override

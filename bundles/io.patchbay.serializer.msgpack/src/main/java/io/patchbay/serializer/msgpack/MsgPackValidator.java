@@ -36,7 +36,7 @@ import static io.patchbay.serializer.msgpack.MsgPack.UINT32;
 import static io.patchbay.serializer.msgpack.MsgPack.UINT64;
 import static io.patchbay.serializer.msgpack.MsgPack.UINT8;
 
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.Utf8;
 import io.patchbay.wamp.format.ValueReader;
@@ -184,7 +184,7 @@ final class MsgPackValidator {
 
     private static int size16(byte[] data, int at, int end) {
         skipBytes(at + 1, 2, end);
-        return Bytes.getShort(data, at + 1) & 0xffff;
+        return ByteArrayAccess.getShort(data, at + 1) & 0xffff;
     }
 
     /**
@@ -192,7 +192,7 @@ final class MsgPackValidator {
      */
     private static int size32(byte[] data, int at, int end) {
         skipBytes(at + 1, 4, end);
-        int size = Bytes.getInt(data, at + 1);
+        int size = ByteArrayAccess.getInt(data, at + 1);
         if (size < 0) {
             throw truncated(at);
         }

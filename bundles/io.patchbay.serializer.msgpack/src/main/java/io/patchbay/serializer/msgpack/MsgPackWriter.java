@@ -21,7 +21,7 @@ import static io.patchbay.serializer.msgpack.MsgPack.UINT64;
 import static io.patchbay.serializer.msgpack.MsgPack.UINT8;
 
 import io.patchbay.wamp.format.BinaryWriter;
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.SizeBackpatcher;
 
 import java.math.BigInteger;
@@ -202,10 +202,10 @@ final class MsgPackWriter extends BinaryWriter {
             int marker16 = (placeholder & 0xff) == FIXARRAY ? ARRAY16 : MAP16;
             if (size < 1 << 16) {
                 array[at] = (byte) marker16;
-                Bytes.putShort(array, at + 1, size);
+                ByteArrayAccess.putShort(array, at + 1, size);
             } else {
                 array[at] = (byte) (marker16 + 1);
-                Bytes.putInt(array, at + 1, size);
+                ByteArrayAccess.putInt(array, at + 1, size);
             }
         }
     }

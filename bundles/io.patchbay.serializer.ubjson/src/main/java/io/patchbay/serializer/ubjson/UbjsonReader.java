@@ -22,7 +22,7 @@ import static io.patchbay.serializer.ubjson.Ubjson.TYPE;
 import static io.patchbay.serializer.ubjson.Ubjson.UINT8;
 
 import io.patchbay.wamp.format.BinaryReader;
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.Utf8;
 import io.patchbay.wamp.format.ValueKind;
@@ -198,9 +198,9 @@ final class UbjsonReader extends BinaryReader {
         return switch (marker) {
             case INT8 -> data[advance(1)];
             case UINT8 -> data[advance(1)] & 0xff;
-            case INT16 -> Bytes.getShort(data, advance(2));
-            case INT32 -> Bytes.getInt(data, advance(4));
-            case INT64 -> Bytes.getLong(data, advance(8));
+            case INT16 -> ByteArrayAccess.getShort(data, advance(2));
+            case INT32 -> ByteArrayAccess.getInt(data, advance(4));
+            case INT64 -> ByteArrayAccess.getLong(data, advance(8));
             default -> throw expected("an integer");
         };
     }
@@ -232,8 +232,8 @@ final class UbjsonReader extends BinaryReader {
     @Override
     public double readDouble() {
         return switch (marker()) {
-            case FLOAT32 -> Float.intBitsToFloat(Bytes.getInt(data, advance(4)));
-            case FLOAT64 -> Double.longBitsToDouble(Bytes.getLong(data, advance(8)));
+            case FLOAT32 -> Float.intBitsToFloat(ByteArrayAccess.getInt(data, advance(4)));
+            case FLOAT64 -> Double.longBitsToDouble(ByteArrayAccess.getLong(data, advance(8)));
             case HIGH_PRECISION -> decimal(readHighPrecision());
             default -> throw expected("a float");
         };

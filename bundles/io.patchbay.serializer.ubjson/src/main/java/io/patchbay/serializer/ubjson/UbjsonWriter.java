@@ -20,7 +20,7 @@ import static io.patchbay.serializer.ubjson.Ubjson.TYPE;
 import static io.patchbay.serializer.ubjson.Ubjson.UINT8;
 
 import io.patchbay.wamp.format.BinaryWriter;
-import io.patchbay.wamp.format.Bytes;
+import io.patchbay.wamp.format.ByteArrayAccess;
 import io.patchbay.wamp.format.ValueReader;
 
 import java.math.BigInteger;
@@ -107,7 +107,7 @@ final class UbjsonWriter extends BinaryWriter {
     public void endWithTail(int tailCount) {
         depth--;
         if (sizeOffset != SIZE_IS_KNOWN) {
-            Bytes.putInt(out.array(), sizeOffset, count + tailCount);
+            ByteArrayAccess.putInt(out.array(), sizeOffset, count + tailCount);
         }
     }
 

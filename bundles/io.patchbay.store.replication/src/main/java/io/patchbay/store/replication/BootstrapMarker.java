@@ -7,7 +7,7 @@ import io.patchbay.api.store.LocalStore;
 
 import java.util.Optional;
 
-/** A replicated record that names the initialising node until that node has stored the defaults. */
+/** A replicated record that names the initializing node until that node has stored the defaults. */
 final class BootstrapMarker {
     private static final String MAP = "replication.bootstrap";
     private static final String KEY = "node";

@@ -49,7 +49,7 @@ final class CatchUpCheck {
     }
 
     /** Returns why the node is not ready, or empty if it has caught up. Thread-safe. */
-    Optional<String> waitingFor() {
+    Optional<String> unmetCondition() {
         String missing = pendingNodes;
         return missing.isEmpty()
                 ? Optional.empty()

@@ -28,11 +28,11 @@ import java.util.function.Supplier;
 final class ReplicatedStore implements Store {
     private final LocalStore local;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
-    private final StoredIdentity identity;
+    private final StoredClusterIdentity identity;
     private @Nullable Replicator replicator;
     private volatile boolean isDiscarded;
 
-    ReplicatedStore(LocalStore local, StoredIdentity identity) {
+    ReplicatedStore(LocalStore local, StoredClusterIdentity identity) {
         this.local = local;
         this.identity = identity;
     }
@@ -87,21 +87,21 @@ final class ReplicatedStore implements Store {
                         "the map " + change.map() + " is reserved for replication");
             }
         }
-        local.check(changes.stream().map(Replica::metadataChange).toList());
+        local.validate(changes.stream().map(Replica::metadataChange).toList());
         return write(changes, origin);
     }
 
     private CompletionStage<Void> write(List<Change> changes, WriteOrigin origin) {
         boolean isUserData =
                 origin == WriteOrigin.USER
-                        && changes.stream().map(Change::map).anyMatch(Replica::isShared);
+                        && changes.stream().map(Change::map).anyMatch(Replica::isReplicated);
         return ifWritable(
                 isUserData,
                 () -> {
                     if (replicator == null) {
                         return local.commit(changes);
                     }
-                    local.check(changes);
+                    local.validate(changes);
                     return replicator.commit(List.copyOf(changes), origin);
                 });
     }

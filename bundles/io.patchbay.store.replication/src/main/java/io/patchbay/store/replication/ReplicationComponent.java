@@ -53,10 +53,10 @@ public final class ReplicationComponent
         implements ClusterProtocol, NodeRemovalListener, MetricSource, ReadyCheck {
     private final BundleContext bundle;
     private final LocalStore local;
-    private final MergeRules rules = new MergeRules();
+    private final MergeRuleRegistry rules = new MergeRuleRegistry();
     private final Map<Cluster, ListenerRegistration> clusterRegistrations =
             new ConcurrentHashMap<>();
-    private volatile @Nullable Replication replication;
+    private volatile @Nullable ReplicationLifecycle replication;
     private final AtomicReference<@Nullable ServiceRegistration<Store>> registration =
             new AtomicReference<>();
     private final AtomicReference<@Nullable Cluster> currentCluster = new AtomicReference<>();
@@ -85,11 +85,11 @@ public final class ReplicationComponent
         return provided != null && provided.contains(Cluster.class.getName());
     }
 
-    private synchronized Replication ensureStarted(String node) {
-        Replication started = replication;
+    private synchronized ReplicationLifecycle ensureStarted(String node) {
+        ReplicationLifecycle started = replication;
         if (started == null) {
             started =
-                    new Replication(
+                    new ReplicationLifecycle(
                             local,
                             rules,
                             node,
@@ -118,7 +118,7 @@ public final class ReplicationComponent
         }
     }
 
-    private final class Context implements Replication.BootstrapContext {
+    private final class Context implements ReplicationLifecycle.BootstrapContext {
         @Override
         public Optional<String> blocker(Set<String> emptyNodes) {
             Cluster cluster = currentCluster.get();
@@ -148,7 +148,7 @@ public final class ReplicationComponent
     void addCluster(Cluster cluster) {
         currentCluster.set(cluster);
         String self = cluster.self().name();
-        Replication started = ensureStarted(self);
+        ReplicationLifecycle started = ensureStarted(self);
         ListenerRegistration clusterRegistration =
                 cluster.watch(
                         reachable ->
@@ -172,14 +172,14 @@ public final class ReplicationComponent
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addRule(MergeRule rule) {
         rules.add(rule);
-        currentReplication().ifPresent(Replication::reevaluateConflicts);
+        currentReplication().ifPresent(ReplicationLifecycle::reevaluateConflicts);
     }
 
     void removeRule(MergeRule rule) {
         rules.remove(rule);
     }
 
-    private Optional<Replication> currentReplication() {
+    private Optional<ReplicationLifecycle> currentReplication() {
         return Optional.ofNullable(replication);
     }
 
@@ -199,11 +199,11 @@ public final class ReplicationComponent
     }
 
     @Override
-    public Optional<String> waitingFor() {
+    public Optional<String> unmetCondition() {
         return replication == null
                 ? Optional.of("the store is waiting for the cluster service")
                 : currentReplication()
-                        .flatMap(Replication::waitingFor)
+                        .flatMap(ReplicationLifecycle::unmetCondition)
                         .or(this::pendingRegistration);
     }
 
@@ -227,6 +227,6 @@ public final class ReplicationComponent
         if (registered != null) {
             registered.unregister();
         }
-        currentReplication().ifPresent(Replication::close);
+        currentReplication().ifPresent(ReplicationLifecycle::close);
     }
 }

@@ -16,7 +16,7 @@ final class ReplicationMetrics {
         this.sink = sink;
     }
 
-    static void collect(Replication replication, Sink sink) {
+    static void collect(ReplicationLifecycle replication, Sink sink) {
         var metrics = new ReplicationMetrics(sink);
         metrics.collectState(replication.state());
         metrics.collectChannels(replication.channels());

@@ -45,7 +45,7 @@ final class Replicator implements AutoCloseable {
     private static final int PAGE_BYTES = 128 << 10;
 
     private final LocalStore store;
-    private final MergeRules rules;
+    private final MergeRuleRegistry rules;
     private final ReplicationChannels channels;
     private final String node;
     private final Consumer<Replica> observer;
@@ -80,7 +80,7 @@ final class Replicator implements AutoCloseable {
      */
     Replicator(
             LocalStore store,
-            MergeRules rules,
+            MergeRuleRegistry rules,
             ReplicationChannels channels,
             String node,
             boolean isInUse,
@@ -116,8 +116,8 @@ final class Replicator implements AutoCloseable {
      */
     void validate(ReplicationMessage message) {
         List<Change> changes = Replica.keysAsRemovals(message);
-        store.check(changes);
-        store.check(changes.stream().map(Replica::metadataChange).toList());
+        store.validate(changes);
+        store.validate(changes.stream().map(Replica::metadataChange).toList());
     }
 
     /** Queues an action on the replica. Actions run in submission order. */
@@ -318,7 +318,7 @@ final class Replicator implements AutoCloseable {
     private void persist(List<Change> changes) throws InterruptedException {
         while (!changes.isEmpty()) {
             try {
-                store.apply(changes).toCompletableFuture().join();
+                store.commitPrevalidated(changes).toCompletableFuture().join();
                 return;
             } catch (CompletionException e) {
                 if (!(e.getCause() instanceof StoreException failure)

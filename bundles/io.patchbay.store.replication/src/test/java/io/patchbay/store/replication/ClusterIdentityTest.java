@@ -51,14 +51,18 @@ class ClusterIdentityTest {
         await().atMost(InProcessCluster.TIMEOUT)
                 .untilAsserted(
                         () ->
-                                assertThat(member.replication().waitingFor().orElse(""))
+                                assertThat(member.replication().unmetCondition().orElse(""))
                                         .contains(text));
         assertThat(member.hasStore()).isFalse();
     }
 
     private Member restartWithoutIdentity(String name, Member member) {
         member.replication().close();
-        member.localStore().commit(List.of(Change.remove(StoredIdentity.MAP, StoredIdentity.KEY)));
+        member.localStore()
+                .commit(
+                        List.of(
+                                Change.remove(
+                                        StoredClusterIdentity.MAP, StoredClusterIdentity.KEY)));
         return nodes.start(name, member.localStore());
     }
 
@@ -84,12 +88,12 @@ class ClusterIdentityTest {
     }
 
     @Test
-    void onlyTheInitialisingNodeOpensBeforeTheDefaultsExist() throws Exception {
+    void onlyTheInitializingNodeOpensBeforeTheDefaultsExist() throws Exception {
         Member a = nodes.start("a");
         Member b = nodes.start("b");
         a.completesBootstrap = false;
         nodes.connectAll();
-        awaitReason(b, "node a to finish initialising");
+        awaitReason(b, "node a to finish initializing");
 
         generate(a.store(), "admin").join();
         a.store().completeBootstrap();

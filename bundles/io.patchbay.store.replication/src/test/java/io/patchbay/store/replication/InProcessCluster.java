@@ -31,11 +31,11 @@ final class InProcessCluster implements AutoCloseable {
     private int messageLimit = 32 << 20;
 
     /** A node of the test cluster. */
-    static final class Member implements Replication.BootstrapContext {
+    static final class Member implements ReplicationLifecycle.BootstrapContext {
         private final String name;
         private final MemoryStore localStore;
         private volatile CompletableFuture<Store> store = new CompletableFuture<>();
-        private final Replication replication;
+        private final ReplicationLifecycle replication;
         private volatile boolean isShutdownRequested;
         private volatile Runnable announcer = () -> {};
         volatile Optional<String> blocker = Optional.empty();
@@ -45,9 +45,9 @@ final class InProcessCluster implements AutoCloseable {
             this.name = name;
             this.localStore = localStore;
             this.replication =
-                    new Replication(
+                    new ReplicationLifecycle(
                             localStore,
-                            new MergeRules(),
+                            new MergeRuleRegistry(),
                             name,
                             this::opened,
                             reason -> isShutdownRequested = true,
@@ -80,7 +80,7 @@ final class InProcessCluster implements AutoCloseable {
             return localStore;
         }
 
-        Replication replication() {
+        ReplicationLifecycle replication() {
             return replication;
         }
 

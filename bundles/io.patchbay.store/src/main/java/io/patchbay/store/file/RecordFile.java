@@ -131,8 +131,8 @@ final class RecordFile implements AutoCloseable {
 
     private MVMap<String, byte[]> openMap(String map) {
         var builder = new MVMap.Builder<String, byte[]>();
-        builder.setKeyType(RecordType.NAME);
-        builder.setValueType(RecordType.CONTENT);
+        builder.setKeyType(LengthCheckedDataType.NAME);
+        builder.setValueType(LengthCheckedDataType.CONTENT);
         return store.openMap(map, builder);
     }
 
@@ -166,7 +166,7 @@ final class RecordFile implements AutoCloseable {
      */
     List<String> read(Consumer<StoredRecord> visitor) {
         var totals = new DigestingVisitor(visitor);
-        var walk = new TreeWalk(totals);
+        var walk = new MvStoreTreeWalker(totals);
         walk.walk(records.getRootPage());
         liveBytes = totals.liveBytes;
         var problems = new ArrayList<>(walk.problems());

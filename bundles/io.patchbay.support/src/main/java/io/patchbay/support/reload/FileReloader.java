@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionException;
 
 /**
  * Loads a configuration file whenever it changes. After a failure, the last valid configuration
- * stays in force; if there is none, {@link #waitingFor} reports the error. One thread at a time may
- * poll.
+ * stays in force; if there is none, {@link #unmetCondition} reports the error. One thread at a time
+ * may poll.
  */
 public final class FileReloader implements ReadyCheck {
     private static final Logger LOG = LoggerFactory.getLogger(FileReloader.class);
@@ -80,7 +80,7 @@ public final class FileReloader implements ReadyCheck {
     }
 
     @Override
-    public Optional<String> waitingFor() {
+    public Optional<String> unmetCondition() {
         return startupError;
     }
 }

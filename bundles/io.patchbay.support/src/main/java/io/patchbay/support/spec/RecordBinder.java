@@ -21,7 +21,7 @@ import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.json.Json;
-import io.patchbay.support.secret.Secrets;
+import io.patchbay.support.secret.SecretReferences;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,7 +65,7 @@ public final class RecordBinder<T extends Record> {
      *
      * @throws ConfigException for the first invalid key or value
      */
-    public T bind(ConfigReader source, UnknownKeys unknownKeys) {
+    public T bind(ConfigReader source, UnknownKeyPolicy unknownKeys) {
         try {
             return reader.withHandler(new ProblemHandler(source, unknownKeys))
                     .readValue(Json.write(source.asMap()));
@@ -84,7 +84,7 @@ public final class RecordBinder<T extends Record> {
     }
 
     private static ConfigException translate(
-            JsonMappingException error, ConfigReader source, UnknownKeys unknownKeys) {
+            JsonMappingException error, ConfigReader source, UnknownKeyPolicy unknownKeys) {
         ConfigReader parent = source;
         ConfigReader position = source;
         // A misspelled key also causes a missing value, so unknown keys are reported first.
@@ -99,14 +99,14 @@ public final class RecordBinder<T extends Record> {
                 position = parent.getSection(step.getFieldName());
             }
         }
-        if (error instanceof ComponentDeserializer.ScalarException scalar) {
+        if (error instanceof RecordComponentDeserializer.ScalarException scalar) {
             scalar.read.accept(parent);
         }
         if (error instanceof ValueInstantiationException failure
                 && error.getCause() instanceof ConstraintException cause) {
             checkKeys(position, failure.getType().getRawClass(), unknownKeys);
             ConfigReader field = position.get(cause.key);
-            return Secrets.isSensitive(cause.key)
+            return SecretReferences.isSensitive(cause.key)
                     ? field.invalidSecret(cause.expected)
                     : field.invalid(cause.expected);
         }
@@ -122,9 +122,9 @@ public final class RecordBinder<T extends Record> {
     }
 
     private static void checkKeys(
-            ConfigReader object, Object recordOrClass, UnknownKeys unknownKeys) {
+            ConfigReader object, Object recordOrClass, UnknownKeyPolicy unknownKeys) {
         Class<?> type = classOf(recordOrClass);
-        if (type.isRecord() && unknownKeys == UnknownKeys.REJECT) {
+        if (type.isRecord() && unknownKeys == UnknownKeyPolicy.REJECT) {
             var known = new ArrayList<>(ignoredKeys(type));
             Arrays.stream(type.getRecordComponents())
                     .forEach(component -> known.add(NAMING.translate(component.getName())));
@@ -160,16 +160,16 @@ public final class RecordBinder<T extends Record> {
         @Override
         public @Nullable Object findDeserializer(Annotated member) {
             return member instanceof AnnotatedParameter
-                    ? new ComponentDeserializer(new BeanProperty.Bogus())
+                    ? new RecordComponentDeserializer(new BeanProperty.Bogus())
                     : null;
         }
     }
 
     private static final class ProblemHandler extends DeserializationProblemHandler {
         private final ConfigReader source;
-        private final UnknownKeys unknownKeys;
+        private final UnknownKeyPolicy unknownKeys;
 
-        ProblemHandler(ConfigReader source, UnknownKeys unknownKeys) {
+        ProblemHandler(ConfigReader source, UnknownKeyPolicy unknownKeys) {
             this.source = source;
             this.unknownKeys = unknownKeys;
         }
@@ -182,7 +182,7 @@ public final class RecordBinder<T extends Record> {
                 Object recordOrClass,
                 String key)
                 throws IOException {
-            if (unknownKeys == UnknownKeys.REJECT
+            if (unknownKeys == UnknownKeyPolicy.REJECT
                     && !ignoredKeys(classOf(recordOrClass)).contains(key)) {
                 return false;
             }
@@ -200,7 +200,7 @@ public final class RecordBinder<T extends Record> {
                 JsonParser parser,
                 String message)
                 throws IOException {
-            return unknownKeys == UnknownKeys.WARN && type.hasRawClass(String.class)
+            return unknownKeys == UnknownKeyPolicy.WARN && type.hasRawClass(String.class)
                     ? String.valueOf(context.readValue(parser, Object.class))
                     : NOT_HANDLED;
         }

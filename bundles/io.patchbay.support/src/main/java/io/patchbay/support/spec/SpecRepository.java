@@ -39,7 +39,7 @@ public final class SpecRepository<T> implements ReadyCheck {
 
     private final String kind;
     private final String map;
-    private final BiFunction<ConfigReader, UnknownKeys, T> parser;
+    private final BiFunction<ConfigReader, UnknownKeyPolicy, T> parser;
     private volatile Map<String, T> configured = Map.of();
     private volatile Map<String, T> stored = Map.of();
     private volatile Map<String, Object> documents = Map.of();
@@ -54,7 +54,7 @@ public final class SpecRepository<T> implements ReadyCheck {
      * @param parser throws a {@link ConfigException} for an invalid specification
      */
     public SpecRepository(
-            String kind, String map, BiFunction<ConfigReader, UnknownKeys, T> parser) {
+            String kind, String map, BiFunction<ConfigReader, UnknownKeyPolicy, T> parser) {
         this.kind = kind;
         this.map = map;
         this.parser = parser;
@@ -81,7 +81,7 @@ public final class SpecRepository<T> implements ReadyCheck {
                                             parser.apply(
                                                     ConfigReader.of(
                                                             file + ", " + kind + " " + name, json),
-                                                    UnknownKeys.REJECT)));
+                                                    UnknownKeyPolicy.REJECT)));
             configure(specs);
         } catch (ConfigException e) {
             startupError =
@@ -97,7 +97,7 @@ public final class SpecRepository<T> implements ReadyCheck {
 
     /** Returns the configuration error until a valid configuration has been applied. */
     @Override
-    public Optional<String> waitingFor() {
+    public Optional<String> unmetCondition() {
         return startupError;
     }
 
@@ -142,7 +142,7 @@ public final class SpecRepository<T> implements ReadyCheck {
                                 name,
                                 parser.apply(
                                         ConfigReader.of(kind + " " + name, document),
-                                        UnknownKeys.WARN));
+                                        UnknownKeyPolicy.WARN));
                     } catch (ConfigException e) {
                         LOG.error("Ignoring stored {}", e.getMessage());
                     }
@@ -171,7 +171,7 @@ public final class SpecRepository<T> implements ReadyCheck {
     /** Parses the named argument of a management call and applies a further check to the result. */
     public T parse(Map<String, Object> json, String argument, Consumer<T> validator) {
         try {
-            T spec = parser.apply(ConfigReader.of(kind, json), UnknownKeys.REJECT);
+            T spec = parser.apply(ConfigReader.of(kind, json), UnknownKeyPolicy.REJECT);
             validator.accept(spec);
             return spec;
         } catch (ConfigException e) {

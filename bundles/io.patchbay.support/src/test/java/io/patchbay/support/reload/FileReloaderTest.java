@@ -21,13 +21,13 @@ class FileReloaderTest {
         var reloader =
                 new FileReloader(file, path -> loaded.add(Integer.valueOf(Files.readString(path))));
         reloader.poll();
-        assertThat(reloader.waitingFor().orElseThrow()).contains(file.toString(), "one");
+        assertThat(reloader.unmetCondition().orElseThrow()).contains(file.toString(), "one");
 
         for (String content : List.of("1", "two")) {
             Files.writeString(file, content);
             reloader.poll();
             reloader.poll();
-            assertThat(reloader.waitingFor()).isEmpty();
+            assertThat(reloader.unmetCondition()).isEmpty();
             assertThat(loaded).containsExactly(1);
         }
     }
@@ -45,8 +45,8 @@ class FileReloaderTest {
                         });
 
         reloader.poll();
-        assertThat(reloader.waitingFor()).isPresent();
+        assertThat(reloader.unmetCondition()).isPresent();
         reloader.poll();
-        assertThat(reloader.waitingFor()).isEmpty();
+        assertThat(reloader.unmetCondition()).isEmpty();
     }
 }

@@ -38,7 +38,7 @@ class RecordBinderTest {
 
     private static final RecordBinder<Document> BINDER = new RecordBinder<>(Document.class);
 
-    private static Document bind(String json, UnknownKeys policy) throws InvalidJsonException {
+    private static Document bind(String json, UnknownKeyPolicy policy) throws InvalidJsonException {
         return BINDER.bind(
                 ConfigReader.of("a.json", Json.read(json.replace('`', '"').getBytes(UTF_8))),
                 policy);
@@ -49,7 +49,7 @@ class RecordBinderTest {
         assertThat(
                         bind(
                                 "{`timeout`: `1d`, `enabled`: null, `legacy`: {`a`: 1}}",
-                                UnknownKeys.REJECT))
+                                UnknownKeyPolicy.REJECT))
                 .isEqualTo(
                         new Document(
                                 Duration.ofDays(1), false, new Pool(2, 1024), List.of(), Map.of()));
@@ -60,7 +60,7 @@ class RecordBinderTest {
         assertThat(
                         bind(
                                         "{`pool`: {`sise`: [], `size`: 3}, `headers`: {`a`: [1], `b`: {}}}",
-                                        UnknownKeys.WARN)
+                                        UnknownKeyPolicy.WARN)
                                 .pool()
                                 .size())
                 .isEqualTo(3);
@@ -84,7 +84,7 @@ class RecordBinderTest {
                 "{`enabled`: 1}|/enabled is 1, expected true or false"
             })
     void reportsSourcePathAndValue(String json, String message) {
-        assertThatThrownBy(() -> bind(json, UnknownKeys.REJECT))
+        assertThatThrownBy(() -> bind(json, UnknownKeyPolicy.REJECT))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith("a.json: " + message.replace('`', '"'));
     }

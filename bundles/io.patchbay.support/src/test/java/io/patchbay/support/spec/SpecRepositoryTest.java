@@ -30,12 +30,12 @@ class SpecRepositoryTest {
                 Map.of("service.a.url", "1", "service.b.url", "2", "service.b.tsl", "on");
         configure(invalid);
         assertThat(specs.all()).isEmpty();
-        assertThat(specs.waitingFor().orElseThrow()).contains("a.cfg, service b: /tsl");
+        assertThat(specs.unmetCondition().orElseThrow()).contains("a.cfg, service b: /tsl");
 
         configure(Map.of("service.a.url", "3"));
         configure(invalid);
         assertThat(specs.all()).isEqualTo(Map.of("a", "3"));
-        assertThat(specs.waitingFor()).isEmpty();
+        assertThat(specs.unmetCondition()).isEmpty();
     }
 
     @Test

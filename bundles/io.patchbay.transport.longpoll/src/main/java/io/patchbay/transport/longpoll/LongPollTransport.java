@@ -72,7 +72,10 @@ public final class LongPollTransport implements MetricSource, ReadyCheck {
             Map<String, Object> properties) {
         transport =
                 new HttpTransport(
-                        HttpTransport.RouteRegistrar.of(bundle), loops, acceptor, LongPoll::of);
+                        HttpTransport.RouteRegistrar.of(bundle),
+                        loops,
+                        acceptor,
+                        LongPollDeliveryMode::of);
         transport.configure(() -> settings(properties));
     }
 
@@ -96,7 +99,7 @@ public final class LongPollTransport implements MetricSource, ReadyCheck {
     }
 
     @Override
-    public Optional<String> waitingFor() {
-        return transport.waitingFor().map(error -> "longpoll: " + error);
+    public Optional<String> unmetCondition() {
+        return transport.unmetCondition().map(error -> "longpoll: " + error);
     }
 }

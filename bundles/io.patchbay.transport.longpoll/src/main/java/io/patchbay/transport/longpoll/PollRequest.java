@@ -3,8 +3,8 @@ package io.patchbay.transport.longpoll;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.serializer.BatchWriter;
 import io.patchbay.api.serializer.Subprotocol;
-import io.patchbay.http.wamp.Outbox;
 import io.patchbay.http.wamp.ReceiveRequest;
+import io.patchbay.http.wamp.SequencedMessageQueue;
 
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 /** A long-poll request that waits for messages. Confined to the event loop. */
 final class PollRequest implements ReceiveRequest {
     /** Ends a batch, because a response no longer counts towards the session's outbound limit. */
-    private static final int BATCH_BYTES_MAX = 4 << 20;
+    private static final int MAX_BATCH_BYTES = 4 << 20;
 
     private final Subprotocol subprotocol;
     private final CompletableFuture<HttpResponse> response;
@@ -25,7 +25,7 @@ final class PollRequest implements ReceiveRequest {
     }
 
     @Override
-    public boolean send(Outbox outbox) {
+    public boolean send(SequencedMessageQueue outbox) {
         if (outbox.isEmpty()) {
             return true;
         }
@@ -40,9 +40,9 @@ final class PollRequest implements ReceiveRequest {
         return false;
     }
 
-    private static byte[] batch(Outbox outbox, boolean isText) {
+    private static byte[] batch(SequencedMessageQueue outbox, boolean isText) {
         var batch = new BatchWriter(isText);
-        while (!outbox.isEmpty() && batch.length() < BATCH_BYTES_MAX) {
+        while (!outbox.isEmpty() && batch.length() < MAX_BATCH_BYTES) {
             byte[] message = outbox.take();
             batch.add(message, message.length, message, 0, 0);
         }
@@ -70,7 +70,7 @@ final class PollRequest implements ReceiveRequest {
      * Requeues this poll's messages for the next one, unless later messages have already been sent.
      */
     @Override
-    public boolean onAborted(Outbox outbox) {
+    public boolean onAborted(SequencedMessageQueue outbox) {
         onIdle(); // the request is charged to the memory budget until it completes
 
         return previousSequence == lastSequence

@@ -102,7 +102,7 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
             return;
         }
         finish();
-        int peerLimit = Frame.LENGTH_MIN << (reply >>> 20 & 0xf);
+        int peerLimit = RawSocketFrameHeader.MIN_LENGTH << (reply >>> 20 & 0xf);
         RawSocketConnection connection = connectionFactory.open(context.channel(), peerLimit);
         context.pipeline().replace(this, null, connection.reader());
         // Pass any bytes after the handshake to the frame reader.

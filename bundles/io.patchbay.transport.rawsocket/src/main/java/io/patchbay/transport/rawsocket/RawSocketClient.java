@@ -10,7 +10,7 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.net.Dialer;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.NettyLoop;
-import io.patchbay.net.Tls;
+import io.patchbay.net.TlsContext;
 import io.patchbay.net.TransportCounters;
 
 import org.osgi.service.component.annotations.Activate;
@@ -64,9 +64,10 @@ public final class RawSocketClient implements ClientTransport {
             var address =
                     new InetSocketAddress(
                             InetAddress.getByName(destination.host()), destination.port());
-            Optional<Tls> tls =
+            Optional<TlsContext> tls =
                     destination.tls().isPresent()
-                            ? Optional.of(Tls.forDestination(destination, destination.tls().get()))
+                            ? Optional.of(
+                                    TlsContext.forDestination(destination, destination.tls().get()))
                             : Optional.empty();
             var dialer = new Dialer(loops, "client", tls);
             var handshake =

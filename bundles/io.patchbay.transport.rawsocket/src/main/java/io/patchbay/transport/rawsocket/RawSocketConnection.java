@@ -14,7 +14,7 @@ final class RawSocketConnection extends NettyConnection {
      * Reading pauses if pending output exceeds this size after a PONG, until the output has
      * drained.
      */
-    private static final int PENDING_PONGS_BYTES_MAX = 64 * 1024;
+    private static final int MAX_PENDING_PONGS_BYTES = 64 * 1024;
 
     private static final int MAGIC = 0x7f;
 
@@ -43,21 +43,21 @@ final class RawSocketConnection extends NettyConnection {
     }
 
     void ping() {
-        writeFrame(Frame.PING, 0);
+        writeFrame(RawSocketFrameHeader.PING, 0);
     }
 
     /** Responds to a PING. Pauses reading if the peer does not read the PONGs. */
     void pong(byte[] payload, int offset, int length) {
-        writeFrame(Frame.PONG, length).writeBytes(payload, offset, length);
-        if (pendingBytes() > PENDING_PONGS_BYTES_MAX) {
+        writeFrame(RawSocketFrameHeader.PONG, length).writeBytes(payload, offset, length);
+        if (pendingBytes() > MAX_PENDING_PONGS_BYTES) {
             setPausedByTransport(true);
         }
     }
 
     @Override
     protected void writeHeader(ByteBuf out, int messageLength) {
-        out.writeInt(Frame.header(Frame.MESSAGE, messageLength));
-        traffic.sent(Frame.HEADER_BYTES + messageLength);
+        out.writeInt(RawSocketFrameHeader.header(RawSocketFrameHeader.MESSAGE, messageLength));
+        traffic.sent(RawSocketFrameHeader.HEADER_BYTES + messageLength);
     }
 
     @Override
@@ -72,9 +72,9 @@ final class RawSocketConnection extends NettyConnection {
     }
 
     private ByteBuf writeFrame(int type, int length) {
-        ByteBuf out = outputBuffer(Frame.HEADER_BYTES + length);
-        out.writeInt(Frame.header(type, length));
-        traffic.sent(Frame.HEADER_BYTES + length);
+        ByteBuf out = outputBuffer(RawSocketFrameHeader.HEADER_BYTES + length);
+        out.writeInt(RawSocketFrameHeader.header(type, length));
+        traffic.sent(RawSocketFrameHeader.HEADER_BYTES + length);
         return out;
     }
 }

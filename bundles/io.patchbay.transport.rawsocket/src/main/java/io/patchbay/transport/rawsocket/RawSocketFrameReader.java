@@ -21,7 +21,7 @@ final class RawSocketFrameReader extends LengthPrefixedFrameHandler {
      * The number of bytes that may be buffered beyond the message limit while reading is paused.
      * Exceeding it aborts the connection.
      */
-    private static final int BACKLOG_BYTES_MAX = 1 << 20;
+    private static final int MAX_BACKLOG_BYTES = 1 << 20;
 
     private final RawSocketConnection connection;
     private final RawSocketSettings settings;
@@ -77,25 +77,26 @@ final class RawSocketFrameReader extends LengthPrefixedFrameHandler {
     @Override
     protected void deliver(int header, byte[] data, int offset) {
         ConnectionHandler handler = connection.handler();
-        switch (Frame.type(header)) {
-            case Frame.MESSAGE -> {
+        switch (RawSocketFrameHeader.type(header)) {
+            case RawSocketFrameHeader.MESSAGE -> {
                 if (handler != null) {
-                    handler.receive(data, offset, Frame.length(header));
+                    handler.receive(data, offset, RawSocketFrameHeader.length(header));
                 }
             }
-            case Frame.PING -> connection.pong(data, offset, Frame.length(header));
+            case RawSocketFrameHeader.PING ->
+                    connection.pong(data, offset, RawSocketFrameHeader.length(header));
             default -> {} // PONG: the heartbeat has already recorded the read.
         }
     }
 
     @Override
     protected boolean validateHeader(int header) {
-        if (!Frame.isValid(header)) {
+        if (!RawSocketFrameHeader.isValid(header)) {
             fail("raw socket frame with reserved bits or of a reserved type");
             return false;
         }
         int limit = connection.inboundLimit(settings.messageLimitBytes());
-        if (Frame.length(header) > limit) {
+        if (RawSocketFrameHeader.length(header) > limit) {
             fail("raw socket frame over the limit of " + limit + " bytes");
             return false;
         }
@@ -114,7 +115,7 @@ final class RawSocketFrameReader extends LengthPrefixedFrameHandler {
 
     @Override
     protected long maxBufferedBytes() {
-        return (long) connection.inboundLimit(settings.messageLimitBytes()) + BACKLOG_BYTES_MAX;
+        return (long) connection.inboundLimit(settings.messageLimitBytes()) + MAX_BACKLOG_BYTES;
     }
 
     @Override
@@ -124,6 +125,6 @@ final class RawSocketFrameReader extends LengthPrefixedFrameHandler {
 
     @Override
     protected int payloadLength(int header) {
-        return Frame.length(header);
+        return RawSocketFrameHeader.length(header);
     }
 }

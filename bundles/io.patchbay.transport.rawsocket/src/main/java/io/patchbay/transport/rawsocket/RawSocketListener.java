@@ -6,9 +6,9 @@ import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.net.EventLoops;
-import io.patchbay.net.Listener;
 import io.patchbay.net.ListenerSettings;
 import io.patchbay.net.NettyLoop;
+import io.patchbay.net.SocketListener;
 import io.patchbay.net.TransportCounters;
 import io.patchbay.wamp.WampError;
 
@@ -32,7 +32,7 @@ final class RawSocketListener {
     private final TransportCounters counters;
     private long droppedBefore;
     private volatile RawSocketSettings settings;
-    private volatile Listener listener;
+    private volatile SocketListener listener;
 
     /**
      * Creates the listener and blocks until it is bound.
@@ -44,7 +44,7 @@ final class RawSocketListener {
         this.acceptor = acceptor;
         this.counters = new TransportCounters(loops, "rawsocket", HandshakeError.values());
         this.settings = settings;
-        this.listener = Listener.open(loops, settings.listener(), this::accept);
+        this.listener = SocketListener.open(loops, settings.listener(), this::accept);
     }
 
     /**
@@ -112,13 +112,13 @@ final class RawSocketListener {
     }
 
     private void rebind(ListenerSettings next) {
-        Listener old = listener;
+        SocketListener old = listener;
         listener = next.collidesWith(old.settings()) ? replace(old, next) : open(next);
         droppedBefore += old.dropped();
         old.close(WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD);
     }
 
-    private Listener replace(Listener old, ListenerSettings next) {
+    private SocketListener replace(SocketListener old, ListenerSettings next) {
         old.stopAccepting();
         try {
             return open(next);
@@ -128,11 +128,11 @@ final class RawSocketListener {
         }
     }
 
-    private Listener open(ListenerSettings next) {
-        return Listener.open(loops, next, this::accept);
+    private SocketListener open(ListenerSettings next) {
+        return SocketListener.open(loops, next, this::accept);
     }
 
-    private void accept(Listener acceptedBy, Channel channel, boolean overLimit) {
+    private void accept(SocketListener acceptedBy, Channel channel, boolean overLimit) {
         counters.accepted();
         if (acceptedBy.settings().tls().isEmpty()) {
             channel.config().setRecvByteBufAllocator(loop(channel).readBuffers());

@@ -65,12 +65,14 @@ record RawSocketSettings(
 
     /** Returns the handshake encoding n of the message limit, which is 2^(9 + n) bytes. */
     int lengthNibble() {
-        return Integer.numberOfTrailingZeros(messageLimitBytes / Frame.LENGTH_MIN);
+        return Integer.numberOfTrailingZeros(messageLimitBytes / RawSocketFrameHeader.MIN_LENGTH);
     }
 
     private static int messageLimit(ConfigReader settings) {
         String key = "message.limit.bytes";
-        int bytes = settings.getInt(key, Frame.LENGTH_MIN, Frame.LENGTH_MAX);
+        int bytes =
+                settings.getInt(
+                        key, RawSocketFrameHeader.MIN_LENGTH, RawSocketFrameHeader.MAX_LENGTH);
         if (Integer.bitCount(bytes) != 1) {
             throw settings.invalid(key, "a power of two from 512 to 16777216");
         }

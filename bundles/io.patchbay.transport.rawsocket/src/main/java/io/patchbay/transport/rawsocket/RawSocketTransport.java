@@ -196,7 +196,7 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
      * Reports ready while the listener is bound, even if the last configuration update was invalid.
      */
     @Override
-    public Optional<String> waitingFor() {
+    public Optional<String> unmetCondition() {
         return addresses().isEmpty()
                 ? Optional.of(
                         name + " to listen" + (configError.isEmpty() ? "" : ": " + configError))

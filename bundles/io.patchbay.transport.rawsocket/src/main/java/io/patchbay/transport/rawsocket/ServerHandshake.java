@@ -9,8 +9,8 @@ import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
-import io.patchbay.net.Listener;
 import io.patchbay.net.ShutdownEvent;
+import io.patchbay.net.SocketListener;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +30,7 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
     private static final int MAGIC = 0x7f;
 
     private final RawSocketListener listener;
-    private final Listener acceptedBy;
+    private final SocketListener acceptedBy;
     private final RawSocketSettings settings;
     private final boolean overLimit;
     private int octets;
@@ -46,7 +46,7 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
      */
     ServerHandshake(
             RawSocketListener listener,
-            Listener acceptedBy,
+            SocketListener acceptedBy,
             RawSocketSettings settings,
             boolean overLimit) {
         this.listener = listener;
@@ -137,7 +137,7 @@ final class ServerHandshake extends ChannelInboundHandlerAdapter {
                 channel,
                 listener.loop(channel),
                 acceptedBy.connectionInfo(channel, "rawsocket"),
-                Frame.LENGTH_MIN << lengthNibble,
+                RawSocketFrameHeader.MIN_LENGTH << lengthNibble,
                 settings,
                 listener.counters());
     }

@@ -56,10 +56,10 @@ class CountersTest {
 
     @Test
     void isReadyOnlyWhileListening() {
-        assertThat(server.transport().waitingFor()).isEmpty();
+        assertThat(server.transport().unmetCondition()).isEmpty();
         server.transport().stopAccepting();
 
-        assertThat(server.transport().waitingFor()).contains("rawsocket-test to listen");
+        assertThat(server.transport().unmetCondition()).contains("rawsocket-test to listen");
     }
 
     private double value(String name) {

@@ -27,7 +27,7 @@ import java.util.Random;
 @Timeout(180)
 class MutationTest {
     private static final int CONNECTIONS = 1_000;
-    private static final int FRAMES_MAX = 30;
+    private static final int MAX_FRAMES = 30;
 
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
     private final Random random = new Random(20_261_122);
@@ -65,7 +65,7 @@ class MutationTest {
     private void sendMutatedFrames(RawSocketTestServer server) throws IOException {
         try (RawClient client = RawClient.connect(server.address())) {
             client.write(mutate(new byte[] {0x7f, (byte) 0xf2, 0, 0}, 40));
-            for (int frames = random.nextInt(FRAMES_MAX); frames > 0; frames--) {
+            for (int frames = random.nextInt(MAX_FRAMES); frames > 0; frames--) {
                 int type = random.nextInt(3);
                 byte[] payload = new byte[random.nextInt(random.nextInt(20) == 0 ? 70_000 : 100)];
                 random.nextBytes(payload);

@@ -28,7 +28,7 @@ final class RawSocketTestServer implements AutoCloseable {
     /** Returns the error that prevents the transport from listening with these settings. */
     static String startupError(ConnectionAcceptor acceptor, String... settings) {
         try (var server = new RawSocketTestServer(acceptor, settings)) {
-            return server.transport().waitingFor().orElseThrow();
+            return server.transport().unmetCondition().orElseThrow();
         }
     }
 

@@ -151,7 +151,7 @@ class ReconfigurationTest {
             assertThat(misconfigured.transport().addresses()).isEmpty();
 
             misconfigured.modify("port", "0");
-            assertThat(misconfigured.transport().waitingFor()).isEmpty();
+            assertThat(misconfigured.transport().unmetCondition()).isEmpty();
             assertAcceptsConnections(misconfigured);
         }
     }

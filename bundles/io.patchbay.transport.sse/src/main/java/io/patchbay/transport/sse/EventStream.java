@@ -2,8 +2,8 @@ package io.patchbay.transport.sse;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.patchbay.http.wamp.Outbox;
 import io.patchbay.http.wamp.ReceiveRequest;
+import io.patchbay.http.wamp.SequencedMessageQueue;
 
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +81,7 @@ final class EventStream implements ReceiveRequest, Flow.Publisher<ByteBuffer>, F
     }
 
     @Override
-    public boolean send(Outbox outbox) {
+    public boolean send(SequencedMessageQueue outbox) {
         while (demand > 0 && !outbox.isEmpty() && closeEvent == null && !isTerminated) {
             write(encodeEvents(outbox));
             outbox.trimReplayBuffer(replayBytes);
@@ -89,7 +89,7 @@ final class EventStream implements ReceiveRequest, Flow.Publisher<ByteBuffer>, F
         return true;
     }
 
-    private static byte[] encodeEvents(Outbox outbox) {
+    private static byte[] encodeEvents(SequencedMessageQueue outbox) {
         var chunk = new ByteArrayOutputStream();
         while (!outbox.isEmpty() && chunk.size() < CHUNK_BYTES) {
             byte[] message = outbox.take();
@@ -164,7 +164,7 @@ final class EventStream implements ReceiveRequest, Flow.Publisher<ByteBuffer>, F
      * Last-Event-ID}.
      */
     @Override
-    public boolean onAborted(Outbox outbox) {
+    public boolean onAborted(SequencedMessageQueue outbox) {
         isTerminated = true;
         return true;
     }

@@ -73,7 +73,7 @@ public final class SseTransport implements MetricSource, ReadyCheck {
                         HttpTransport.RouteRegistrar.of(bundle),
                         loops,
                         acceptor,
-                        ServerSentEvents::of);
+                        SseDeliveryMode::of);
         transport.configure(() -> settings(properties));
     }
 
@@ -97,7 +97,7 @@ public final class SseTransport implements MetricSource, ReadyCheck {
     }
 
     @Override
-    public Optional<String> waitingFor() {
-        return transport.waitingFor().map(error -> "sse: " + error);
+    public Optional<String> unmetCondition() {
+        return transport.unmetCondition().map(error -> "sse: " + error);
     }
 }

@@ -20,17 +20,17 @@ final class CloseCode {
 
     private static final int RESERVED = 1004;
     private static final int ABNORMAL = 1006;
-    private static final int DEFINED_MAX = 1014;
-    private static final int LIBRARIES_MIN = 3000;
-    private static final int PRIVATE_MAX = 4999;
+    private static final int MAX_DEFINED = 1014;
+    private static final int MIN_LIBRARIES = 3000;
+    private static final int MAX_PRIVATE = 4999;
 
     private CloseCode() {}
 
     /** Returns whether the code is allowed in a close frame. */
     static boolean isValid(int code) {
-        return (code >= NORMAL && code <= DEFINED_MAX)
+        return (code >= NORMAL && code <= MAX_DEFINED)
                 ? code != RESERVED && code != NONE && code != ABNORMAL
-                : (code >= LIBRARIES_MIN && code <= PRIVATE_MAX);
+                : (code >= MIN_LIBRARIES && code <= MAX_PRIVATE);
     }
 
     static int of(CloseReason reason) {

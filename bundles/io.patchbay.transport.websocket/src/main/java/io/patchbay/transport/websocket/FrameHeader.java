@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
 
 /** A WebSocket frame header (RFC 6455 section 5.2). Mutable; each reader reuses one instance. */
 final class FrameHeader {
-    static final int BYTES_MAX = 14;
+    static final int MAX_BYTES = 14;
 
     static final int CONTINUATION = 0x0;
     static final int TEXT = 0x1;
@@ -31,7 +31,7 @@ final class FrameHeader {
     private static final int LENGTH = 0x7f;
     private static final int LENGTH_16 = 126;
     private static final int LENGTH_64 = 127;
-    private static final int CONTROL_LENGTH_MAX = 125;
+    private static final int MAX_CONTROL_LENGTH = 125;
     private static final int LENGTH_16_MAX = 0xffff;
 
     private static final VarHandle SHORT =
@@ -101,7 +101,7 @@ final class FrameHeader {
         if (opcode() > PONG) {
             return "frame of a reserved type";
         }
-        if (!isFinal() || length > CONTROL_LENGTH_MAX) {
+        if (!isFinal() || length > MAX_CONTROL_LENGTH) {
             return "control frame is fragmented or too long";
         }
         return isCompressed() ? "frame with reserved bits" : null;

@@ -115,7 +115,7 @@ final class MessageAssembler {
      */
     void onFrame(FrameHeader header, byte[] data, int offset) {
         int length = header.length();
-        boolean isAscii = Mask.unmask(header.mask(), data, offset, length);
+        boolean isAscii = PayloadUnmasker.unmask(header.mask(), data, offset, length);
         if (header.isControl()) {
             onControlFrame(header.opcode(), data, offset, length);
         } else if (!connection.isClosing()) {

@@ -7,7 +7,7 @@ import java.util.zip.Deflater;
  * Compresses messages (RFC 7692 section 7.2.1). Not thread-safe; holds native memory until closed.
  */
 final class MessageDeflater implements AutoCloseable {
-    private static final int BUFFER_BYTES_MIN = 4 * 1024;
+    private static final int MIN_BUFFER_BYTES = 4 * 1024;
     private static final int MAX_RETAINED_BYTES = 256 * 1024;
 
     /** The length of the sync flush trailer, which is omitted on the wire. */
@@ -17,7 +17,7 @@ final class MessageDeflater implements AutoCloseable {
     private static final int MIN_FLUSH_SPACE_BYTES = 16;
 
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED, true);
-    private byte[] buffer = new byte[BUFFER_BYTES_MIN];
+    private byte[] buffer = new byte[MIN_BUFFER_BYTES];
     private int length;
 
     /**
@@ -25,7 +25,7 @@ final class MessageDeflater implements AutoCloseable {
      */
     int deflate(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
         if (buffer.length > MAX_RETAINED_BYTES) {
-            buffer = new byte[BUFFER_BYTES_MIN];
+            buffer = new byte[MIN_BUFFER_BYTES];
         }
         length = 0;
         deflater.setInput(head, 0, headLength);

@@ -12,14 +12,14 @@ final class MessageInflater implements AutoCloseable {
     /** Returned instead of a length if the message exceeds the limit. */
     static final int TOO_BIG = -1;
 
-    private static final int BUFFER_BYTES_MIN = 4 * 1024;
+    private static final int MIN_BUFFER_BYTES = 4 * 1024;
     private static final int MAX_RETAINED_BYTES = 256 * 1024;
 
     /** The sync flush trailer, which the sender omits. */
     private static final byte[] TAIL = {0, 0, (byte) 0xff, (byte) 0xff};
 
     private final Inflater inflater = new Inflater(true);
-    private byte[] buffer = new byte[BUFFER_BYTES_MIN];
+    private byte[] buffer = new byte[MIN_BUFFER_BYTES];
     private int length;
 
     /**
@@ -42,7 +42,7 @@ final class MessageInflater implements AutoCloseable {
     /** Releases the output buffer if it is large, so that an idle connection does not retain it. */
     void releaseLargeBuffer() {
         if (buffer.length > MAX_RETAINED_BYTES) {
-            buffer = new byte[BUFFER_BYTES_MIN];
+            buffer = new byte[MIN_BUFFER_BYTES];
         }
     }
 

@@ -22,12 +22,12 @@ final class WebSocketConnection extends NettyConnection {
      * Reading pauses if pending output exceeds this size after a pong, until the output has
      * drained.
      */
-    private static final int PENDING_PONGS_BYTES_MAX = 64 * 1024;
+    private static final int MAX_PENDING_PONGS_BYTES = 64 * 1024;
 
-    private static final int CLOSE_TEXT_BYTES_MAX = 123;
+    private static final int MAX_CLOSE_TEXT_BYTES = 123;
 
     /** A larger batch is written before the iteration ends, so that it counts as pending output. */
-    private static final int BATCH_BYTES_MAX = 16 * 1024;
+    private static final int MAX_BATCH_BYTES = 16 * 1024;
 
     private final int opcode;
     private final @Nullable BatchWriter batch;
@@ -76,7 +76,7 @@ final class WebSocketConnection extends NettyConnection {
             loop().execute(this::sendBatch);
         }
         batch.add(head, headLength, tail, tailOffset, tailLength);
-        if (batch.length() > BATCH_BYTES_MAX) {
+        if (batch.length() > MAX_BATCH_BYTES) {
             sendBatch();
         }
     }
@@ -123,7 +123,7 @@ final class WebSocketConnection extends NettyConnection {
     /** Responds to a ping. Pauses reading if the peer does not read the pongs. */
     void pong(byte[] payload, int offset, int length) {
         writeFrame(FrameHeader.PONG, length).writeBytes(payload, offset, length);
-        if (pendingBytes() > PENDING_PONGS_BYTES_MAX) {
+        if (pendingBytes() > MAX_PENDING_PONGS_BYTES) {
             setPausedByTransport(true);
         }
     }
@@ -242,13 +242,13 @@ final class WebSocketConnection extends NettyConnection {
     private byte[] encodeCloseReason() {
         byte[] text =
                 closeText == null ? new byte[0] : closeText.getBytes(StandardCharsets.US_ASCII);
-        return text.length > CLOSE_TEXT_BYTES_MAX
-                ? Arrays.copyOf(text, CLOSE_TEXT_BYTES_MAX)
+        return text.length > MAX_CLOSE_TEXT_BYTES
+                ? Arrays.copyOf(text, MAX_CLOSE_TEXT_BYTES)
                 : text;
     }
 
     private ByteBuf writeFrame(int bits, int length) {
-        ByteBuf out = outputBuffer(HEADER_BYTES_MAX + length);
+        ByteBuf out = outputBuffer(MAX_HEADER_BYTES + length);
         FrameHeader.write(out, bits, length);
         traffic.sent(FrameHeader.size(length) + length);
         return out;

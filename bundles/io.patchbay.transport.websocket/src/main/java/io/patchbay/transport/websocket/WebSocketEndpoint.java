@@ -106,7 +106,7 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
                         counters);
         channels.add(channel);
         // An earlier HTTP request on this channel may have authenticated; the session has not.
-        connection.distrust();
+        connection.markUnauthenticated();
         boolean hasContext =
                 negotiated.compression().filter(CompressionSettings::contextTakeover).isPresent();
         connection.reserveMemory(

@@ -22,7 +22,7 @@ final class WebSocketFrameReader extends FrameHandler {
      * The number of bytes that may be buffered beyond the frame limit while reading is paused.
      * Exceeding it closes the connection.
      */
-    private static final int BACKLOG_BYTES_MAX = 1 << 20;
+    private static final int MAX_BACKLOG_BYTES = 1 << 20;
 
     private final WebSocketConnection connection;
     private final WebSocketSettings settings;
@@ -124,7 +124,7 @@ final class WebSocketFrameReader extends FrameHandler {
     /** Buffers input while reading is paused or earlier input is still queued. */
     private void addToBacklog(ByteBuf in) {
         hasBacklog = true;
-        if (bufferedBytes + in.readableBytes() - settings.frameLimitBytes() > BACKLOG_BYTES_MAX) {
+        if (bufferedBytes + in.readableBytes() - settings.frameLimitBytes() > MAX_BACKLOG_BYTES) {
             in.skipBytes(in.readableBytes());
             connection.channel().close();
         } else {
@@ -165,7 +165,7 @@ final class WebSocketFrameReader extends FrameHandler {
     }
 
     private void bufferHeaderByte(ByteBuf in) {
-        append(in, 1, FrameHeader.BYTES_MAX);
+        append(in, 1, FrameHeader.MAX_BYTES);
         if (header.read(buffer, 0, bufferedBytes) && assembler.validate(header)) {
             deliverIfComplete();
         }

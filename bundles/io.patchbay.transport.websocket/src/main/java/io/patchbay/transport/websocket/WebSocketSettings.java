@@ -28,8 +28,8 @@ record WebSocketSettings(
         CompressionSettings compression) {
 
     private static final int DAY_MS = 86_400_000;
-    private static final int LIMIT_BYTES_MIN = 128;
-    private static final int LIMIT_BYTES_MAX = 1 << 30;
+    private static final int MIN_LIMIT_BYTES = 128;
+    private static final int MAX_LIMIT_BYTES = 1 << 30;
 
     /**
      * Parses and validates the settings.
@@ -69,7 +69,7 @@ record WebSocketSettings(
     }
 
     private static int bytes(ConfigReader settings, String key) {
-        return settings.getInt(key, LIMIT_BYTES_MIN, LIMIT_BYTES_MAX);
+        return settings.getInt(key, MIN_LIMIT_BYTES, MAX_LIMIT_BYTES);
     }
 
     private static Duration millis(ConfigReader settings, String key, int min) {

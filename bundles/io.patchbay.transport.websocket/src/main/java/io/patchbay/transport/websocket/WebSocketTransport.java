@@ -122,7 +122,7 @@ public final class WebSocketTransport implements MetricSource, ReadyCheck {
     }
 
     @Override
-    public Optional<String> waitingFor() {
+    public Optional<String> unmetCondition() {
         return Optional.ofNullable(configError);
     }
 

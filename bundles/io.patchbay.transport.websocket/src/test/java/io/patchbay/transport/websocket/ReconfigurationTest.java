@@ -74,14 +74,14 @@ class ReconfigurationTest extends WsTest {
             client.send(new byte[] {1});
             assertThat(client.receive()).containsExactly(1);
         }
-        assertThat(server().transport().waitingFor()).isEmpty();
+        assertThat(server().transport().unmetCondition()).isEmpty();
         connect("json").close();
     }
 
     @Test
     void reportsInvalidInitialConfigurationAndRecovers() throws IOException {
         configure("path", "ws");
-        assertThat(server().transport().waitingFor())
+        assertThat(server().transport().unmetCondition())
                 .hasValueSatisfying(
                         text ->
                                 assertThat(text)
@@ -90,7 +90,7 @@ class ReconfigurationTest extends WsTest {
 
         server().modify("path", "/ws");
 
-        assertThat(server().transport().waitingFor()).isEmpty();
+        assertThat(server().transport().unmetCondition()).isEmpty();
         connect("json").close();
     }
 

@@ -66,24 +66,24 @@ public final class ByteSink {
 
     /** Writes the low 16 bits of the value. */
     public void putShort(int value) {
-        Bytes.putShort(ensureWritable(2), length, value);
+        ByteArrayAccess.putShort(ensureWritable(2), length, value);
         length += 2;
     }
 
     public void putInt(int value) {
-        Bytes.putInt(ensureWritable(4), length, value);
+        ByteArrayAccess.putInt(ensureWritable(4), length, value);
         length += 4;
     }
 
     public void putLong(long value) {
-        Bytes.putLong(ensureWritable(8), length, value);
+        ByteArrayAccess.putLong(ensureWritable(8), length, value);
         length += 8;
     }
 
     public void put(int tag, long value) {
         byte[] target = ensureWritable(9);
         target[length] = (byte) tag;
-        Bytes.putLong(target, length + 1, value);
+        ByteArrayAccess.putLong(target, length + 1, value);
         length += 9;
     }
 

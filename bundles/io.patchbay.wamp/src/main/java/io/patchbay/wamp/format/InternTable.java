@@ -56,7 +56,7 @@ public final class InternTable<T> {
         long hash = length;
         int i = offset;
         for (; i <= offset + length - 8; i += 8) {
-            hash = (hash ^ Bytes.word(data, i)) * HASH_MULTIPLIER;
+            hash = (hash ^ ByteArrayAccess.word(data, i)) * HASH_MULTIPLIER;
             hash ^= hash >>> 32;
         }
         for (; i < offset + length; i++) {

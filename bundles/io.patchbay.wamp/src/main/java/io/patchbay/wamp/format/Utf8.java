@@ -33,7 +33,7 @@ public final class Utf8 {
             i += 32;
         }
         for (; i <= to - 8; i += 8) {
-            long high = Bytes.word(data, i) & HIGH_BITS;
+            long high = ByteArrayAccess.word(data, i) & HIGH_BITS;
             if (high != 0) {
                 return i + (Long.numberOfTrailingZeros(high) >>> 3);
             }
@@ -45,10 +45,10 @@ public final class Utf8 {
     }
 
     private static long orFourWords(byte[] data, int i) {
-        return Bytes.word(data, i)
-                | Bytes.word(data, i + 8)
-                | Bytes.word(data, i + 16)
-                | Bytes.word(data, i + 24);
+        return ByteArrayAccess.word(data, i)
+                | ByteArrayAccess.word(data, i + 8)
+                | ByteArrayAccess.word(data, i + 16)
+                | ByteArrayAccess.word(data, i + 24);
     }
 
     /**
@@ -57,7 +57,7 @@ public final class Utf8 {
      */
     public static int sequenceEnd(byte[] data, int i, int to) {
         return to - i >= Integer.BYTES
-                ? sequenceEnd(Bytes.getInt(data, i), i)
+                ? sequenceEnd(ByteArrayAccess.getInt(data, i), i)
                 : sequenceEnd(lastBytes(data, i, to), i);
     }
 

@@ -129,7 +129,7 @@ class ListCodecTest {
                             EMPTY_MAP,
                             List.of(1, "two")));
 
-    private final Codecs codecs = new Codecs();
+    private final CodecCache codecs = new CodecCache();
     private final Format format = new PlainFormat();
 
     private static Arguments sample(Message message, Object... elements) {

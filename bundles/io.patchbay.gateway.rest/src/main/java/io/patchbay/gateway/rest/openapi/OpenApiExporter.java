@@ -1,10 +1,10 @@
 package io.patchbay.gateway.rest.openapi;
 
-import io.patchbay.gateway.rest.spec.Api;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
+import io.patchbay.gateway.rest.spec.ApiOperation;
+import io.patchbay.gateway.rest.spec.ApiResource;
 import io.patchbay.gateway.rest.spec.ApiVersion;
-import io.patchbay.gateway.rest.spec.Operation;
-import io.patchbay.gateway.rest.spec.Resource;
+import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.support.http.PathPattern;
 
@@ -35,7 +35,7 @@ public final class OpenApiExporter {
                     "properties",
                     Map.of("code", Map.of("type", "string"), "message", Map.of("type", "string")));
 
-    private final Api api;
+    private final CompiledApi api;
     private final ApiVersion version;
     private final boolean includeExtensions;
     private final Map<String, Object> schemas = new TreeMap<>(Map.of("Problem", PROBLEM_SCHEMA));
@@ -44,7 +44,7 @@ public final class OpenApiExporter {
      * @param includeExtensions whether to include the {@code x-wamp-*} extensions, which must not
      *     be exposed to API clients
      */
-    public OpenApiExporter(Api api, ApiVersion version, boolean includeExtensions) {
+    public OpenApiExporter(CompiledApi api, ApiVersion version, boolean includeExtensions) {
         this.api = api;
         this.version = version;
         this.includeExtensions = includeExtensions;
@@ -63,11 +63,11 @@ public final class OpenApiExporter {
         }
         var paths = new LinkedHashMap<String, Object>();
         var schemes = new TreeMap<String, Object>();
-        for (Resource resource : version.resources()) {
+        for (ApiResource resource : version.resources()) {
             for (PathPattern pattern : resource.patterns()) {
                 paths.put(pattern.toOpenApiPath(), path(resource, pattern));
             }
-            for (Operation operation : resource.operations().values()) {
+            for (ApiOperation operation : resource.operations().values()) {
                 SecurityScheme security = operation.requestPolicy().security();
                 if (!security.type().equals("none")) {
                     schemes.put(security.type(), scheme(security));
@@ -100,7 +100,7 @@ public final class OpenApiExporter {
         return value instanceof String text ? text : defaultValue;
     }
 
-    private Map<String, Object> path(Resource resource, PathPattern pattern) {
+    private Map<String, Object> path(ApiResource resource, PathPattern pattern) {
         var path = new LinkedHashMap<String, Object>();
         var parameters = new ArrayList<Object>();
         for (String name : pattern.parameterNames()) {
@@ -133,7 +133,8 @@ public final class OpenApiExporter {
         return path;
     }
 
-    private Map<String, Object> operation(Resource resource, Operation operation, String path) {
+    private Map<String, Object> operation(
+            ApiResource resource, ApiOperation operation, String path) {
         var definition = new LinkedHashMap<String, Object>();
         String id =
                 operation.method().toLowerCase(Locale.ROOT) + UNSAFE.matcher(path).replaceAll("_");
@@ -234,7 +235,7 @@ public final class OpenApiExporter {
         return Map.of("content", content);
     }
 
-    private static Map<String, Object> responses(Resource resource, Operation operation) {
+    private static Map<String, Object> responses(ApiResource resource, ApiOperation operation) {
         List<String> types =
                 operation.hasResponseTemplate()
                         ? operation.requestPolicy().provides()
@@ -259,7 +260,7 @@ public final class OpenApiExporter {
     }
 
     /** Returns the success status, or {@code 2XX} if it is not fixed. */
-    private static String status(Resource resource, Operation operation) {
+    private static String status(ApiResource resource, ApiOperation operation) {
         Object configured =
                 operation.source().get("response") instanceof Map<?, ?> response
                                 && response.get("on_result") instanceof Map<?, ?> result

@@ -17,9 +17,9 @@ import java.util.regex.Pattern;
 public final class ApiRouteTable {
     private static final String ANY_HOST = "_";
 
-    private final Map<String, PathTrie<Endpoint>> exactHosts = new LinkedHashMap<>();
-    private final Map<Pattern, PathTrie<Endpoint>> hostPatterns = new LinkedHashMap<>();
-    private final PathTrie<Endpoint> anyHost = new PathTrie<>();
+    private final Map<String, PathTrie<PathEndpoint>> exactHosts = new LinkedHashMap<>();
+    private final Map<Pattern, PathTrie<PathEndpoint>> hostPatterns = new LinkedHashMap<>();
+    private final PathTrie<PathEndpoint> anyHost = new PathTrie<>();
 
     /**
      * Adds a route unless an equivalent one exists.
@@ -28,11 +28,11 @@ public final class ApiRouteTable {
      *     in {@code shop.:_}
      * @return the pattern of the existing route, if any
      */
-    public Optional<PathPattern> add(String host, PathPattern path, Endpoint endpoint) {
+    public Optional<PathPattern> add(String host, PathPattern path, PathEndpoint endpoint) {
         return trieFor(host).add(path, endpoint);
     }
 
-    private PathTrie<Endpoint> trieFor(String host) {
+    private PathTrie<PathEndpoint> trieFor(String host) {
         String name = withoutOuterDots(host.toLowerCase(Locale.ROOT));
         if (name.equals(ANY_HOST)) {
             return anyHost;
@@ -51,7 +51,7 @@ public final class ApiRouteTable {
                 .findFirst()
                 .orElseGet(
                         () -> {
-                            var trie = new PathTrie<Endpoint>();
+                            var trie = new PathTrie<PathEndpoint>();
                             hostPatterns.put(Pattern.compile(regex.toString()), trie);
                             return trie;
                         });
@@ -69,12 +69,12 @@ public final class ApiRouteTable {
      * @param path the percent-encoded request path
      * @throws IllegalArgumentException if the percent-encoding is invalid
      */
-    public Optional<Match<Endpoint>> find(String host, String path) {
+    public Optional<Match<PathEndpoint>> find(String host, String path) {
 
-        PathTrie<Endpoint> hostRoutes = exactHosts.get(withoutOuterDots(host));
-        Optional<Match<Endpoint>> found =
+        PathTrie<PathEndpoint> hostRoutes = exactHosts.get(withoutOuterDots(host));
+        Optional<Match<PathEndpoint>> found =
                 hostRoutes == null ? Optional.empty() : hostRoutes.find(path);
-        for (Map.Entry<Pattern, PathTrie<Endpoint>> pattern : hostPatterns.entrySet()) {
+        for (Map.Entry<Pattern, PathTrie<PathEndpoint>> pattern : hostPatterns.entrySet()) {
             if (found.isEmpty() && pattern.getKey().matcher(host).matches()) {
                 found = pattern.getValue().find(path);
             }

@@ -4,9 +4,9 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.gateway.ActionType;
 import io.patchbay.expression.Template;
 import io.patchbay.gateway.rest.action.ForwardAction;
-import io.patchbay.gateway.rest.spec.Operation.Action;
+import io.patchbay.gateway.rest.spec.ApiOperation.Action;
 import io.patchbay.support.http.PathPattern;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
 
@@ -27,7 +27,7 @@ import java.util.TreeSet;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 
-/** Validates a specification and compiles it to an {@link Api}. */
+/** Validates a specification and compiles it to an {@link CompiledApi}. */
 public final class ApiCompiler {
     /** The fields of a path object that define operations. */
     public static final List<String> METHODS =
@@ -59,7 +59,7 @@ public final class ApiCompiler {
      * @param document the specification as returned by {@code Json.read}
      * @throws ConfigException if the specification is invalid
      */
-    public Api compile(@Nullable Object document, UnknownKeys unknownKeys) {
+    public CompiledApi compile(@Nullable Object document, UnknownKeyPolicy unknownKeys) {
         ConfigReader root = ConfigReader.of("", normalize(document));
         var fieldNames = new FieldNameValidator(unknownKeys);
         fieldNames.checkStructure(root);
@@ -83,7 +83,7 @@ public final class ApiCompiler {
         }
         Map<String, Object> source = root.asMap();
         source.remove("versions");
-        return new Api(
+        return new CompiledApi(
                 id,
                 root.get("name").asString(id),
                 root.get("host").asString("_"),
@@ -146,13 +146,13 @@ public final class ApiCompiler {
         }
     }
 
-    private Resource compileResource(ApiVersion version, String path, SpecScope scope) {
+    private ApiResource compileResource(ApiVersion version, String path, SpecScope scope) {
         ConfigReader node = scope.node();
         if (path.equals("/") || path.equals("/ws")) {
             throw ConfigReader.at("", node.path(), path).invalid("a path that is not reserved");
         }
         var resource =
-                new Resource(
+                new ApiResource(
                         version,
                         path,
                         patterns(path, node.path()),
@@ -196,7 +196,7 @@ public final class ApiCompiler {
         return scope;
     }
 
-    private Operation compileOperation(Resource resource, String method, SpecScope scope) {
+    private ApiOperation compileOperation(ApiResource resource, String method, SpecScope scope) {
         ConfigReader node = scope.node();
         RequestPolicy policy = RequestPolicy.of(scope);
         SpecScope innerScope = scope.inner();
@@ -213,7 +213,7 @@ public final class ApiCompiler {
                 response.has("on_error")
                         ? Optional.of(responseTemplate(response, "on_error", innerScope))
                         : Optional.empty();
-        return new Operation(
+        return new ApiOperation(
                 resource,
                 node.path(),
                 method.toUpperCase(Locale.ROOT),
@@ -239,8 +239,8 @@ public final class ApiCompiler {
             Template status =
                     scope.template(definition.value(STATUS), definition.get(STATUS).path());
             if (status.isConstant()
-                    && StatusCodes.parseStatus(status.evaluate(Map.of())).isEmpty()) {
-                throw definition.invalid(STATUS, StatusCodes.EXPECTED);
+                    && ErrorStatusMapping.parseStatus(status.evaluate(Map.of())).isEmpty()) {
+                throw definition.invalid(STATUS, ErrorStatusMapping.EXPECTED);
             }
         }
         if (definition.has("headers")) {

@@ -25,4 +25,4 @@ public record ApiVersion(
         VersionWeight weighting,
         Map<String, Object> info,
         Map<String, Object> source,
-        List<Resource> resources) {}
+        List<ApiResource> resources) {}

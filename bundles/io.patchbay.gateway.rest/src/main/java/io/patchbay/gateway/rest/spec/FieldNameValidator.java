@@ -2,7 +2,7 @@ package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.gateway.ActionType;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -60,9 +60,9 @@ final class FieldNameValidator {
                     "cache", Set.of("max_age"));
 
     private final Set<String> ignoredFields = new LinkedHashSet<>();
-    private final UnknownKeys unknownKeys;
+    private final UnknownKeyPolicy unknownKeys;
 
-    FieldNameValidator(UnknownKeys unknownKeys) {
+    FieldNameValidator(UnknownKeyPolicy unknownKeys) {
         this.unknownKeys = unknownKeys;
     }
 
@@ -118,7 +118,7 @@ final class FieldNameValidator {
                     if (known.contains(name)) {
                         known.add(alias);
                     }
-                    if (unknownKeys == UnknownKeys.REJECT) {
+                    if (unknownKeys == UnknownKeyPolicy.REJECT) {
                         action.get(name, alias); // throws if both are set
                     }
                 });
@@ -127,7 +127,7 @@ final class FieldNameValidator {
 
     /** Checks one object. The given Bondy fields are unsupported and only cause a warning. */
     void check(ConfigReader node, Set<String> known, String... bondyFields) {
-        if (unknownKeys == UnknownKeys.REJECT) {
+        if (unknownKeys == UnknownKeyPolicy.REJECT) {
             node.rejectUnknownKeys(union(known, bondyFields));
         }
         node.asMap().keySet().stream()

@@ -18,7 +18,7 @@ public record RequestPolicy(
         List<String> schemes,
         SecurityScheme security,
         Map<String, Object> headers,
-        StatusCodes statusCodes) {
+        ErrorStatusMapping statusCodes) {
     private static final Pattern MEDIA_TYPE = Pattern.compile("[^/\\s]+/[^/]+");
     private static final Pattern SCHEME = Pattern.compile("https?");
 

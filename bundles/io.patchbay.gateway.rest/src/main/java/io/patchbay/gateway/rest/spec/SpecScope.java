@@ -87,7 +87,7 @@ final class SpecScope {
     }
 
     static SpecScope root(ConfigReader node, FieldNameValidator fieldNames) {
-        return new SpecScope(fieldNames, node, Map.of(), DEFAULTS, StatusCodes.BUILT_IN)
+        return new SpecScope(fieldNames, node, Map.of(), DEFAULTS, ErrorStatusMapping.BUILT_IN)
                 .merge(node);
     }
 
@@ -171,8 +171,8 @@ final class SpecScope {
         return node;
     }
 
-    StatusCodes statusCodes() {
-        return StatusCodes.of(codes, node.get("status_codes").path());
+    ErrorStatusMapping statusCodes() {
+        return ErrorStatusMapping.of(codes, node.get("status_codes").path());
     }
 
     /** Returns whether the field is set in this node or in the defaults. */
@@ -191,7 +191,7 @@ final class SpecScope {
     Template headers(@Nullable Object value, String pointer) {
         if (value instanceof Map<?, ?> headers) {
             for (Object name : headers.keySet()) {
-                if (!HeaderName.isValid(String.valueOf(name))) {
+                if (!HeaderNameValidator.isValid(String.valueOf(name))) {
                     throw ConfigReader.at("", pointer, name).invalid("a valid header name");
                 }
             }

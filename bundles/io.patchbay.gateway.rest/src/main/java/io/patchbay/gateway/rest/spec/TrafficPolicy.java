@@ -2,7 +2,7 @@ package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.gateway.rest.traffic.BodySchema;
-import io.patchbay.gateway.rest.traffic.CircuitBreakers;
+import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
 import io.patchbay.gateway.rest.traffic.ConcurrencyLimiter;
 import io.patchbay.gateway.rest.traffic.RateLimiter;
 import io.patchbay.gateway.rest.traffic.ResponseCache;
@@ -19,7 +19,7 @@ import java.util.function.IntSupplier;
 public record TrafficPolicy(
         Optional<RateLimiter> rate,
         Optional<ConcurrencyLimiter> concurrency,
-        Optional<CircuitBreakers.Policy> breaker,
+        Optional<CircuitBreakerRegistry.Policy> breaker,
         Optional<ResponseCache> cache,
         Optional<BodySchema> schema) {
 
@@ -65,8 +65,8 @@ public record TrafficPolicy(
         throw node.invalid("by", "address, user, key or route");
     }
 
-    private static CircuitBreakers.Policy parseCircuitBreaker(ConfigReader node) {
-        return new CircuitBreakers.Policy(
+    private static CircuitBreakerRegistry.Policy parseCircuitBreaker(ConfigReader node) {
+        return new CircuitBreakerRegistry.Policy(
                 (int) node.getLong("failures", 5, 1, Long.MAX_VALUE),
                 Duration.ofMillis(node.getLong("pause_ms", 10_000, 1, Long.MAX_VALUE)));
     }

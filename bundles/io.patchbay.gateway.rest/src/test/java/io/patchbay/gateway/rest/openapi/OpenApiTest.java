@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.gateway.rest.action.StaticAction;
 import io.patchbay.gateway.rest.action.WampCallAction;
-import io.patchbay.gateway.rest.spec.Api;
 import io.patchbay.gateway.rest.spec.ApiCompiler;
-import io.patchbay.gateway.rest.spec.Operation;
+import io.patchbay.gateway.rest.spec.ApiOperation;
+import io.patchbay.gateway.rest.spec.CompiledApi;
 import io.patchbay.gateway.rest.spec.SecurityScheme;
 import io.patchbay.gateway.rest.traffic.BodySchema;
 import io.patchbay.json.Json;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,9 +42,10 @@ class OpenApiTest {
     void importsDocumentWithProcedureExtensions() throws Exception {
         var document = (Map<?, ?>) Json.read(DOCUMENT.getBytes(StandardCharsets.UTF_8));
 
-        Api api =
-                compiler.compile(new OpenApiImporter(document).specification(), UnknownKeys.REJECT);
-        Operation put = api.versions().getFirst().resources().getFirst().operations().get("PUT");
+        CompiledApi api =
+                compiler.compile(
+                        new OpenApiImporter(document).specification(), UnknownKeyPolicy.REJECT);
+        ApiOperation put = api.versions().getFirst().resources().getFirst().operations().get("PUT");
 
         assertThat(api.id()).isEqualTo("com.example.tools");
         assertThat(put.trafficPolicy().schema()).isPresent();
@@ -56,7 +57,7 @@ class OpenApiTest {
     }
 
     /** Compiles the document with a security requirement at the document or operation level. */
-    private Api compileWithSecurity(String security, boolean isGlobal) throws Exception {
+    private CompiledApi compileWithSecurity(String security, boolean isGlobal) throws Exception {
         String schemes =
                 """
                 "components": {"securitySchemes": {
@@ -73,12 +74,13 @@ class OpenApiTest {
                         .replace(anchor, requirement + anchor));
     }
 
-    private Api compile(String text) throws Exception {
+    private CompiledApi compile(String text) throws Exception {
         var document = (Map<?, ?>) Json.read(text.getBytes(StandardCharsets.UTF_8));
-        return compiler.compile(new OpenApiImporter(document).specification(), UnknownKeys.REJECT);
+        return compiler.compile(
+                new OpenApiImporter(document).specification(), UnknownKeyPolicy.REJECT);
     }
 
-    private static Operation put(Api api) {
+    private static ApiOperation put(CompiledApi api) {
         return api.versions().getFirst().resources().getFirst().operations().get("PUT");
     }
 
@@ -131,7 +133,7 @@ class OpenApiTest {
                     "parts": {"items": {"$ref": "#/components/schemas/Tool"}}}},
                   "Size": {"type": "integer"}}},
                 """;
-        Api api =
+        CompiledApi api =
                 compile(
                         DOCUMENT.replace("\"servers\"", schemas + "\"servers\"")
                                 .replace(
@@ -155,13 +157,15 @@ class OpenApiTest {
     @Test
     void roundTripsExportedDocument() throws Exception {
         var document = (Map<?, ?>) Json.read(DOCUMENT.getBytes(StandardCharsets.UTF_8));
-        Api api =
-                compiler.compile(new OpenApiImporter(document).specification(), UnknownKeys.REJECT);
+        CompiledApi api =
+                compiler.compile(
+                        new OpenApiImporter(document).specification(), UnknownKeyPolicy.REJECT);
 
         Map<String, Object> exported =
                 new OpenApiExporter(api, api.versions().getFirst(), true).document();
-        Api reimported =
-                compiler.compile(new OpenApiImporter(exported).specification(), UnknownKeys.REJECT);
+        CompiledApi reimported =
+                compiler.compile(
+                        new OpenApiImporter(exported).specification(), UnknownKeyPolicy.REJECT);
 
         assertThat(
                         new OpenApiExporter(reimported, reimported.versions().getFirst(), true)
@@ -175,8 +179,9 @@ class OpenApiTest {
     @Test
     void omitsExtensionsFromPublicDocument() throws Exception {
         var document = (Map<?, ?>) Json.read(DOCUMENT.getBytes(StandardCharsets.UTF_8));
-        Api api =
-                compiler.compile(new OpenApiImporter(document).specification(), UnknownKeys.REJECT);
+        CompiledApi api =
+                compiler.compile(
+                        new OpenApiImporter(document).specification(), UnknownKeyPolicy.REJECT);
 
         byte[] exported =
                 Json.write(new OpenApiExporter(api, api.versions().getFirst(), false).document());

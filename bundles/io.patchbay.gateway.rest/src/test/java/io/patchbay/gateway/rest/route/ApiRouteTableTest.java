@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 class ApiRouteTableTest {
     private final ApiRouteTable routeTable = new ApiRouteTable();
 
-    private record NamedEndpoint(String name) implements Endpoint {
+    private record NamedEndpoint(String name) implements PathEndpoint {
         @Override
         public RequestHandling accept(HttpRequest head, Map<String, String> bindings) {
             return RequestHandling.aggregated(request -> new CompletableFuture<>());

@@ -8,7 +8,7 @@ import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.action.StaticAction;
 import io.patchbay.gateway.rest.action.WampCallAction;
 import io.patchbay.json.Json;
-import io.patchbay.support.spec.UnknownKeys;
+import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,15 +43,15 @@ class ApiCompilerTest {
                                             List.of(), request -> new CompletableFuture<>())),
                     () -> 1);
 
-    private Api compile(String spec) throws Exception {
+    private CompiledApi compile(String spec) throws Exception {
         return compiler.compile(
-                Json.read(spec.getBytes(StandardCharsets.UTF_8)), UnknownKeys.REJECT);
+                Json.read(spec.getBytes(StandardCharsets.UTF_8)), UnknownKeyPolicy.REJECT);
     }
 
     @Test
     void inheritsSettingsFromEnclosingScopes() throws Exception {
-        Resource resource = compile(SPEC).versions().getFirst().resources().getFirst();
-        Operation get = resource.operations().get("GET");
+        ApiResource resource = compile(SPEC).versions().getFirst().resources().getFirst();
+        ApiOperation get = resource.operations().get("GET");
 
         assertThat(get.requestPolicy().security().type()).isEqualTo("basic");
         assertThat(get.requestPolicy().schemes()).containsExactly("https");
@@ -71,15 +71,15 @@ class ApiCompilerTest {
     /**
      * Compiles the specification with extra fields in its GET operation and returns that operation.
      */
-    private Operation compileGet(String extraFields) throws Exception {
+    private ApiOperation compileGet(String extraFields) throws Exception {
         String spec = SPEC.replace("\"get\": {", "\"get\": {" + extraFields + ",");
-        Resource resource = compile(spec).versions().getFirst().resources().getFirst();
+        ApiResource resource = compile(spec).versions().getFirst().resources().getFirst();
         return resource.operations().get("GET");
     }
 
     @Test
     void methodSettingsOverridePathSettings() throws Exception {
-        Operation get =
+        ApiOperation get =
                 compileGet(
                         """
                         "schemes": ["http"], "accepts": ["text/plain"], "provides": ["text/html"],
@@ -109,7 +109,7 @@ class ApiCompilerTest {
         "\"{{defaults.connect_timeout}}\", 8000"
     })
     void actionInheritsMethodTimeout(String timeout, long expected) throws Exception {
-        Operation get = compileGet("\"timeout\": " + timeout);
+        ApiOperation get = compileGet("\"timeout\": " + timeout);
         Map<String, ?> request = Map.of("request", Map.of("bindings", Map.of("id", "7")));
 
         assertThat(get.timeout()).hasMillis(expected);
@@ -193,7 +193,7 @@ class ApiCompilerTest {
         assertThat(
                         compiler.compile(
                                         Json.read(spec.getBytes(StandardCharsets.UTF_8)),
-                                        UnknownKeys.WARN)
+                                        UnknownKeyPolicy.WARN)
                                 .ignoredFields())
                 .containsExactly("/versions/1/pool_size", "/versions/1/paths/~1items~1:id/x~1y");
     }
@@ -232,7 +232,7 @@ class ApiCompilerTest {
                                 "\"query_string\": \"" + expression + "\"")
                         .replace("{\"who\"", "{\"size\": \"{{request.body_length}}\", \"who\"");
 
-        Resource resource = compile(spec).versions().getFirst().resources().getFirst();
+        ApiResource resource = compile(spec).versions().getFirst().resources().getFirst();
 
         assertThat(resource.operations().get("GET").isStreamed()).isEqualTo(expected);
     }

@@ -76,8 +76,8 @@ class TrafficLimitsTest {
 
     @Test
     void circuitBreakerOpensAndAllowsOneTrialAfterCooldown() {
-        var breakers = new CircuitBreakers(() -> now);
-        var limit = new CircuitBreakers.Policy(2, Duration.ofSeconds(10));
+        var breakers = new CircuitBreakerRegistry(() -> now);
+        var limit = new CircuitBreakerRegistry.Policy(2, Duration.ofSeconds(10));
         breakers.recordResult("a", true);
         breakers.recordResult("a", false);
         breakers.recordResult("a", true);
@@ -87,7 +87,7 @@ class TrafficLimitsTest {
         assertThat(breakers.allowRequest("b", limit)).isTrue();
         assertThat(
                         breakers.allowRequest(
-                                "a", new CircuitBreakers.Policy(3, Duration.ofSeconds(10))))
+                                "a", new CircuitBreakerRegistry.Policy(3, Duration.ofSeconds(10))))
                 .isTrue();
 
         now += 10 * SECOND;
@@ -104,8 +104,8 @@ class TrafficLimitsTest {
 
     @Test
     void circuitBreakerBoundsTrackedUpstreams() {
-        var breakers = new CircuitBreakers(() -> now);
-        var limit = new CircuitBreakers.Policy(1, Duration.ofSeconds(10));
+        var breakers = new CircuitBreakerRegistry(() -> now);
+        var limit = new CircuitBreakerRegistry.Policy(1, Duration.ofSeconds(10));
 
         for (int i = 0; i <= 1_000; i++) {
             breakers.recordResult("procedure " + i, true);

@@ -6,7 +6,7 @@ import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.LocalSessions;
 import io.patchbay.api.session.WampException;
-import io.patchbay.http.spi.Credentials;
+import io.patchbay.http.spi.HttpCredentials;
 import io.patchbay.management.rest.JsonResponse;
 import io.patchbay.support.http.PathTrie.Match;
 import io.patchbay.support.http.PercentEncoding;
@@ -69,7 +69,7 @@ public final class AdminApi implements HttpRoute {
             return CompletableFuture.completedStage(JsonResponse.of(200, AdminOpenApi.document()));
         }
         if (path.equals(GenericCallRequest.PATH) && request.method().equals("POST")) {
-            Credentials credentials = credentials(request);
+            HttpCredentials credentials = credentials(request);
             return runInSession(
                     request,
                     credentials,
@@ -121,7 +121,7 @@ public final class AdminApi implements HttpRoute {
     }
 
     private CompletionStage<HttpResponse> serve(Match<AdminOperation> match, HttpRequest request) {
-        Credentials credentials = credentials(request);
+        HttpCredentials credentials = credentials(request);
         AdminOperation operation = match.endpoint();
         var bindings = new HashMap<>(match.bindings());
         bindings.replaceAll((name, value) -> PercentEncoding.decode(value));
@@ -137,8 +137,8 @@ public final class AdminApi implements HttpRoute {
                                 .thenApply(result -> response(operation, request, result)));
     }
 
-    private static Credentials credentials(HttpRequest request) {
-        return Credentials.of(request)
+    private static HttpCredentials credentials(HttpRequest request) {
+        return HttpCredentials.of(request)
                 .orElseThrow(
                         () ->
                                 new AdminApiException(
@@ -156,7 +156,7 @@ public final class AdminApi implements HttpRoute {
     }
 
     private CompletionStage<HttpResponse> runInSession(
-            HttpRequest request, Credentials credentials, SessionTask task) {
+            HttpRequest request, HttpCredentials credentials, SessionTask task) {
         return sessions.join(
                         MASTER_REALM,
                         credentials.hello(),
@@ -165,7 +165,7 @@ public final class AdminApi implements HttpRoute {
                         request.exchange().loop())
                 .thenCompose(
                         session -> {
-                            request.exchange().trust();
+                            request.exchange().markAuthenticated();
                             return CompletableFuture.completedStage(session)
                                     .thenCompose(task::execute)
                                     .whenComplete((response, failure) -> session.close());

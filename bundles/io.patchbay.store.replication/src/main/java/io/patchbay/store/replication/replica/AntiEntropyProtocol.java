@@ -25,7 +25,7 @@ final class AntiEntropyProtocol {
     private static final int MAX_ROUNDS_PER_CYCLE = 60;
 
     private final Replica replica;
-    private final Replica.Context environment;
+    private final Replica.Context context;
     private final VersionedRecordStore store;
     private final ReplicaMembership members;
     private final BootstrapSources bootstrapSources;
@@ -42,17 +42,17 @@ final class AntiEntropyProtocol {
 
     AntiEntropyProtocol(
             Replica replica,
-            Replica.Context environment,
+            Replica.Context context,
             VersionedRecordStore store,
             ReplicaMembership members,
             BootstrapSources bootstrapSources) {
         this.replica = replica;
-        this.environment = environment;
+        this.context = context;
         this.store = store;
         this.members = members;
         this.bootstrapSources = bootstrapSources;
-        this.counters = environment.counters();
-        this.lastPolledNode = environment.node();
+        this.counters = context.counters();
+        this.lastPolledNode = context.node();
     }
 
     /** The state of a node with an open channel. */
@@ -151,7 +151,7 @@ final class AntiEntropyProtocol {
         tryBootstrap();
     }
 
-    void guardBootstrap(Predicate<Set<String>> guard) {
+    void setBootstrapCondition(Predicate<Set<String>> guard) {
         bootstrapGuard = guard;
     }
 
@@ -361,7 +361,7 @@ final class AntiEntropyProtocol {
     private void sendNextPage(String node, PeerState peer, ReplicationMessage.NextPage nextPage) {
         PullCursor cursor = peer.cursor;
         if (cursor != null && cursor.isNext(nextPage)) {
-            int targetBytes = Math.min(environment.pageBytes(), peer.maxRecordBytes() / 2);
+            int targetBytes = Math.min(context.pageBytes(), peer.maxRecordBytes() / 2);
             ReplicationMessage.Page page =
                     cursor.nextPage(store, targetBytes, peer.maxRecordBytes());
             counters.served.add(page.items().size());
@@ -384,8 +384,8 @@ final class AntiEntropyProtocol {
                             ? Set.of()
                             : store.keysMatching(
                                     recordKey -> buckets.get(ReplicaDigest.bucket(recordKey)));
-            long id = environment.random().nextLong();
-            long now = environment.millis().getAsLong();
+            long id = context.random().nextLong();
+            long now = context.millis().getAsLong();
             PeerState peer = peers.get(node);
             CausalContext targetContext = peer == null ? CausalContext.EMPTY : peer.context();
             pendingPull = new PendingPull(node, id, targetContext, unconfirmed, now);
@@ -410,7 +410,7 @@ final class AntiEntropyProtocol {
         if (page.isLast()) {
             completePull(current, page.coveredContext());
         } else {
-            pendingPull = current.next(environment.millis().getAsLong());
+            pendingPull = current.next(context.millis().getAsLong());
             send(node, new ReplicationMessage.NextPage(page.id(), page.number() + 1));
         }
     }
@@ -457,14 +457,14 @@ final class AntiEntropyProtocol {
     }
 
     void tick() {
-        long now = environment.millis().getAsLong();
+        long now = context.millis().getAsLong();
         if (pendingPull != null
                 && Math.abs(now - pendingPull.lastProgressMillis()) > PULL_TIMEOUT_MS) {
             abortPull();
         }
         tryBootstrap();
         if (Math.abs(nextRoundMillis - now) > INTERVAL_MS + JITTER_MS || now >= nextRoundMillis) {
-            nextRoundMillis = now + INTERVAL_MS - environment.random().nextLong(JITTER_MS);
+            nextRoundMillis = now + INTERVAL_MS - context.random().nextLong(JITTER_MS);
             runRound();
         }
     }

@@ -19,7 +19,7 @@ final class BootstrapSources {
         this.batch = batch;
         byte[] packed = batch.value(KEY);
         if (packed != null) {
-            var unpacker = new Unpacker(packed, 0, packed.length);
+            var unpacker = new ReplicaDataDecoder(packed, 0, packed.length);
             while (!unpacker.isAtEnd()) {
                 nodes.add(unpacker.readString());
             }
@@ -44,7 +44,7 @@ final class BootstrapSources {
     /** Adds the set to the write batch if it has changed. */
     void flush() {
         if (isDirty) {
-            var packer = new Packer();
+            var packer = new ReplicaDataEncoder();
             nodes.forEach(packer::writeString);
             batch.put(KEY, nodes.isEmpty() ? null : packer.toByteArray());
             isDirty = false;

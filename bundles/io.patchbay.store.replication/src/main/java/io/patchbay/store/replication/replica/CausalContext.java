@@ -12,24 +12,24 @@ import java.util.function.BinaryOperator;
  * as sorted arrays, because contexts are compared often and usually have the same actors.
  */
 public final class CausalContext {
-    public static final CausalContext EMPTY = new CausalContext(new Actor[0], new Ranges[0]);
+    public static final CausalContext EMPTY = new CausalContext(new Actor[0], new LongRangeSet[0]);
 
     private final Actor[] actors;
 
     /** The sequence numbers seen per actor, parallel to {@link #actors}. No element is empty. */
-    private final Ranges[] rangesByActor;
+    private final LongRangeSet[] rangesByActor;
 
-    private CausalContext(Actor[] actors, Ranges[] rangesByActor) {
+    private CausalContext(Actor[] actors, LongRangeSet[] rangesByActor) {
         this.actors = actors;
         this.rangesByActor = rangesByActor;
     }
 
-    static CausalContext of(SortedMap<Actor, Ranges> rangesByActor) {
+    static CausalContext of(SortedMap<Actor, LongRangeSet> rangesByActor) {
         return rangesByActor.isEmpty()
                 ? EMPTY
                 : new CausalContext(
                         rangesByActor.keySet().toArray(Actor[]::new),
-                        rangesByActor.values().toArray(Ranges[]::new));
+                        rangesByActor.values().toArray(LongRangeSet[]::new));
     }
 
     boolean isEmpty() {
@@ -44,12 +44,12 @@ public final class CausalContext {
         return List.of(actors);
     }
 
-    Ranges of(Actor actor) {
+    LongRangeSet of(Actor actor) {
         int index = Arrays.binarySearch(actors, actor);
-        return index < 0 ? Ranges.EMPTY : rangesByActor[index];
+        return index < 0 ? LongRangeSet.EMPTY : rangesByActor[index];
     }
 
-    void forEach(BiConsumer<Actor, Ranges> visitor) {
+    void forEach(BiConsumer<Actor, LongRangeSet> visitor) {
         for (int i = 0; i < actors.length; i++) {
             visitor.accept(actors[i], rangesByActor[i]);
         }
@@ -81,26 +81,26 @@ public final class CausalContext {
         return index;
     }
 
-    private Ranges rangesAt(Actor actor, int index) {
+    private LongRangeSet rangesAt(Actor actor, int index) {
         return index < actors.length && actors[index].equals(actor)
                 ? rangesByActor[index]
-                : Ranges.EMPTY;
+                : LongRangeSet.EMPTY;
     }
 
     CausalContext with(Dot dot) {
-        return with(dot.actor(), Ranges.of(dot.sequence(), dot.sequence()));
+        return with(dot.actor(), LongRangeSet.of(dot.sequence(), dot.sequence()));
     }
 
-    CausalContext with(Actor actor, Ranges ranges) {
+    CausalContext with(Actor actor, LongRangeSet ranges) {
         int index = Arrays.binarySearch(actors, actor);
         if (index < 0) {
-            return with(new CausalContext(new Actor[] {actor}, new Ranges[] {ranges}));
+            return with(new CausalContext(new Actor[] {actor}, new LongRangeSet[] {ranges}));
         }
-        Ranges union = rangesByActor[index].with(ranges);
+        LongRangeSet union = rangesByActor[index].with(ranges);
         if (union == rangesByActor[index]) {
             return this;
         }
-        Ranges[] changed = rangesByActor.clone();
+        LongRangeSet[] changed = rangesByActor.clone();
         changed[index] = union;
         return new CausalContext(actors, changed);
     }
@@ -112,33 +112,34 @@ public final class CausalContext {
         if (other.covers(this)) {
             return other;
         }
-        var union = new TreeMap<Actor, Ranges>();
+        var union = new TreeMap<Actor, LongRangeSet>();
         forEach(union::put);
-        other.forEach((actor, ranges) -> union.merge(actor, ranges, Ranges::with));
+        other.forEach((actor, ranges) -> union.merge(actor, ranges, LongRangeSet::with));
         return of(union);
     }
 
     /** Returns the dots that this context covers and the other does not. */
     CausalContext without(CausalContext other) {
-        return combine(other, Ranges::without);
+        return combine(other, LongRangeSet::without);
     }
 
     /** Returns this context's ranges for the actors whose ranges differ in the other. */
     CausalContext changedSince(CausalContext other) {
-        return combine(other, (own, previous) -> own.equals(previous) ? Ranges.EMPTY : own);
+        return combine(other, (own, previous) -> own.equals(previous) ? LongRangeSet.EMPTY : own);
     }
 
-    private CausalContext combine(CausalContext other, BinaryOperator<Ranges> operator) {
+    private CausalContext combine(CausalContext other, BinaryOperator<LongRangeSet> operator) {
         if (this == other) {
             return EMPTY;
         }
         var resultActors = new Actor[actors.length];
-        var resultRanges = new Ranges[actors.length];
+        var resultRanges = new LongRangeSet[actors.length];
         int size = 0;
         int index = 0;
         for (int i = 0; i < actors.length; i++) {
             index = other.find(actors[i], index);
-            Ranges ranges = operator.apply(rangesByActor[i], other.rangesAt(actors[i], index));
+            LongRangeSet ranges =
+                    operator.apply(rangesByActor[i], other.rangesAt(actors[i], index));
             if (!ranges.isEmpty()) {
                 resultActors[size] = actors[i];
                 resultRanges[size++] = ranges;

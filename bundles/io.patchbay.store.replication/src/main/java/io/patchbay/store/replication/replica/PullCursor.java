@@ -58,8 +58,8 @@ final class PullCursor {
 
     /** Estimates the encoded size of a record. */
     static int estimateBytes(ReplicatedRecord item) {
-        int bytes = RECORD_OVERHEAD_BYTES + Packer.encodedSize(item.recordKey().key());
-        for (Version version : item.entry().versions()) {
+        int bytes = RECORD_OVERHEAD_BYTES + ReplicaDataEncoder.encodedSize(item.recordKey().key());
+        for (RecordVersion version : item.entry().versions()) {
             byte[] value = version.value();
             bytes += value == null ? 0 : value.length;
         }

@@ -11,11 +11,11 @@ import java.util.List;
  * @param extraContext the changes reflected in this record that the replica's context does not
  *     cover yet
  */
-record RecordVersions(List<Version> versions, CausalContext extraContext) {
+record RecordVersions(List<RecordVersion> versions, CausalContext extraContext) {
     static final RecordVersions EMPTY = new RecordVersions(List.of(), CausalContext.EMPTY);
 
-    @Nullable Version find(Dot dot) {
-        for (Version version : versions) {
+    @Nullable RecordVersion find(Dot dot) {
+        for (RecordVersion version : versions) {
             if (version.dot().equals(dot)) {
                 return version;
             }
@@ -25,7 +25,7 @@ record RecordVersions(List<Version> versions, CausalContext extraContext) {
 
     /** Returns whether the record has no live version. */
     boolean isDeleted() {
-        for (Version version : versions) {
+        for (RecordVersion version : versions) {
             if (!version.isTombstone()) {
                 return false;
             }

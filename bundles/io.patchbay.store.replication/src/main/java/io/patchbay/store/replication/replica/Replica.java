@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
 public final class Replica {
     private static final int IMPORT_BATCH_SIZE = 1000;
 
-    private final Context environment;
+    private final Context context;
     private final WriteBatch batch;
     private final VersionedRecordStore store;
     private final ReplicaMembership members;
@@ -64,32 +64,29 @@ public final class Replica {
      * @param isInUse whether the local records are already in use, in which case the replica
      *     bootstraps from them
      */
-    public Replica(Context environment, boolean isInUse) {
-        this.environment = environment;
-        ReplicaStorage storage = environment.storage();
+    public Replica(Context context, boolean isInUse) {
+        this.context = context;
+        ReplicaStorage storage = context.storage();
         this.batch = new WriteBatch(storage);
         this.store =
                 new VersionedRecordStore(
                         batch,
-                        new HybridLogicalClock(environment.millis()),
-                        environment::priorityOf,
-                        environment.counters());
+                        new HybridLogicalClock(context.millis()),
+                        context::priorityOf,
+                        context.counters());
         this.members = new ReplicaMembership(storage, batch);
         this.bootstrapSources = new BootstrapSources(batch);
-        this.protocol =
-                new AntiEntropyProtocol(this, environment, store, members, bootstrapSources);
+        this.protocol = new AntiEntropyProtocol(this, context, store, members, bootstrapSources);
         boolean isIntact = store.load(storage);
         ReplicaIdentity previous = ReplicaIdentity.read(storage);
         if (previous == null) {
-            this.identity =
-                    new ReplicaIdentity(newActor(), environment.incarnation(), false, false);
-        } else if (isIntact && previous.incarnation().equals(environment.incarnation())) {
-            boolean isRenamed = !previous.actor().node().equals(environment.node());
+            this.identity = new ReplicaIdentity(newActor(), context.incarnation(), false, false);
+        } else if (isIntact && previous.incarnation().equals(context.incarnation())) {
+            boolean isRenamed = !previous.actor().node().equals(context.node());
             this.identity =
                     store.hasLostValues() || isRenamed ? previous.withActor(newActor()) : previous;
         } else {
-            this.identity =
-                    new ReplicaIdentity(newActor(), environment.incarnation(), false, false);
+            this.identity = new ReplicaIdentity(newActor(), context.incarnation(), false, false);
             write(List.of(identity.toChange())); // peers may already know this member
         }
         if (identity.isBootstrapped() || isInUse) {
@@ -105,7 +102,7 @@ public final class Replica {
     }
 
     /** Returns whether the records of a map are replicated. */
-    public static boolean isShared(String map) {
+    public static boolean isReplicated(String map) {
         return VersionedRecordStore.isReplicated(map);
     }
 
@@ -142,7 +139,7 @@ public final class Replica {
     }
 
     private Actor newActor() {
-        return new Actor(environment.node(), environment.random().nextLong() >>> 16);
+        return new Actor(context.node(), context.random().nextLong() >>> 16);
     }
 
     ReplicaIdentity identity() {
@@ -153,7 +150,7 @@ public final class Replica {
     void bootstrap() {
         setIdentity(identity.isBootstrapped() ? identity : identity.bootstrapped());
         if (!identity.isImported()) {
-            unversionedKeys = store.unversionedKeys(environment.storage()).iterator();
+            unversionedKeys = store.unversionedKeys(context.storage()).iterator();
         }
         write(members.joinChanges(identity.actor()));
     }
@@ -162,7 +159,7 @@ public final class Replica {
      * Joins the replica set after a full copy from a peer, discarding unversioned local records.
      */
     void onInitialCopyComplete() {
-        for (RecordKey recordKey : store.unversionedKeys(environment.storage())) {
+        for (RecordKey recordKey : store.unversionedKeys(context.storage())) {
             batch.put(recordKey, (byte[]) null);
         }
         setIdentity(identity.bootstrapped().imported());
@@ -181,7 +178,7 @@ public final class Replica {
      * Switches to a new actor after a rollback, so that dots that peers have seen are not reused.
      */
     void rotateActor() {
-        environment.counters().rollbacks.increment();
+        context.counters().rollbacks.increment();
         setIdentity(identity.withActor(newActor()));
         write(members.joinChanges(identity.actor()));
     }
@@ -227,22 +224,22 @@ public final class Replica {
     }
 
     /**
-     * Adds a condition for starting a new history.
+     * Adds a condition for initializing a new cluster.
      *
-     * @param guard receives the names of the peers, all of which are uninitialised
+     * @param guard receives the names of the peers, all of which are uninitialized
      */
-    public void guardBootstrap(Predicate<Set<String>> guard) {
-        protocol.guardBootstrap(guard);
+    public void setBootstrapCondition(Predicate<Set<String>> guard) {
+        protocol.setBootstrapCondition(guard);
     }
 
-    /** Returns whether this replica started the history and is its only writer so far. */
+    /** Returns whether this replica initialized the cluster and is its only writer so far. */
     public boolean isSoleWriter() {
         return isBootstrapped() && store.context().actors().equals(List.of(identity.actor()));
     }
 
     /**
-     * Removes a node permanently. Tombstones no longer wait for it, and it cannot rejoin with its
-     * data.
+     * Removes a node permanently. Tombstones are purged without its acknowledgement, and it cannot
+     * rejoin with its data.
      */
     public void expel(String node) {
         write(members.expulsionChanges(actor -> actor.node().equals(node)));
@@ -339,7 +336,7 @@ public final class Replica {
                 items.add(item);
                 bytes += PullCursor.estimateBytes(item);
             }
-            if (bytes > environment.pageBytes()) {
+            if (bytes > context.pageBytes()) {
                 return Optional.empty();
             }
         }

@@ -22,7 +22,7 @@ final class ReplicaDigest {
             return;
         }
         long sum = 0;
-        for (Version version : entry.versions()) {
+        for (RecordVersion version : entry.versions()) {
             Dot dot = version.dot();
             sum += mix(mix(hash(recordKey) ^ dot.actor().epoch()) + dot.sequence());
         }

@@ -22,7 +22,7 @@ record ReplicaIdentity(
         if (packed == null) {
             return null;
         }
-        var unpacker = new Unpacker(packed, 0, packed.length);
+        var unpacker = new ReplicaDataDecoder(packed, 0, packed.length);
         return new ReplicaIdentity(
                 unpacker.readActor(),
                 unpacker.readString(),
@@ -32,7 +32,7 @@ record ReplicaIdentity(
 
     Change toChange() {
         return KEY.toChange(
-                new Packer()
+                new ReplicaDataEncoder()
                         .writeActor(actor)
                         .writeString(incarnation)
                         .writeVarLong(isBootstrapped ? 1 : 0)

@@ -15,7 +15,7 @@ public final class ReplicationCodec {
     private ReplicationCodec() {}
 
     public static byte[] encode(ReplicationMessage message) {
-        var packer = new Packer();
+        var packer = new ReplicaDataEncoder();
         switch (message) {
             case ReplicationMessage.Status status -> encode(packer.writeVarLong(STATUS), status);
             case ReplicationMessage.Push push ->
@@ -36,7 +36,7 @@ public final class ReplicationCodec {
         return packer.toByteArray();
     }
 
-    private static void encode(Packer packer, ReplicationMessage.Status status) {
+    private static void encode(ReplicaDataEncoder packer, ReplicationMessage.Status status) {
         packer.writeActor(status.actor())
                 .writeBoolean(status.isBootstrapped())
                 .writeVarLong(status.records())
@@ -45,7 +45,7 @@ public final class ReplicationCodec {
                 .writeBoolean(status.replyRequested());
     }
 
-    private static void encode(Packer packer, ReplicationMessage.Pull pull) {
+    private static void encode(ReplicaDataEncoder packer, ReplicationMessage.Pull pull) {
         packer.writeVarLong(pull.id())
                 .writeContext(pull.context())
                 .writeBoolean(pull.buckets() != null);
@@ -54,7 +54,7 @@ public final class ReplicationCodec {
         }
     }
 
-    private static void encode(Packer packer, ReplicationMessage.Page page) {
+    private static void encode(ReplicaDataEncoder packer, ReplicationMessage.Page page) {
         packer.writeVarLong(page.id())
                 .writeVarLong(page.number())
                 .writeContext(page.context())
@@ -63,7 +63,8 @@ public final class ReplicationCodec {
                 .writeBoolean(page.isLast());
     }
 
-    private static void encode(Packer packer, ReplicationMessage.BucketDigests digests) {
+    private static void encode(
+            ReplicaDataEncoder packer, ReplicationMessage.BucketDigests digests) {
         packer.writeContext(digests.context());
         for (long hash : digests.hashes()) {
             packer.writeVarLong(hash);
@@ -74,15 +75,15 @@ public final class ReplicationCodec {
      * @throws IllegalArgumentException if the data is not a valid message
      */
     public static ReplicationMessage decode(byte[] data, int offset, int length) {
-        var unpacker = new Unpacker(data, offset, length);
+        var unpacker = new ReplicaDataDecoder(data, offset, length);
         ReplicationMessage message = decode(unpacker);
         if (!unpacker.isAtEnd()) {
-            throw new Unpacker.MalformedDataException("trailing bytes after the message");
+            throw new ReplicaDataDecoder.MalformedDataException("trailing bytes after the message");
         }
         return message;
     }
 
-    private static ReplicationMessage decode(Unpacker in) {
+    private static ReplicationMessage decode(ReplicaDataDecoder in) {
         int type = (int) in.readVarLong();
         return switch (type) {
             case STATUS ->
@@ -112,11 +113,13 @@ public final class ReplicationCodec {
             case BUCKET_DIGESTS ->
                     new ReplicationMessage.BucketDigests(in.readContext(), readBucketHashes(in));
             case EXPELLED -> new ReplicationMessage.Expelled(in.readActor());
-            default -> throw new Unpacker.MalformedDataException("unknown message type " + type);
+            default ->
+                    throw new ReplicaDataDecoder.MalformedDataException(
+                            "unknown message type " + type);
         };
     }
 
-    private static long[] readBucketHashes(Unpacker in) {
+    private static long[] readBucketHashes(ReplicaDataDecoder in) {
         var digests = new long[ReplicaDigest.BUCKETS];
         for (int i = 0; i < digests.length; i++) {
             digests[i] = in.readVarLong();

@@ -82,7 +82,8 @@ final class VersionedRecordStore {
         }
         byte[] packedContext = batch.value(ASSUMED_CONTEXT_KEY);
         if (packedContext != null) {
-            assumedContext = new Unpacker(packedContext, 0, packedContext.length).readContext();
+            assumedContext =
+                    new ReplicaDataDecoder(packedContext, 0, packedContext.length).readContext();
             materializeAssumedContext();
         }
         return isIntact;
@@ -99,8 +100,8 @@ final class VersionedRecordStore {
         return new Actor(key.substring(0, end), Long.parseLong(key.substring(end + 1), 16));
     }
 
-    private static Ranges unpackRanges(byte[] packed) {
-        return new Unpacker(packed, 0, packed.length).readRanges();
+    private static LongRangeSet unpackRanges(byte[] packed) {
+        return new ReplicaDataDecoder(packed, 0, packed.length).readRanges();
     }
 
     /** Removes the dots of a corrupt value from the context, so that peers send it again. */
@@ -157,7 +158,7 @@ final class VersionedRecordStore {
     private long stamp(WriteOrigin origin, RecordVersions replaced) {
         return origin == WriteOrigin.GENERATED
                 ? replaced.versions().stream()
-                        .mapToLong(Version::timestamp)
+                        .mapToLong(RecordVersion::timestamp)
                         .max()
                         .orElseGet(hybridClock::importTimestamp)
                 : hybridClock.next();
@@ -171,7 +172,7 @@ final class VersionedRecordStore {
             boolean isTombstone) {
         var dot = new Dot(self, context.of(self).last() + 1);
         context = context.with(dot);
-        var version = new Version(dot, timestamp, isTombstone, null);
+        var version = new RecordVersion(dot, timestamp, isTombstone, null);
         put(recordKey, before, new RecordVersions(List.of(version), before.extraContext()));
         counters.written.increment();
     }
@@ -230,7 +231,7 @@ final class VersionedRecordStore {
                     ASSUMED_CONTEXT_KEY,
                     remoteContext.isEmpty()
                             ? null
-                            : new Packer().writeContext(remoteContext).toByteArray());
+                            : new ReplicaDataEncoder().writeContext(remoteContext).toByteArray());
         }
     }
 
@@ -257,10 +258,10 @@ final class VersionedRecordStore {
         RecordKey recordKey = item.recordKey();
         RecordVersions local = batch.entry(recordKey);
         RecordVersions remote = item.entry();
-        var merged = new ArrayList<Version>();
-        for (Version version : local.versions()) {
+        var merged = new ArrayList<RecordVersion>();
+        for (RecordVersion version : local.versions()) {
             Dot dot = version.dot();
-            Version remoteVersion = remote.find(dot);
+            RecordVersion remoteVersion = remote.find(dot);
             if (remoteVersion != null) {
                 merged.add(context.covers(dot) ? version : remoteVersion);
             } else if (!senderContext.covers(dot) && !remote.extraContext().covers(dot)) {
@@ -268,7 +269,7 @@ final class VersionedRecordStore {
             }
         }
         boolean changed = !merged.equals(local.versions());
-        for (Version version : remote.versions()) {
+        for (RecordVersion version : remote.versions()) {
             Dot dot = version.dot();
             if (local.find(dot) == null
                     && !context.covers(dot)
@@ -278,7 +279,7 @@ final class VersionedRecordStore {
                 observe(version);
             }
         }
-        for (Version version : remote.versions()) {
+        for (RecordVersion version : remote.versions()) {
             context = context.with(version.dot());
         }
         if (changed) {
@@ -293,7 +294,7 @@ final class VersionedRecordStore {
         return changed;
     }
 
-    private void observe(Version version) {
+    private void observe(RecordVersion version) {
         counters.merged.increment();
         if (!hybridClock.observe(version.timestamp())) {
             counters.skewed.increment();
@@ -307,25 +308,26 @@ final class VersionedRecordStore {
     private void resolve(
             RecordKey recordKey,
             RecordVersions before,
-            List<Version> versions,
+            List<RecordVersion> versions,
             CausalContext extraContext) {
         byte[] visibleValue = batch.value(recordKey);
-        List<Version> withValues =
+        List<RecordVersion> withValues =
                 versions.stream()
                         .map(version -> attachValue(version, visibleValue))
                         .filter(this::checkReadable)
                         .toList();
-        Version winner = winner(recordKey, withValues);
+        RecordVersion winner = winner(recordKey, withValues);
         byte[] value = winner == null ? null : winner.value();
         if (!Arrays.equals(visibleValue, value)) {
             batch.put(recordKey, value);
         }
-        List<Version> stored =
+        List<RecordVersion> stored =
                 withValues.stream().map(v -> v == winner ? v.withValue(null) : v).toList();
         put(recordKey, before, new RecordVersions(stored, extraContext));
     }
 
-    private static Version attachValue(Version version, byte @Nullable [] visibleValue) {
+    private static RecordVersion attachValue(
+            RecordVersion version, byte @Nullable [] visibleValue) {
         return version.isTombstone() || version.value() != null
                 ? version
                 : version.withValue(visibleValue);
@@ -335,7 +337,7 @@ final class VersionedRecordStore {
      * Returns whether a version is readable. If not, removes its dot from the context so that it is
      * fetched again.
      */
-    private boolean checkReadable(Version version) {
+    private boolean checkReadable(RecordVersion version) {
         boolean isReadable = version.isTombstone() || version.value() != null;
         if (!isReadable) {
             counters.unreadable.increment();
@@ -356,19 +358,20 @@ final class VersionedRecordStore {
         return conflicted.size();
     }
 
-    private @Nullable Version winner(RecordKey recordKey, List<Version> versions) {
+    private @Nullable RecordVersion winner(RecordKey recordKey, List<RecordVersion> versions) {
         if (versions.size() < 2) {
             return versions.isEmpty() ? null : versions.get(0);
         }
         counters.conflicts.increment();
         return versions.stream()
                 .max(
-                        Comparator.<Version>comparingInt(version -> priorityOf(recordKey, version))
-                                .thenComparing(Version.BY_TIMESTAMP))
+                        Comparator.<RecordVersion>comparingInt(
+                                        version -> priorityOf(recordKey, version))
+                                .thenComparing(RecordVersion.BY_TIMESTAMP))
                 .get();
     }
 
-    private int priorityOf(RecordKey recordKey, Version version) {
+    private int priorityOf(RecordKey recordKey, RecordVersion version) {
         return priority.priorityOf(recordKey.map(), recordKey.key(), version.value());
     }
 
@@ -406,11 +409,11 @@ final class VersionedRecordStore {
     @Nullable ReplicatedRecord exportRecord(RecordKey recordKey) {
         RecordVersions entry = batch.entry(recordKey);
         byte[] visibleValue = batch.value(recordKey);
-        List<Version> withValues =
+        List<RecordVersion> withValues =
                 entry.versions().stream()
                         .map(version -> attachValue(version, visibleValue))
                         .toList();
-        for (Version version : withValues) {
+        for (RecordVersion version : withValues) {
             if (!version.isTombstone() && version.value() == null) {
                 counters.unreadable.increment();
                 return null;
@@ -436,7 +439,7 @@ final class VersionedRecordStore {
     /** Returns the dots of a record's current versions. */
     CausalContext dots(RecordKey recordKey) {
         CausalContext dots = CausalContext.EMPTY;
-        for (Version version : batch.entry(recordKey).versions()) {
+        for (RecordVersion version : batch.entry(recordKey).versions()) {
             dots = dots.with(version.dot());
         }
         return dots;
@@ -488,7 +491,9 @@ final class VersionedRecordStore {
                         (actor, ranges) ->
                                 batch.put(
                                         new RecordKey(CONTEXT_MAP, actor.toString()),
-                                        new Packer().writeRanges(ranges).toByteArray()));
+                                        new ReplicaDataEncoder()
+                                                .writeRanges(ranges)
+                                                .toByteArray()));
         persistedContext = context;
         return batch.drain();
     }

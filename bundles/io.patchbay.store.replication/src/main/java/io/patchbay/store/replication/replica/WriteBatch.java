@@ -54,7 +54,7 @@ final class WriteBatch {
     }
 
     static RecordVersions unpack(byte[] packed) {
-        return new Unpacker(packed, 0, packed.length).readVersions();
+        return new ReplicaDataDecoder(packed, 0, packed.length).readVersions();
     }
 
     /** Stores a record's metadata, or removes it if it is empty. */
@@ -62,7 +62,7 @@ final class WriteBatch {
         boolean isEmpty = entry.versions().isEmpty() && entry.extraContext().isEmpty();
         put(
                 metadataKey(recordKey),
-                isEmpty ? null : new Packer().writeVersions(entry).toByteArray());
+                isEmpty ? null : new ReplicaDataEncoder().writeVersions(entry).toByteArray());
     }
 
     boolean hasChanges() {

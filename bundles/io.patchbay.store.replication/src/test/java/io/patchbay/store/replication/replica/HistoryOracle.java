@@ -20,7 +20,10 @@ import java.util.Set;
 final class HistoryOracle {
     /** A write and the writes to the same record that causally precede it. */
     record Write(
-            RecordKey recordKey, Version version, byte @Nullable [] value, Set<Dot> predecessors) {}
+            RecordKey recordKey,
+            RecordVersion version,
+            byte @Nullable [] value,
+            Set<Dot> predecessors) {}
 
     private final ConflictPriority priority;
     private final Map<Dot, Write> writes = new HashMap<>();
@@ -36,7 +39,7 @@ final class HistoryOracle {
      */
     void add(
             RecordKey recordKey,
-            Version version,
+            RecordVersion version,
             byte @Nullable [] value,
             CausalContext context,
             CausalContext extraContext) {
@@ -102,7 +105,7 @@ final class HistoryOracle {
                 .filter(c -> changes.stream().noneMatch(o -> happensBefore(c, o)))
                 .max(
                         Comparator.<Write>comparingInt(this::priorityOf)
-                                .thenComparing(Write::version, Version.BY_TIMESTAMP))
+                                .thenComparing(Write::version, RecordVersion.BY_TIMESTAMP))
                 .orElse(null);
     }
 

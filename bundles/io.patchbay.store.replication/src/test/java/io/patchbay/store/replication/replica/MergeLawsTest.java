@@ -62,7 +62,7 @@ class MergeLawsTest {
 
         Set<Dot> dots() {
             return storage.entry(KEY).versions().stream()
-                    .map(Version::dot)
+                    .map(RecordVersion::dot)
                     .collect(Collectors.toSet());
         }
     }

@@ -13,14 +13,17 @@ import java.util.Random;
 class ReplicationCodecTest {
     private static final Actor ACTOR = new Actor("n1", 77);
     private static final CausalContext CONTEXT =
-            CausalContext.EMPTY.with(ACTOR, Ranges.of(1, 900)).with(new Dot(new Actor("n2", 5), 3));
+            CausalContext.EMPTY
+                    .with(ACTOR, LongRangeSet.of(1, 900))
+                    .with(new Dot(new Actor("n2", 5), 3));
     private static final ReplicatedRecord RECORD =
             new ReplicatedRecord(
                     new RecordKey("users", "\0\ud800/ü\u20ac\ud83d\ude00"),
                     new RecordVersions(
                             List.of(
-                                    new Version(new Dot(ACTOR, 7), 1L << 60, false, new byte[300]),
-                                    new Version(new Dot(ACTOR, 8), 0, true, null)),
+                                    new RecordVersion(
+                                            new Dot(ACTOR, 7), 1L << 60, false, new byte[300]),
+                                    new RecordVersion(new Dot(ACTOR, 8), 0, true, null)),
                             CONTEXT));
     private static final List<ReplicationMessage> MESSAGES =
             List.of(
@@ -52,11 +55,12 @@ class ReplicationCodecTest {
     /** Rolling upgrades require a stable wire format. */
     @Test
     void preservesWireFormat() {
-        var context = CausalContext.EMPTY.with(ACTOR, Ranges.of(1, 900)).with(new Dot(ACTOR, 903));
+        var context =
+                CausalContext.EMPTY.with(ACTOR, LongRangeSet.of(1, 900)).with(new Dot(ACTOR, 903));
         var versions =
                 List.of(
-                        new Version(new Dot(ACTOR, 7), 1L << 40, false, new byte[] {1, 2}),
-                        new Version(new Dot(ACTOR, 8), 5, true, null));
+                        new RecordVersion(new Dot(ACTOR, 7), 1L << 40, false, new byte[] {1, 2}),
+                        new RecordVersion(new Dot(ACTOR, 8), 5, true, null));
         var extraContext = CausalContext.EMPTY.with(new Dot(new Actor("n2", 5), 3));
         var items =
                 List.of(

@@ -81,13 +81,13 @@ final class SimulatedStorage implements ReplicaStorage {
 
     /** Returns the persisted causal context. */
     CausalContext context() {
-        var rangesByActor = new TreeMap<Actor, Ranges>();
+        var rangesByActor = new TreeMap<Actor, LongRangeSet>();
         forEach(
                 "local.replication.clock",
                 (actor, ranges) ->
                         rangesByActor.put(
                                 VersionedRecordStore.parseActor(actor),
-                                new Unpacker(ranges, 0, ranges.length).readRanges()));
+                                new ReplicaDataDecoder(ranges, 0, ranges.length).readRanges()));
         return CausalContext.of(rangesByActor);
     }
 

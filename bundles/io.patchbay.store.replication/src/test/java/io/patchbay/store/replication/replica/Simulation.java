@@ -268,7 +268,7 @@ final class Simulation {
         private void acknowledge(Change change) {
             RecordKey recordKey = RecordKey.of(change);
             RecordVersions entry = storage.entry(recordKey);
-            for (Version version : entry.versions()) {
+            for (RecordVersion version : entry.versions()) {
                 boolean isNew = version.dot().actor().node().equals(name());
                 if (isNew && version.isTombstone() == (change.value() == null)) {
                     acknowledge(recordKey, version, change, entry.extraContext());
@@ -277,7 +277,10 @@ final class Simulation {
         }
 
         private void acknowledge(
-                RecordKey recordKey, Version version, Change change, CausalContext extraContext) {
+                RecordKey recordKey,
+                RecordVersion version,
+                Change change,
+                CausalContext extraContext) {
             if (!history.contains(version.dot())) {
                 history.add(recordKey, version, change.value(), storage.context(), extraContext);
             }

@@ -1,0 +1,177 @@
+package io.patchbay.bridge.kafka;
+
+import io.patchbay.api.config.ConfigReader;
+
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.config.SslConfigs;
+import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
+import org.apache.kafka.common.security.oauthbearer.ClientJwtValidator;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Builds the Kafka configuration shared by producers, consumers and admin clients: bootstrap
+ * servers, TLS and SASL.
+ */
+final class KafkaClientSettings {
+    /** Clients reconnect indefinitely, so a long backoff limits the load. */
+    private static final int RECONNECT_BACKOFF_MAX_MS = 5000;
+
+    private static final Pattern ENDPOINT = Pattern.compile("\\S+:[0-9]{1,5}");
+
+    /** Matches an endpoint in Bondy's syntax, for example {@code [{"127.0.0.1", 9092}]}. */
+    private static final Pattern BONDY_ENDPOINT =
+            Pattern.compile("\\{\\s*\"([^\"]+)\"\\s*,\\s*([0-9]{1,5})\\s*}");
+
+    private KafkaClientSettings() {}
+
+    static Map<String, Object> of(String name, ConfigReader settings) {
+        var config = new HashMap<String, Object>();
+        config.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, endpoints(settings));
+        config.put(CommonClientConfigs.CLIENT_ID_CONFIG, "patchbay-" + name);
+        config.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, RECONNECT_BACKOFF_MAX_MS);
+        boolean tls = configureTls(settings, config);
+        boolean sasl = configureSasl(settings, config);
+        config.put(
+                CommonClientConfigs.SECURITY_PROTOCOL_CONFIG,
+                (sasl ? "SASL_" : "") + (tls ? "SSL" : "PLAINTEXT"));
+        config.putAll(settings.getSection("properties").asMap());
+        return Map.copyOf(config);
+    }
+
+    private static List<String> endpoints(ConfigReader settings) {
+        List<String> endpoints =
+                settings.value("endpoints") instanceof String text && text.startsWith("[")
+                        ? BONDY_ENDPOINT
+                                .matcher(text)
+                                .results()
+                                .map(endpoint -> endpoint.group(1) + ":" + endpoint.group(2))
+                                .toList()
+                        : settings.getStringList("endpoints");
+        if (endpoints.isEmpty()
+                || !endpoints.stream().allMatch(endpoint -> ENDPOINT.matcher(endpoint).matches())) {
+            throw settings.invalid("endpoints", "broker addresses such as kafka.example.com:9092");
+        }
+        return endpoints;
+    }
+
+    private static boolean configureTls(ConfigReader settings, Map<String, Object> config) {
+        Optional<String> caCertificate = readPem(settings, "tls_ca_file");
+        Optional<String> certificate = readPem(settings, "tls_certificate_file");
+        Optional<String> key = readPem(settings, "tls_key_file");
+        caCertificate.ifPresent(
+                pem -> {
+                    config.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, "PEM");
+                    config.put(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, pem);
+                });
+        if (certificate.isPresent() != key.isPresent()) {
+            throw settings.invalid(
+                    "tls_key_file", "both tls_certificate_file and tls_key_file, or neither");
+        }
+        if (certificate.isPresent()) {
+            config.put(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, "PEM");
+            config.put(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG, certificate.get());
+            config.put(SslConfigs.SSL_KEYSTORE_KEY_CONFIG, key.orElseThrow());
+        }
+        return settings.getBoolean("tls", caCertificate.isPresent() || certificate.isPresent());
+    }
+
+    private static Optional<String> readPem(ConfigReader settings, String key) {
+        return settings.findString(key)
+                .map(
+                        file -> {
+                            try {
+                                return Files.readString(Path.of(file));
+                            } catch (IOException e) {
+                                throw settings.invalid(key, "a readable PEM file");
+                            }
+                        });
+    }
+
+    private static boolean configureSasl(ConfigReader settings, Map<String, Object> config) {
+        String mechanism =
+                settings.getChoice(
+                        "sasl", "none", "plain", "scram-sha-256", "scram-sha-512", "oauthbearer");
+        String jaasConfig =
+                switch (mechanism) {
+                    case "none" -> "";
+                    case "plain" -> passwordJaasConfig(PlainLoginModule.class, settings);
+                    case "oauthbearer" -> configureOAuthBearer(settings, config);
+                    default -> passwordJaasConfig(ScramLoginModule.class, settings);
+                };
+        if (jaasConfig.isEmpty()) {
+            return false;
+        }
+        config.put(SaslConfigs.SASL_MECHANISM, mechanism.toUpperCase(Locale.ROOT));
+        config.put(SaslConfigs.SASL_JAAS_CONFIG, jaasConfig);
+        return true;
+    }
+
+    private static String passwordJaasConfig(Class<?> module, ConfigReader settings) {
+        return "%s required username=%s password=%s;"
+                .formatted(
+                        module.getName(),
+                        quote(settings.getString("username")),
+                        quote(settings.getString("password")));
+    }
+
+    /**
+     * Configures OAUTHBEARER, with the client credentials grant if a token URL is set, and returns
+     * the JAAS configuration.
+     */
+    private static String configureOAuthBearer(ConfigReader settings, Map<String, Object> config) {
+        var jaasConfig =
+                new StringBuilder(OAuthBearerLoginModule.class.getName()).append(" required");
+        Optional<String> tokenUrl = settings.findString("token_url");
+        if (tokenUrl.isPresent()) {
+            config.put(SaslConfigs.SASL_OAUTHBEARER_TOKEN_ENDPOINT_URL, tokenUrl.get());
+            allowTokenUrl(tokenUrl.get());
+            // The default validator verifies signatures, which is the broker's task and requires
+            // an additional library.
+            config.put(
+                    SaslConfigs.SASL_OAUTHBEARER_JWT_VALIDATOR_CLASS,
+                    ClientJwtValidator.class.getName());
+            config.put(
+                    SaslConfigs.SASL_LOGIN_CALLBACK_HANDLER_CLASS,
+                    "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler");
+            jaasConfig.append(" clientId=").append(quote(settings.getString("username")));
+            jaasConfig.append(" clientSecret=").append(quote(settings.getString("password")));
+            settings.findString("scope")
+                    .ifPresent(scope -> jaasConfig.append(" scope=").append(quote(scope)));
+        } else {
+            // Use an unsigned token, for brokers on a trusted network.
+            jaasConfig
+                    .append(" unsecuredLoginStringClaim_sub=")
+                    .append(quote(settings.getString("username")));
+        }
+        return jaasConfig.append(';').toString();
+    }
+
+    /**
+     * Adds the URL to the JVM-wide allow list. Kafka clients reject token URLs that are not on it.
+     */
+    private static synchronized void allowTokenUrl(String url) {
+        String property = BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_URLS_CONFIG;
+        var allowed = new LinkedHashSet<>(List.of(System.getProperty(property, "").split(",", -1)));
+        allowed.add(url);
+        allowed.remove("");
+        System.setProperty(property, String.join(",", allowed));
+    }
+
+    private static String quote(String text) {
+        return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    }
+}

@@ -1,0 +1,326 @@
+package io.patchbay.bridge.mapping;
+
+import io.patchbay.api.bridge.BrokerConnection;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.bridge.failover.QueueReplicator;
+import io.patchbay.bridge.queue.DeadLetter;
+import io.patchbay.bridge.queue.DeadLetterQueue;
+import io.patchbay.bridge.spec.MappingSpec;
+import io.patchbay.bridge.support.DeliveryPolicy;
+import io.patchbay.bridge.support.ErrorMessages;
+import io.patchbay.bridge.support.MappingStats;
+import io.patchbay.expression.InvalidExpressionException;
+import io.patchbay.support.retry.Backoff;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A running mapping. It has a dedicated thread, so the connector may block, and restarts its
+ * processing after a failure.
+ */
+public abstract class RunningMapping implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningMapping.class);
+    private static final long STOP_TIMEOUT_MILLIS = 10_000;
+    private static final long RECENT_ERROR_MILLIS = 60_000;
+
+    /** How long deliveries must keep failing before the mapping is reported as failing. */
+    private static final long FAILING_THRESHOLD_MILLIS = 5000;
+
+    public final BridgeContext context;
+    public final ConnectionSupervisor link;
+    public final MappingStats stats;
+    public final DeadLetterQueue deadLetters;
+    private final Thread thread;
+    private volatile MappingSpec spec;
+    private volatile boolean isClosed;
+    private volatile String currentError = "";
+
+    /**
+     * Creates a mapping without starting it.
+     *
+     * @param stats the statistics, which are preserved across mapping updates
+     */
+    @SuppressWarnings("this-escape") // the thread is started after construction
+    protected RunningMapping(
+            MappingSpec spec, ConnectionSupervisor link, BridgeContext context, MappingStats stats)
+            throws IOException {
+        this.spec = spec;
+        this.link = link;
+        this.context = context;
+        this.stats = stats;
+        this.deadLetters =
+                new DeadLetterQueue(
+                        directory().resolve("dead-letters"), spec.delivery().maxDeadLetterBytes());
+        this.thread = new Thread(this::run, "bridge-" + spec.name());
+        thread.setDaemon(true);
+    }
+
+    public final void start() {
+        thread.start();
+    }
+
+    public final MappingSpec spec() {
+        return spec;
+    }
+
+    public final Path directory() {
+        return context.directory().resolve(spec.name());
+    }
+
+    /** Applies a specification that differs only in its paused flag. */
+    public final void updatePaused(MappingSpec updated) {
+        spec = updated;
+        wake();
+    }
+
+    protected final boolean isClosed() {
+        return isClosed;
+    }
+
+    private void run() {
+        int attempts = 0;
+        while (!isClosed) {
+            try {
+                process();
+                attempts = 0;
+            } catch (InterruptedException e) {
+                LOG.debug("Mapping {}: thread interrupted", spec.name(), e);
+            } catch (IOException | RuntimeException | LinkageError e) {
+                recordFailure(ErrorMessages.describe(e), e);
+                attempts++;
+                backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
+            }
+        }
+    }
+
+    /** Runs the mapping until it is closed or fails. */
+    protected abstract void process() throws IOException, InterruptedException;
+
+    /** Transfers records over the connection while {@link #canUseLink} is true. */
+    protected abstract void processConnection(BrokerConnection connection) throws Exception;
+
+    /**
+     * Leases and uses the connection whenever it is open and the mapping is not paused, until the
+     * mapping must stop.
+     */
+    protected final void runConnectionLoop() throws InterruptedException {
+        int attempts = 0;
+        while (!shouldStop()) {
+            if (spec.isPaused()) {
+                link.awaitSignal(1_000_000_000);
+                continue;
+            }
+            BrokerConnection connection =
+                    link.acquire(this::wake, () -> shouldStop() || spec.isPaused());
+            if (connection == null) {
+                continue;
+            }
+            try {
+                processConnection(connection);
+                attempts = 0;
+            } catch (InvalidExpressionException
+                    | ConfigException
+                    | UnsupportedOperationException e) {
+                recordFailure(String.valueOf(e.getMessage()), e);
+                awaitLinkChange();
+            } catch (InterruptedException e) {
+                throw e;
+            } catch (Exception | LinkageError e) {
+                recordFailure(ErrorMessages.describe(e), e);
+                attempts++;
+                backOff(Backoff.RECONNECT.jitteredDelayNanos(attempts));
+            } finally {
+                link.release();
+            }
+        }
+    }
+
+    /** Stops the input. Called before the mapping thread is stopped. */
+    public void beforeStop() {}
+
+    /** Releases resources. Called after waiting for the mapping thread to stop. */
+    protected void afterStop() {}
+
+    /** Returns whether {@link #process()} should return. */
+    protected boolean shouldStop() {
+        return isClosed;
+    }
+
+    /** Returns whether the link is open and the mapping is neither stopping nor paused. */
+    protected final boolean canUseLink() {
+        return link.isOpen() && !shouldStop() && !spec.isPaused();
+    }
+
+    protected final void clearError() {
+        currentError = "";
+    }
+
+    private void awaitLinkChange() throws InterruptedException {
+        while (canUseLink()) {
+            link.awaitSignal(1_000_000_000);
+        }
+    }
+
+    private void backOff(long nanos) {
+        try {
+            link.awaitSignal(nanos);
+        } catch (InterruptedException e) {
+            LOG.debug("Mapping {}: thread interrupted", spec.name(), e);
+        }
+    }
+
+    final void recordFailure(String cause, Throwable e) {
+        LOG.debug("Mapping {} failed", spec.name(), e);
+        currentError = cause;
+        stats.recordError(cause);
+    }
+
+    protected final DeliveryPolicy deliveryPolicy() {
+        MappingSpec.DeliverySettings delivery = spec.delivery();
+        return new DeliveryPolicy(
+                delivery.isAtLeastOnce(),
+                new Backoff(delivery.minBackoff(), delivery.maxBackoff()),
+                delivery.retryLimit(),
+                delivery.maxAge());
+    }
+
+    /** Wakes the mapping thread after a state change. */
+    protected void wake() {
+        link.signal();
+    }
+
+    /** Returns the current error, or an empty string if the mapping is healthy. */
+    public final String currentError() {
+        if (!currentError.isEmpty()) {
+            return currentError;
+        }
+        String linkError = link.currentError();
+        if (!linkError.isEmpty()) {
+            return "link " + spec.link() + ": " + linkError;
+        }
+        MappingStats.ErrorInfo ongoing = stats.ongoingError();
+        return ongoing != null && ageMillis(ongoing.time()) > FAILING_THRESHOLD_MILLIS
+                ? ongoing.cause()
+                : inputError();
+    }
+
+    /**
+     * Returns the reason that the mapping cannot receive input, or an empty string if there is
+     * none.
+     */
+    protected String inputError() {
+        return "";
+    }
+
+    /** Returns the current error, else the last error of the past minute, else an empty string. */
+    public final String currentOrRecentError() {
+        String ongoing = currentError();
+        MappingStats.ErrorInfo last = stats.lastError();
+        return ongoing.isEmpty() && last != null && ageMillis(last.time()) < RECENT_ERROR_MILLIS
+                ? last.cause()
+                : ongoing;
+    }
+
+    public final String state() {
+        return spec.isPaused() ? "paused" : currentError().isEmpty() ? "running" : "failing";
+    }
+
+    /** The number of queued events, their size in bytes and the timestamp of the oldest. */
+    public record QueueDepth(long size, long bytes, long oldestTimestamp) {}
+
+    public abstract QueueDepth queueDepth();
+
+    /** Returns the number of events left on disk. Call after closing the mapping. */
+    public long remainingEvents() throws IOException {
+        return deadLetters.size();
+    }
+
+    /** Returns this node's consumer lag in records, or 0 if the broker does not report it. */
+    public long lag() {
+        return 0;
+    }
+
+    /** Resubmits dead letters for delivery and returns how many were replayed. */
+    public abstract int replay(Collection<Long> ids) throws IOException;
+
+    /** Returns a human-readable view of a dead letter's content. */
+    public abstract Map<String, Object> describe(DeadLetter deadLetter);
+
+    public final Map<String, Object> status() {
+        QueueDepth depth = queueDepth();
+        var status = new LinkedHashMap<String, Object>();
+        status.put("name", spec.name());
+        status.put("bridge", spec.link());
+        status.put("state", state());
+        status.put("error", currentError());
+        status.put("received", stats.received.sum());
+        status.put("delivered", stats.delivered.sum());
+        status.put("retried", stats.retried.sum());
+        status.put("failed", stats.failed.sum());
+        status.put("filtered", stats.filtered.sum());
+        status.put("looped", stats.looped.sum());
+        status.put(
+                "dropped",
+                Map.of(
+                        "full",
+                        stats.droppedFull.sum(),
+                        "expired",
+                        stats.droppedExpired.sum(),
+                        "at_most_once",
+                        stats.droppedAtMostOnce.sum(),
+                        "dead_letter_overflow",
+                        deadLetters.dropped()));
+        status.put("dead_letters", (long) deadLetters.size());
+        status.put("queued", depth.size());
+        status.put("queued_bytes", depth.bytes());
+        status.put("oldest_ms", ageMillis(depth.oldestTimestamp()));
+        status.put("lag", lag());
+        QueueReplicator.ReplicationStatus replication = context.replicator().status(spec.name());
+        status.put("follower", replication.follower());
+        status.put("replication_lag_bytes", replication.unreplicatedBytes());
+        status.put("replicas", replication.replicaBytes());
+        status.put("failover_events", stats.takenOver.sum());
+        MappingStats.ErrorInfo last = stats.lastError();
+        status.put("last_error", last == null ? "" : last.cause());
+        status.put("last_error_time", last == null ? 0L : last.time());
+        return status;
+    }
+
+    public static long ageMillis(long timestamp) {
+        return timestamp == 0 ? 0 : Math.max(0, System.currentTimeMillis() - timestamp);
+    }
+
+    /** Returns the requested IDs, or all dead letter IDs if none were requested. */
+    public final List<Long> selectDeadLetterIds(Collection<Long> requested) {
+        return requested.isEmpty() ? deadLetters.ids() : List.copyOf(requested);
+    }
+
+    /** Stops the mapping. Persisted events remain for the next mapping with the same name. */
+    @Override
+    public final void close() {
+        beforeStop();
+        isClosed = true;
+        wake();
+        try {
+            thread.join(STOP_TIMEOUT_MILLIS);
+            if (thread.isAlive()) {
+                thread.interrupt();
+                thread.join(STOP_TIMEOUT_MILLIS);
+            }
+            afterStop();
+            deadLetters.close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException e) {
+            LOG.warn("Failed to close mapping {}", spec.name(), e);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.patchbay.cluster.wire;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The string map carried by handshake and control messages. Unknown keys are ignored for forward
+ * compatibility.
+ */
+public record LinkAttributes(Map<String, String> entries) {
+    /** First byte of a SWIM message; never a valid attribute count. */
+    public static final byte SWIM_MARKER = -1;
+
+    private static final int MAX_COUNT = 32;
+
+    /** Creates attributes from alternating keys and values. */
+    public static LinkAttributes of(String... pairs) {
+        var entries = new TreeMap<String, String>();
+        for (int i = 0; i < pairs.length; i += 2) {
+            entries.put(pairs[i], pairs[i + 1]);
+        }
+        return new LinkAttributes(entries);
+    }
+
+    /**
+     * @throws IOException if the data is not in the format of {@link #encode}
+     */
+    public static LinkAttributes decode(byte[] data, int offset, int length) throws IOException {
+        var in = new DataInputStream(new ByteArrayInputStream(data, offset, length));
+        int count = in.readUnsignedByte();
+        if (count > MAX_COUNT) {
+            throw new IOException("too many attributes: " + count);
+        }
+        var entries = new TreeMap<String, String>();
+        for (int i = 0; i < count; i++) {
+            entries.put(in.readUTF(), in.readUTF());
+        }
+        return new LinkAttributes(entries);
+    }
+
+    public byte[] encode() {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new DataOutputStream(bytes)) {
+            out.writeByte(entries.size());
+            for (var entry : entries.entrySet()) {
+                out.writeUTF(entry.getKey());
+                out.writeUTF(entry.getValue());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    /** Returns the value, or an empty string if it is absent. */
+    public String get(String name) {
+        return entries.getOrDefault(name, "");
+    }
+
+    public boolean has(String name) {
+        return entries.containsKey(name);
+    }
+
+    /** Returns the value as a non-negative integer, or -1 if it is absent or invalid. */
+    public long getLong(String name) {
+        try {
+            return Math.max(-1, Long.parseLong(get(name)));
+        } catch (NumberFormatException e) {
+            return -1;
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.patchbay.core.balance;
+
+/** Selects the candidate with the fewest in-flight calls, breaking ties by round robin. */
+public final class LeastLoadedBalancer implements Balancer {
+    private final RoundRobinBalancer tiebreaker = new RoundRobinBalancer();
+
+    @Override
+    public int choose(BalancerTarget[] candidates, long key) {
+        int minIndex = tiebreaker.choose(candidates, key);
+        int minLoad = candidates[minIndex].load();
+        int index = minIndex;
+        for (int i = 1; i < candidates.length && minLoad > 0; i++) {
+            index = next(index, candidates.length);
+            int load = candidates[index].load();
+            if (load < minLoad) {
+                minIndex = index;
+                minLoad = load;
+            }
+        }
+        return minIndex;
+    }
+
+    @Override
+    public boolean usesLoad() {
+        return true;
+    }
+
+    @Override
+    public boolean isOrdered() {
+        return false;
+    }
+}

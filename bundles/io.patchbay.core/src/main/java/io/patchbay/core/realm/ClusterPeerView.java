@@ -1,0 +1,31 @@
+package io.patchbay.core.realm;
+
+import io.patchbay.api.cluster.Node;
+import io.patchbay.core.remote.RemoteRealm;
+import io.patchbay.core.remote.RouteEntry;
+
+import org.jspecify.annotations.Nullable;
+
+/** The other nodes, as seen by the realms. Thread-safe. */
+public interface ClusterPeerView {
+    String localNodeName();
+
+    /** Returns the connected node with the given name, or {@code null}. */
+    @Nullable Node node(String name);
+
+    /** Returns the views of the realm on all connected peers. */
+    RemoteRealm[] remoteRealms(Realm realm);
+
+    /**
+     * Updates the realm's digest and advertises a changed route. Requires the registry entry lock.
+     *
+     * @param delta the change in the route's local count
+     */
+    void onRouteChanged(Realm realm, RouteEntry.Source entry, int delta);
+
+    /** Requests the routes of a newly opened realm from all peers. */
+    void onRealmOpened(Realm realm);
+
+    /** Discards the remote views of a closed realm. */
+    void onRealmClosed(Realm realm);
+}

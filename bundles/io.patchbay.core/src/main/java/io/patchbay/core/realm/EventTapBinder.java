@@ -1,0 +1,158 @@
+package io.patchbay.core.realm;
+
+import io.patchbay.api.session.EventTaps;
+import io.patchbay.api.session.EventTaps.TapHandler;
+import io.patchbay.api.session.Identity;
+import io.patchbay.core.broker.PublishTap;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.MatchPolicy;
+import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Attaches event taps to realms as either are created. Thread-safe; publishing takes no lock. */
+public final class EventTapBinder implements EventTaps {
+    private static final Logger LOG = LoggerFactory.getLogger(EventTapBinder.class);
+
+    private final Map<Uri, Realm> realms = new HashMap<>();
+    private final List<RegisteredTap> taps = new ArrayList<>();
+    private final LongAdder rejected = new LongAdder();
+
+    EventTapBinder() {}
+
+    @Override
+    public synchronized Tap openTap(
+            Identity owner, Uri realm, MatchPolicy match, Uri topic, TapHandler sink) {
+        var tap = new RegisteredTap(owner, realm, match, topic, sink);
+        taps.add(tap);
+        tap.attach();
+        return tap;
+    }
+
+    @Override
+    public synchronized void closeSuspendedTaps(Identity owner) {
+        List.copyOf(taps).stream()
+                .filter(tap -> tap.sink == null && tap.owner.equals(owner))
+                .forEach(RegisteredTap::remove);
+    }
+
+    /** Returns the number of events that suspended taps have rejected. */
+    public long rejectedEvents() {
+        return rejected.sum();
+    }
+
+    /** Must be called before sessions can join the realm. */
+    synchronized void addRealm(Realm realm) {
+        realms.put(realm.uri(), realm);
+        reattach(realm.uri());
+    }
+
+    synchronized void removeRealm(Realm realm) {
+        realms.remove(realm.uri());
+        reattach(realm.uri());
+    }
+
+    private void reattach(Uri realm) {
+        taps.stream().filter(tap -> tap.realmUri.equals(realm)).forEach(RegisteredTap::attach);
+    }
+
+    private final class RegisteredTap implements Tap, TapHandler {
+        private final Identity owner;
+        private final Uri realmUri;
+        private final MatchPolicy match;
+        private final Uri topic;
+        private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+        /** Null once the tap is suspended. */
+        private volatile @Nullable TapHandler sink;
+
+        private volatile @Nullable String error;
+        private @Nullable PublishTap publishTap;
+
+        RegisteredTap(Identity owner, Uri realmUri, MatchPolicy match, Uri topic, TapHandler sink) {
+            this.owner = owner;
+            this.realmUri = realmUri;
+            this.match = match;
+            this.topic = topic;
+            this.sink = sink;
+        }
+
+        void attach() {
+            Realm realm = realms.get(realmUri);
+            publishTap = null;
+            if (realm == null) {
+                error = "there is no realm " + realmUri;
+            } else if (!isValidIn(realm)) {
+                error = "cannot subscribe to '" + topic + "': invalid URI";
+            } else {
+                publishTap = realm.broker().addTap(owner, match, topic, this);
+                error =
+                        publishTap == null
+                                ? "cannot subscribe to '" + topic + "': too many wildcard patterns"
+                                : null;
+            }
+        }
+
+        private boolean isValidIn(Realm realm) {
+            return match == MatchPolicy.EXACT
+                    ? topic.isValid(realm.policy().uriRule())
+                    : topic.isValidPattern(realm.policy().uriRule());
+        }
+
+        void remove() {
+            Realm realm = realms.get(realmUri);
+            if (taps.remove(this) && realm != null && publishTap != null) {
+                realm.broker().removeTap(publishTap);
+            }
+        }
+
+        @Override
+        public CompletionStage<Void> onPublish(long publication, Dict details, Payload payload) {
+            TapHandler current = sink;
+            if (current != null) {
+                return current.onPublish(publication, details, payload);
+            }
+            rejected.increment();
+            if (hasWarned.compareAndSet(false, true)) {
+                LOG.warn(
+                        "Rejecting events for '{}' in realm {} while sink '{}' is stopped",
+                        topic,
+                        realmUri,
+                        owner.authid());
+            }
+            return CompletableFuture.failedFuture(new IllegalStateException("tap is suspended"));
+        }
+
+        @Override
+        public Optional<String> error() {
+            return Optional.ofNullable(error);
+        }
+
+        @Override
+        public void suspend() {
+            sink = null;
+        }
+
+        @Override
+        public void close() {
+            synchronized (EventTapBinder.this) {
+                if (sink != null) {
+                    remove();
+                }
+            }
+        }
+    }
+}

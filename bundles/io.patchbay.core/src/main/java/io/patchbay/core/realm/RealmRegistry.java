@@ -1,0 +1,179 @@
+package io.patchbay.core.realm;
+
+import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.api.realm.RealmDirectory;
+import io.patchbay.api.realm.RealmSecurity;
+import io.patchbay.api.session.LocalSessions.RealmListener;
+import io.patchbay.api.session.Session;
+import io.patchbay.api.session.SessionTerminator;
+import io.patchbay.core.broker.EventHistoryStore;
+import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Uri;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The realms of this router. Thread-safe. */
+public final class RealmRegistry implements SessionTerminator {
+    private final Map<Uri, Realm> realms = new ConcurrentHashMap<>();
+    private final ClusterPeerView peers;
+    private final Set<Runnable> loadCallbacks = ConcurrentHashMap.newKeySet();
+    private final List<RealmListener> listeners = new CopyOnWriteArrayList<>();
+    private final EventTapBinder taps = new EventTapBinder();
+    private final Function<RealmSecurity, Realm> realmFactory;
+    private volatile boolean loaded;
+
+    /**
+     * @param historyStore the store for durable event history
+     * @param listenerFactory creates a realm's listener, before its broker and dealer exist
+     * @param metaFactory creates a realm's meta API, after its broker and dealer exist
+     */
+    public RealmRegistry(
+            EventHistoryStore historyStore,
+            ClusterPeerView peers,
+            Function<Realm, RealmEventListener> listenerFactory,
+            Function<Realm, RealmMeta> metaFactory) {
+        this.peers = peers;
+        this.realmFactory =
+                security -> new Realm(security, peers, historyStore, listenerFactory, metaFactory);
+    }
+
+    /** Loads durable event history after a store or serializer has become available. */
+    public void restoreEvents() {
+        realms.values().forEach(realm -> realm.broker().history().restore());
+    }
+
+    /** Finds a realm by URI, ignoring case. */
+    public Optional<Realm> find(Uri uri) {
+        Realm found = realms.get(uri);
+        return Optional.ofNullable(found == null ? realms.get(lowerCase(uri)) : found);
+    }
+
+    private static Uri lowerCase(Uri uri) {
+        return Uri.of(uri.toString().toLowerCase(Locale.ROOT));
+    }
+
+    public EventTapBinder taps() {
+        return taps;
+    }
+
+    public Collection<Realm> all() {
+        return realms.values();
+    }
+
+    /** Ends all sessions of all realms. */
+    public void close() {
+        realms.values().forEach(Realm::close);
+    }
+
+    /**
+     * Adds a listener. It is notified immediately of all existing realms, and later of each realm
+     * that opens or closes.
+     */
+    public synchronized ListenerRegistration watch(RealmListener listener) {
+        realms.keySet().forEach(listener::opened);
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    private synchronized void createOrUpdate(RealmSecurity security) {
+        Realm existing = realms.get(security.uri());
+        if (existing == null) {
+            Realm realm = realmFactory.apply(security);
+            taps.addRealm(realm);
+            realms.put(security.uri(), realm);
+            peers.onRealmOpened(realm);
+            listeners.forEach(listener -> listener.opened(security.uri()));
+        } else {
+            existing.update(security);
+        }
+    }
+
+    private synchronized void remove(RealmSecurity security) {
+        Realm removed = realms.remove(security.uri());
+        if (removed != null) {
+            removed.close();
+            taps.removeRealm(removed);
+            peers.onRealmClosed(removed);
+            removed.broker().setHistoryRules(List.of());
+            listeners.forEach(listener -> listener.closed(security.uri()));
+        }
+    }
+
+    /**
+     * Returns a listener that applies directory changes immediately, including to existing
+     * sessions.
+     */
+    public RealmDirectory.Listener directoryListener() {
+        return new RealmDirectory.Listener() {
+            @Override
+            public void onSnapshot(Collection<RealmSecurity> snapshot) {
+                snapshot.forEach(this::changed);
+                Set<Uri> uris =
+                        snapshot.stream().map(RealmSecurity::uri).collect(Collectors.toSet());
+                realms.values().stream()
+                        .filter(realm -> !uris.contains(realm.uri()))
+                        .forEach(realm -> removed(realm.security()));
+                loaded = true;
+                runLoadCallbacks();
+            }
+
+            @Override
+            public void changed(RealmSecurity security) {
+                createOrUpdate(security);
+            }
+
+            @Override
+            public void removed(RealmSecurity security) {
+                remove(security);
+            }
+
+            @Override
+            public void userChanged(RealmSecurity security, String username) {
+                find(security.uri()).ifPresent(realm -> realm.userChanged(username));
+            }
+        };
+    }
+
+    /** Returns whether a directory has delivered its initial snapshot. */
+    public boolean areLoaded() {
+        return loaded;
+    }
+
+    /** Runs a task once the realms are loaded, either immediately or later on another thread. */
+    public void whenLoaded(Runnable task) {
+        loadCallbacks.add(task);
+        if (loaded) {
+            runLoadCallbacks();
+        }
+    }
+
+    /** Removes a callback that has not run yet. */
+    public void removeLoadCallback(Runnable task) {
+        loadCallbacks.remove(task);
+    }
+
+    private void runLoadCallbacks() {
+        for (Runnable task : loadCallbacks) {
+            if (loadCallbacks.remove(task)) {
+                task.run();
+            }
+        }
+    }
+
+    @Override
+    public int terminate(Uri realm, Predicate<Session> filter, Uri reason, String message) {
+        return find(realm)
+                .map(found -> found.killSessions(filter, reason, Dict.of("message", message)))
+                .orElse(0);
+    }
+}

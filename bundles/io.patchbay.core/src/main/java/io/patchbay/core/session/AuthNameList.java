@@ -1,0 +1,41 @@
+package io.patchbay.core.session;
+
+import io.patchbay.api.session.Identity;
+
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A client-supplied list of authids or authroles. Matching ignores case for a realm's own users and
+ * groups, and is case-sensitive for other authentication providers.
+ *
+ * @param names the names as supplied
+ */
+public record AuthNameList(Set<String> names, Set<String> lowerCaseNames) {
+    public static final AuthNameList NONE = new AuthNameList(Set.of(), Set.of());
+
+    public static AuthNameList of(Collection<String> names) {
+        return new AuthNameList(
+                Set.copyOf(names),
+                names.stream()
+                        .map(name -> name.toLowerCase(Locale.ROOT))
+                        .collect(Collectors.toUnmodifiableSet()));
+    }
+
+    public boolean hasPrincipal(Identity identity) {
+        return namesFor(identity).contains(identity.authid());
+    }
+
+    /** Returns whether the list contains any of the identity's roles, as reported in WELCOME. */
+    public boolean hasRole(Identity identity) {
+        Set<String> listed = namesFor(identity);
+        return listed.contains(identity.authrole())
+                || identity.activeRoles().stream().anyMatch(listed::contains);
+    }
+
+    private Set<String> namesFor(Identity identity) {
+        return identity.authprovider().equals(Identity.REALM_USER) ? lowerCaseNames : names;
+    }
+}

@@ -1,0 +1,79 @@
+package io.patchbay.core.session;
+
+import static io.patchbay.api.realm.Feature.CALL_CANCELING;
+import static io.patchbay.api.realm.Feature.PAYLOAD_PASSTHRU_MODE;
+import static io.patchbay.api.realm.Feature.PROGRESSIVE_CALL_INVOCATIONS;
+import static io.patchbay.api.realm.Feature.PROGRESSIVE_CALL_RESULTS;
+
+import io.patchbay.api.realm.Feature;
+import io.patchbay.wamp.Dict;
+
+/** The features that a client supports in each role. Immutable. */
+public final class ClientFeatures {
+    public static final ClientFeatures NONE =
+            new ClientFeatures(new long[ClientRole.values().length]);
+
+    /** The features of an in-process client. */
+    public static final ClientFeatures LOCAL =
+            NONE.with(PAYLOAD_PASSTHRU_MODE)
+                    .with(ClientRole.CALLER, PROGRESSIVE_CALL_RESULTS)
+                    .with(ClientRole.CALLEE, CALL_CANCELING);
+
+    /** One feature bit mask per role. */
+    private final long[] masks;
+
+    private ClientFeatures(long[] masks) {
+        this.masks = masks;
+    }
+
+    public boolean has(ClientRole role, Feature feature) {
+        return (masks[role.ordinal()] & bit(feature)) != 0;
+    }
+
+    /** Returns a copy with features added to one role. */
+    public ClientFeatures with(ClientRole role, Feature... additional) {
+        long[] changed = masks.clone();
+        for (Feature feature : additional) {
+            changed[role.ordinal()] |= bit(feature);
+        }
+        return new ClientFeatures(changed);
+    }
+
+    /** Returns a copy with a feature added to every role. */
+    public ClientFeatures with(Feature feature) {
+        ClientFeatures changed = this;
+        for (ClientRole role : ClientRole.values()) {
+            changed = changed.with(role, feature);
+        }
+        return changed;
+    }
+
+    /**
+     * Parses {@code HELLO.Details.roles}. As the specification requires, progressive calls and
+     * results are disabled for a callee without call canceling.
+     */
+    public static ClientFeatures of(Dict roles) {
+        long[] masks = NONE.masks.clone();
+        for (ClientRole role : ClientRole.values()) {
+            masks[role.ordinal()] = mask(roles.dict(role.wireName()).dict("features"));
+        }
+        int callee = ClientRole.CALLEE.ordinal();
+        if ((masks[callee] & bit(CALL_CANCELING)) == 0) {
+            masks[callee] &= ~(bit(PROGRESSIVE_CALL_RESULTS) | bit(PROGRESSIVE_CALL_INVOCATIONS));
+        }
+        return new ClientFeatures(masks);
+    }
+
+    private static long mask(Dict features) {
+        // The specification's section on progressive invocations uses this alternative spelling.
+        long mask = features.bool("call_cancelling", false) ? bit(CALL_CANCELING) : 0;
+        for (Feature feature : Feature.values()) {
+            mask |= features.bool(feature.wireName(), false) ? bit(feature) : 0;
+        }
+        return mask;
+    }
+
+    private static long bit(Feature feature) {
+        return 1L << feature.ordinal();
+    }
+}

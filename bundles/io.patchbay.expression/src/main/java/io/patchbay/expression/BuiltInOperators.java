@@ -1,0 +1,256 @@
+package io.patchbay.expression;
+
+import io.patchbay.expression.Operator.Function;
+import io.patchbay.expression.Operator.InvalidOperandException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The built-in operators of the expression language. */
+final class BuiltInOperators {
+    private static final Comparator<Object> VALUE_ORDER = BuiltInOperators::compare;
+    private static final Map<String, Operator> BY_NAME = new TreeMap<>();
+
+    static {
+        registerUnary(
+                "integer",
+                value -> ValueConversions.narrow(ValueConversions.asNumber(value).toBigInteger()));
+        registerUnary("float", value -> ValueConversions.asNumber(value).doubleValue());
+        registerUnary("boolean", BuiltInOperators::bool);
+        registerUnary("string", ValueConversions::asString);
+        registerUnary("abs", BuiltInOperators::abs);
+        registerUnary(
+                "head",
+                value ->
+                        ValueConversions.asList(value).isEmpty()
+                                ? ""
+                                : ValueConversions.asList(value).getFirst());
+        registerUnary(
+                "last",
+                value ->
+                        ValueConversions.asList(value).isEmpty()
+                                ? ""
+                                : ValueConversions.asList(value).getLast());
+        registerUnary("tail", value -> tail(ValueConversions.asList(value)));
+        registerUnary("length", value -> (long) ValueConversions.asList(value).size());
+        registerUnary("size", value -> (long) ValueConversions.asMap(value).size());
+        registerUnary("min", value -> minimum(value, VALUE_ORDER));
+        registerUnary("max", value -> minimum(value, VALUE_ORDER.reversed()));
+        registerUnary("base64:encode", BuiltInOperators::encode);
+        registerUnary("base64:decode", BuiltInOperators::decode);
+        register("nth", 1, 1, BuiltInOperators::nth);
+        register("get", 1, 2, BuiltInOperators::get);
+        register("put", 2, 2, BuiltInOperators::put);
+        register("merge", 1, 2, BuiltInOperators::merge);
+        register("with", 1, 1, (map, args) -> filterKeys(map, args, true));
+        register("without", 1, 1, (map, args) -> filterKeys(map, args, false));
+        registerUnary("not", value -> !bool(value));
+        register("and", 1, 1, (value, args) -> bool(value) && bool(args.getFirst()));
+        register("or", 1, 1, (value, args) -> bool(value) || bool(args.getFirst()));
+        register(
+                "has",
+                1,
+                1,
+                (map, args) ->
+                        ValueConversions.asMap(map)
+                                .containsKey(ValueConversions.asKey(args.getFirst())));
+        register(
+                "equals",
+                1,
+                1,
+                (value, args) ->
+                        ValueConversions.asString(value)
+                                .equals(ValueConversions.asString(args.getFirst())));
+        register("greater", 1, 1, (value, args) -> compareNumbers(value, args.getFirst()) > 0);
+        register("less", 1, 1, (value, args) -> compareNumbers(value, args.getFirst()) < 0);
+        BY_NAME.put("random", new Operator("random", 1, 1, false, BuiltInOperators::random));
+    }
+
+    private BuiltInOperators() {}
+
+    static Optional<Operator> named(String name) {
+        return Optional.ofNullable(BY_NAME.get(name));
+    }
+
+    static Set<String> names() {
+        return BY_NAME.keySet();
+    }
+
+    @FunctionalInterface
+    private interface Conversion {
+        @Nullable Object apply(@Nullable Object value);
+    }
+
+    private static void registerUnary(String name, Conversion conversion) {
+        register(name, 0, 0, (value, args) -> conversion.apply(value));
+    }
+
+    private static void register(String name, int min, int max, Function function) {
+        BY_NAME.put(name, new Operator(name, min, max, true, function));
+    }
+
+    private static int compareNumbers(@Nullable Object left, @Nullable Object right) {
+        return ValueConversions.asNumber(left).compareTo(ValueConversions.asNumber(right));
+    }
+
+    private static boolean bool(@Nullable Object value) {
+        return switch (ValueConversions.asString(value)) {
+            case "true", "1" -> true;
+            case "false", "0" -> false;
+            default -> ValueConversions.typeMismatch("true, false, 1 or 0", value);
+        };
+    }
+
+    private static Object abs(@Nullable Object value) {
+        BigDecimal magnitude =
+                value instanceof Number
+                        ? ValueConversions.asNumber(value).abs()
+                        : ValueConversions.typeMismatch("a number", value);
+        boolean isFloatingPoint = value instanceof Double || value instanceof Float;
+        return isFloatingPoint
+                ? (Object) magnitude.doubleValue()
+                : value instanceof BigDecimal
+                        ? magnitude
+                        : ValueConversions.narrow(magnitude.toBigInteger());
+    }
+
+    private static List<?> tail(List<?> list) {
+        return list.isEmpty() ? list : list.subList(1, list.size());
+    }
+
+    private static Object minimum(@Nullable Object value, Comparator<Object> order) {
+        List<?> list = ValueConversions.asList(value);
+        if (list.contains(null)) {
+            throw new InvalidOperandException(
+                    "expected numbers or strings, but the list contains null");
+        }
+        return list.isEmpty() ? "" : Collections.min(list, order);
+    }
+
+    /** Orders numbers before strings and rejects values that cannot be ordered. */
+    private static int compare(Object left, Object right) {
+        boolean isNumber = left instanceof Number;
+        if (isNumber != right instanceof Number) {
+            return isNumber ? -1 : 1;
+        }
+        return isNumber
+                ? ValueConversions.asNumber(left).compareTo(ValueConversions.asNumber(right))
+                : ValueConversions.asKey(left).compareTo(ValueConversions.asKey(right));
+    }
+
+    private static String encode(@Nullable Object value) {
+        byte[] bytes =
+                switch (value) {
+                    case byte[] binary -> binary;
+                    case String text -> text.getBytes(StandardCharsets.UTF_8);
+                    case null, default -> ValueConversions.typeMismatch("text", value);
+                };
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    /**
+     * Decodes Base64. Returns a string if the result is valid UTF-8, and a byte array otherwise.
+     */
+    private static Object decode(@Nullable Object value) {
+        byte[] bytes;
+        try {
+            bytes = Base64.getDecoder().decode(ValueConversions.asKey(value));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidOperandException("the string is not valid Base64");
+        }
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        } catch (CharacterCodingException e) {
+            return bytes;
+        }
+    }
+
+    private static int intInRange(@Nullable Object argument, int min, int max) {
+        BigInteger number = ValueConversions.asNumber(argument).toBigInteger();
+        if (number.compareTo(BigInteger.valueOf(min)) < 0
+                || number.compareTo(BigInteger.valueOf(max)) > 0) {
+            throw new InvalidOperandException(
+                    ValueConversions.asString(argument)
+                            + " is out of range for a list of "
+                            + max
+                            + " items");
+        }
+        return number.intValue();
+    }
+
+    private static @Nullable Object nth(@Nullable Object value, List<@Nullable Object> args) {
+        List<?> list = ValueConversions.asList(value);
+        return list.get(intInRange(args.getFirst(), 1, list.size()) - 1);
+    }
+
+    private static Object random(@Nullable Object value, List<@Nullable Object> args) {
+        var list = new ArrayList<@Nullable Object>(ValueConversions.asList(value));
+        int sampleSize = intInRange(args.getFirst(), 0, list.size());
+        for (int i = 0; i < sampleSize; i++) {
+            Collections.swap(list, i, ThreadLocalRandom.current().nextInt(i, list.size()));
+        }
+        return new ArrayList<>(list.subList(0, sampleSize));
+    }
+
+    private static @Nullable Object get(@Nullable Object value, List<@Nullable Object> args) {
+        Map<?, ?> map = ValueConversions.asMap(value);
+        String key = ValueConversions.asKey(args.getFirst());
+        if (map.get(key) != null || map.containsKey(key)) {
+            return map.get(key);
+        }
+        if (args.size() == 1) {
+            throw new InvalidOperandException("no such field '" + key + "'");
+        }
+        return args.get(1);
+    }
+
+    private static Object put(@Nullable Object value, List<@Nullable Object> args) {
+        var map =
+                new LinkedHashMap<@Nullable Object, @Nullable Object>(
+                        ValueConversions.asMap(value));
+        map.put(ValueConversions.asKey(args.getFirst()), args.get(1));
+        return map;
+    }
+
+    /** Merges two maps; the right one wins for duplicate keys. {@code _} denotes the piped map. */
+    private static Object merge(@Nullable Object value, List<@Nullable Object> args) {
+        Object left = args.size() == 1 ? "_" : args.getFirst();
+        Object right = args.getLast();
+        if (args.size() == 2 && "_".equals(left) == "_".equals(right)) {
+            throw new InvalidOperandException(
+                    "exactly one argument must be _, the placeholder for the piped map");
+        }
+        var map =
+                new LinkedHashMap<@Nullable Object, @Nullable Object>(
+                        ValueConversions.asMap("_".equals(left) ? value : left));
+        map.putAll(ValueConversions.asMap("_".equals(right) ? value : right));
+        return map;
+    }
+
+    private static Object filterKeys(
+            @Nullable Object value, List<@Nullable Object> args, boolean keep) {
+        var names = new HashSet<@Nullable Object>(ValueConversions.asList(args.getFirst()));
+        var map =
+                new LinkedHashMap<@Nullable Object, @Nullable Object>(
+                        ValueConversions.asMap(value));
+        map.keySet().removeIf(name -> names.contains(name) != keep);
+        return map;
+    }
+}

@@ -1,0 +1,244 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.cluster.Cluster;
+import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.health.ReadyCheck;
+import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.http.LoginEndpoints;
+import io.patchbay.api.listener.ListenerRegistration;
+import io.patchbay.api.management.ManagementProcedure;
+import io.patchbay.api.management.ManagementProcedures;
+import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.serializer.Serializer;
+import io.patchbay.api.session.LocalSessions;
+import io.patchbay.api.store.Change;
+import io.patchbay.api.store.Store;
+import io.patchbay.gateway.rest.action.ForwardAction;
+import io.patchbay.gateway.rest.action.StaticAction;
+import io.patchbay.gateway.rest.action.WampCallAction;
+import io.patchbay.gateway.rest.action.WampPublishAction;
+import io.patchbay.gateway.rest.traffic.CircuitBreakerRegistry;
+import io.patchbay.http.client.HttpClient;
+import io.patchbay.support.reload.FileReloader;
+
+import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The API gateway component. Serves the loaded APIs on the public listener and provides their
+ * management procedures.
+ */
+@Component(
+        immediate = true,
+        service = {ManagementProcedures.class, MetricSource.class, ReadyCheck.class})
+public final class ApiGatewayComponent implements ManagementProcedures, MetricSource, ReadyCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ApiGatewayComponent.class);
+
+    private final ScheduledExecutorService worker =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("gateway").factory());
+
+    private final Collection<Serializer> serializers = new CopyOnWriteArrayList<>();
+    private final Map<String, ActionType> actionTypes = new ConcurrentHashMap<>();
+    private final Collection<LoginEndpoints> loginProviders = new CopyOnWriteArrayList<>();
+    private final GatewayMetrics metrics = new GatewayMetrics();
+    private final BundleContext bundle;
+    private final List<String> listener;
+    private final SessionPool sessionPool;
+    private final RealmTracker realmTracker;
+    private final ApiRegistry registry;
+    private final ApiProcedures procedures;
+    private final FileReloader apiFile;
+    private final ListenerRegistration storeListener;
+    private volatile @Nullable Cluster cluster;
+    private @Nullable ServiceRegistration<HttpRoute> registration;
+    private boolean deactivated;
+
+    @Activate
+    public ApiGatewayComponent(
+            BundleContext bundle,
+            @Reference GatewayConfiguration.Settings settings,
+            @Reference LocalSessions sessions,
+            @Reference Store store,
+            @Reference HttpClient http) {
+        this.bundle = bundle;
+        this.listener = settings.listeners();
+        Path base = Path.of(Optional.ofNullable(bundle.getProperty("patchbay.base")).orElse("."));
+
+        sessionPool = new SessionPool(sessions, settings.sessionTtl(), System::nanoTime);
+        realmTracker = new RealmTracker(sessions);
+        var forward = new ForwardAction(settings.forwardHosts(), http::send);
+        for (ActionType type :
+                List.of(
+                        new WampCallAction(),
+                        new WampPublishAction(),
+                        new StaticAction(),
+                        forward)) {
+            actionTypes.put(type.name(), type);
+        }
+        var bodyCodec = new BodyCodec(() -> serializers);
+        var repository = new ApiSpecRepository(store);
+        var breakers = new CircuitBreakerRegistry(System::nanoTime);
+        var services =
+                new GatewayExchange.Services(
+                        sessionPool, bodyCodec, new ResponseRenderer(bodyCodec), breakers, metrics);
+        registry =
+                new ApiRegistry(
+                        repository,
+                        () -> actionTypes,
+                        () -> loginProviders,
+                        services,
+                        this::nodeCount,
+                        this::setRouteEnabled);
+        procedures = new ApiProcedures(registry, repository, realmTracker);
+        storeListener = store.listen(this::onCommit);
+        registry.refresh(false);
+        apiFile =
+                new FileReloader(
+                        base.resolve(settings.apisFile()),
+                        new ApiFileLoader(registry, repository, procedures));
+        worker.scheduleWithFixedDelay(apiFile::poll, 0, 1, TimeUnit.SECONDS);
+        worker.scheduleWithFixedDelay(
+                () -> runLoggingErrors(sessionPool::evictExpired), 1, 1, TimeUnit.SECONDS);
+    }
+
+    private void onCommit(List<Change> committed) {
+        if (committed.stream()
+                .anyMatch(change -> change.map().equals(ApiSpecRepository.CURRENT_MAP))) {
+            worker.execute(() -> runLoggingErrors(() -> registry.refresh(false)));
+        }
+    }
+
+    private static void runLoggingErrors(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            LOG.error("API gateway background task failed", e);
+        }
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addSerializer(Serializer serializer) {
+        serializers.add(serializer);
+    }
+
+    void removeSerializer(Serializer serializer) {
+        serializers.remove(serializer);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addType(ActionType type) {
+        actionTypes.putIfAbsent(type.name(), type);
+        scheduleRecompile();
+    }
+
+    void removeType(ActionType type) {
+        actionTypes.remove(type.name(), type);
+        scheduleRecompile();
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addEndpoints(LoginEndpoints provider) {
+        loginProviders.add(provider);
+        scheduleRecompile();
+    }
+
+    void removeEndpoints(LoginEndpoints removed) {
+        loginProviders.remove(removed);
+        scheduleRecompile();
+    }
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
+    void setCluster(Cluster current) {
+        cluster = current;
+    }
+
+    void unsetCluster(Cluster removed) {
+        cluster = cluster == removed ? null : cluster;
+    }
+
+    private int nodeCount() {
+        Cluster current = cluster;
+        return current == null ? 1 : current.reachableNodes().size();
+    }
+
+    /**
+     * Schedules recompilation of all APIs. Does nothing after deactivation, when references are
+     * still being unbound.
+     */
+    private void scheduleRecompile() {
+        if (!worker.isShutdown()) {
+            worker.execute(() -> runLoggingErrors(() -> registry.refresh(true)));
+            worker.execute(apiFile::retryIfRejected);
+        }
+    }
+
+    /**
+     * Registers or unregisters the HTTP route, so that a gateway without APIs does not hold the
+     * listener open.
+     */
+    private synchronized void setRouteEnabled(boolean enabled) {
+        if (enabled && registration == null && !deactivated) {
+            var properties = new Hashtable<String, Object>(Map.of(HttpRoute.LISTENER, listener));
+            registration =
+                    bundle.registerService(
+                            HttpRoute.class, new GatewayRoute(registry::routeTable), properties);
+        } else if (!enabled && registration != null) {
+            registration.unregister();
+            registration = null;
+        }
+    }
+
+    @Override
+    public void collect(Sink sink) {
+        metrics.collect(sink);
+        sink.gauge(
+                "patchbay_gateway_apis_failed",
+                "Stored APIs that failed to deploy, fully or partially",
+                registry.errors().size());
+    }
+
+    @Override
+    public Optional<String> unmetCondition() {
+        return apiFile.unmetCondition();
+    }
+
+    @Override
+    public Collection<ManagementProcedure> procedures() {
+        return procedures.all();
+    }
+
+    @Deactivate
+    void deactivate() {
+        storeListener.close();
+        worker.shutdownNow();
+        synchronized (this) {
+            deactivated = true;
+        }
+        setRouteEnabled(false);
+        realmTracker.close();
+        sessionPool.close();
+    }
+}

@@ -1,0 +1,154 @@
+package io.patchbay.gateway.rest;
+
+import io.patchbay.api.http.HttpRequest;
+import io.patchbay.api.session.Identity;
+import io.patchbay.api.session.LocalSession;
+import io.patchbay.support.http.PercentEncoding;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/** Builds the {@code request} and {@code security} variables for template expressions. */
+final class RequestVariables {
+    private RequestVariables() {}
+
+    /**
+     * Returns the {@code request} variable.
+     *
+     * @param bindings the percent-encoded path parameters
+     */
+    static Map<String, @Nullable Object> request(
+            HttpRequest http,
+            Map<String, String> bindings,
+            @Nullable Object body,
+            String language,
+            String id) {
+        var view = HashMap.<String, @Nullable Object>newHashMap(16);
+        String path = http.target().path();
+        view.put("id", id);
+        view.put("method", http.method().toLowerCase(Locale.ROOT));
+        view.put("scheme", http.target().scheme());
+        view.put("peername", peer(http));
+        view.put(
+                "path",
+                path.length() > 1 && path.endsWith("/")
+                        ? path.substring(0, path.length() - 1)
+                        : path);
+        view.put("host", http.target().host());
+        view.put("port", (long) http.target().port());
+        view.put("headers", joinHeaders(http.headers()));
+        view.put("language", language);
+        view.put("query_string", http.target().query());
+        view.put("query_params", lastValues(http.query()));
+        view.put("bindings", decodeBindings(bindings));
+        view.put("body", body);
+        view.put("body_length", (long) http.body().length);
+        return view;
+    }
+
+    private static Map<String, String> decodeBindings(Map<String, String> bindings) {
+        if (bindings.isEmpty()) {
+            return bindings;
+        }
+        var decoded = HashMap.<String, String>newHashMap(bindings.size());
+        bindings.forEach((name, value) -> decoded.put(name, PercentEncoding.decode(value)));
+        return decoded;
+    }
+
+    /**
+     * Returns the variables for an upstream path template. Values are percent-encoded so that they
+     * cannot escape their path segment; the request path and path parameters retain their original
+     * encoding.
+     *
+     * @param context the unencoded variables
+     * @param bindings the percent-encoded path parameters
+     * @param referencedPaths the variable paths that the template references
+     */
+    static Map<String, Map<String, @Nullable Object>> pathContext(
+            Map<String, Object> context,
+            Map<String, String> bindings,
+            Set<String> referencedPaths) {
+        var view = new HashMap<String, Map<String, @Nullable Object>>();
+        for (String reference : referencedPaths) {
+            String[] names = reference.split("\\.");
+            var fields = view.computeIfAbsent(names[0], key -> new HashMap<>());
+            if (context.get(names[0]) instanceof Map<?, ?> source) {
+                source.forEach(
+                        (name, value) -> {
+                            if (names.length == 1 || names[1].equals(name)) {
+                                fields.put(String.valueOf(name), percentEncode(value));
+                            }
+                        });
+            }
+        }
+        Map<String, @Nullable Object> request = view.get("request");
+        if (request != null && context.get("request") instanceof Map<?, ?> source) {
+            request.replace("path", source.get("path"));
+            request.replace("bindings", bindings);
+        }
+        return view;
+    }
+
+    private static @Nullable Object percentEncode(@Nullable Object value) {
+        return switch (value) {
+            case String text -> PercentEncoding.encode(text);
+            case List<?> list -> list.stream().map(RequestVariables::percentEncode).toList();
+            case Map<?, ?> map -> {
+                var encoded = new HashMap<Object, @Nullable Object>();
+                map.forEach((name, fieldValue) -> encoded.put(name, percentEncode(fieldValue)));
+                yield encoded;
+            }
+            case null, default -> value;
+        };
+    }
+
+    private static String peer(HttpRequest http) {
+        return http.connection().remote() instanceof InetSocketAddress inet
+                        && inet.getAddress() != null
+                ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
+                : "";
+    }
+
+    private static Map<String, Object> joinHeaders(Map<String, List<String>> headers) {
+        var joined = HashMap.<String, Object>newHashMap(headers.size());
+        headers.forEach(
+                (name, values) ->
+                        joined.put(
+                                name,
+                                values.size() == 1
+                                        ? values.getFirst()
+                                        : String.join(", ", values)));
+        return joined;
+    }
+
+    private static Map<String, Object> lastValues(Map<String, List<String>> query) {
+        if (query.isEmpty()) {
+            return Map.of();
+        }
+        var last = HashMap.<String, Object>newHashMap(query.size());
+        query.forEach((name, values) -> last.put(name, values.getLast()));
+        return last;
+    }
+
+    /** Returns the {@code security} variable. */
+    static Map<String, Object> security(LocalSession session, String language) {
+        Identity identity = session.identity();
+
+        return Map.of(
+                "realm_uri", session.realm().toString(),
+                "session", session.id(),
+                "client_id", identity.authextra().string("client_id", ""),
+                "username", identity.authid(),
+                "authid", identity.authid(),
+                "authmethod", identity.authmethod(),
+                "groups", identity.activeRoles(),
+                "locale", language,
+                "meta", identity.authextra().dict("meta").asMap());
+    }
+}

@@ -1,0 +1,60 @@
+package io.patchbay.http.client;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A pool of idle outbound connections per server. Thread-safe. */
+final class ClientConnectionPool {
+    private final Map<Upstream, Deque<ClientConnection>> idleConnections = new HashMap<>();
+    private boolean isClosed;
+
+    /**
+     * Removes the most recently used connection, or returns null. LIFO order lets surplus
+     * connections expire.
+     */
+    synchronized @Nullable ClientConnection acquire(Upstream server) {
+        Deque<ClientConnection> connections = idleConnections.get(server);
+        ClientConnection last = connections == null ? null : connections.pollLast();
+        if (connections != null && connections.isEmpty()) {
+            idleConnections.remove(server);
+        }
+        return last;
+    }
+
+    /** Adds an idle connection. Returns false if the pool is closed. */
+    synchronized boolean add(Upstream server, ClientConnection connection) {
+        if (!isClosed) {
+            idleConnections.computeIfAbsent(server, key -> new ArrayDeque<>()).addLast(connection);
+        }
+        return !isClosed;
+    }
+
+    /** Removes an idle connection. Returns false if it has already been acquired. */
+    synchronized boolean remove(Upstream server, ClientConnection connection) {
+        Deque<ClientConnection> connections = idleConnections.get(server);
+        if (connections == null || !connections.remove(connection)) {
+            return false;
+        }
+        if (connections.isEmpty()) {
+            idleConnections.remove(server);
+        }
+        return true;
+    }
+
+    /** Closes the idle connections. Connections in use are closed when their request completes. */
+    void close() {
+        List<ClientConnection> connections = new ArrayList<>();
+        synchronized (this) {
+            isClosed = true;
+            idleConnections.values().forEach(connections::addAll);
+            idleConnections.clear();
+        }
+        connections.forEach(ClientConnection::close);
+    }
+}

@@ -1,0 +1,135 @@
+package io.patchbay.http.message;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.patchbay.api.http.HttpResponse;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/** Validates route responses and converts them to Netty messages. */
+public final class NettyResponseFactory {
+    /** Headers that the listener sets and a route cannot override. */
+    private static final Set<String> RESERVED_HEADERS =
+            Set.of("connection", "content-length", "date", "keep-alive", "transfer-encoding");
+
+    private NettyResponseFactory() {}
+
+    /**
+     * Builds a response with a complete body.
+     *
+     * @param defaultHeaders the headers to add unless the route sets them
+     * @throws IllegalArgumentException if the status or a header is invalid
+     */
+    public static DefaultFullHttpResponse full(
+            RequestHead request,
+            HttpResponse response,
+            Map<String, String> defaultHeaders,
+            boolean keepAlive) {
+        boolean sendsBody = !request.isHead() && mayHaveBody(response.status());
+        ByteBuf body =
+                sendsBody && response.body().length > 0
+                        ? Unpooled.wrappedBuffer(response.body())
+                        : Unpooled.EMPTY_BUFFER;
+        var message = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status(response), body);
+        HttpHeaders headers = message.headers();
+        addHeaders(headers, request, response, defaultHeaders, keepAlive);
+        if (mayHaveBody(response.status())) {
+            headers.set(HttpHeaderNames.CONTENT_LENGTH, response.body().length);
+        }
+        return message;
+    }
+
+    /**
+     * Builds the head of a streamed response. {@link io.patchbay.http.stream.OutgoingBody} enforces
+     * a declared length. Without one, the body is chunked or delimited by closing the connection.
+     *
+     * @param defaultHeaders the headers to add unless the route sets them
+     * @throws IllegalArgumentException if the status or a header is invalid
+     */
+    public static DefaultHttpResponse streamed(
+            RequestHead request,
+            HttpResponse response,
+            Map<String, String> defaultHeaders,
+            boolean keepAlive) {
+        var message = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status(response));
+        HttpHeaders headers = message.headers();
+        addHeaders(headers, request, response, defaultHeaders, keepAlive);
+        long length = length(response);
+        if (length >= 0) {
+            headers.set(HttpHeaderNames.CONTENT_LENGTH, length);
+        } else if (mayHaveBody(response.status())
+                && !request.isHead()
+                && request.supportsChunked()) {
+            headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+        }
+        return message;
+    }
+
+    /**
+     * Returns the declared {@code Content-Length}, or -1 if absent.
+     *
+     * @throws IllegalArgumentException if the header is invalid
+     */
+    public static long length(HttpResponse response) {
+        for (var header : response.headers().entrySet()) {
+            if (header.getKey().equalsIgnoreCase("content-length")) {
+                List<String> values = header.getValue();
+                long length = values.size() == 1 ? Long.parseLong(values.get(0)) : -1;
+                if (length < 0) {
+                    throw new IllegalArgumentException("Invalid Content-Length: " + values);
+                }
+                return length;
+            }
+        }
+        return -1;
+    }
+
+    public static boolean mayHaveBody(int status) {
+        return status != 204 && status != 304;
+    }
+
+    private static HttpResponseStatus status(HttpResponse response) {
+        if (response.status() < 200 || response.status() > 599) {
+            throw new IllegalArgumentException(
+                    "HTTP status must be from 200 to 599: " + response.status());
+        }
+        return HttpResponseStatus.valueOf(response.status());
+    }
+
+    private static void addHeaders(
+            HttpHeaders headers,
+            RequestHead request,
+            HttpResponse response,
+            Map<String, String> defaultHeaders,
+            boolean keepAlive) {
+        response.headers()
+                .forEach(
+                        (name, values) -> {
+                            if (!RESERVED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+                                headers.add(name, values);
+                            }
+                        });
+        headers.set(HttpHeaderNames.DATE, DateHeader.now());
+        defaultHeaders.forEach(
+                (name, value) -> {
+                    if (!headers.contains(name)) {
+                        headers.set(name, value);
+                    }
+                });
+        HttpUtil.setKeepAlive(headers, request.head().protocolVersion(), keepAlive);
+        if (headers.contains(HttpHeaderNames.UPGRADE)) {
+            headers.add(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.patchbay.launcher;
+
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Evaluates all {@code ReadyCheck} services. Queries the service registry every time, because a
+ * service listener might be notified of a new check only after its dependents have become ready.
+ */
+record ReadyCheckEvaluator(BundleContext system) {
+    private static final String READY_CHECK_SERVICE = "io.patchbay.api.health.ReadyCheck";
+
+    /** Returns the reasons why the router is not ready, or an empty list if it is ready. */
+    List<String> unmetCondition() {
+        List<ServiceReference<?>> evaluated = checks().toList();
+        List<String> pending =
+                evaluated.stream().map(this::evaluate).flatMap(Optional::stream).sorted().toList();
+        // A check may have passed only because another one was registered in the meantime.
+        return pending.isEmpty() && !checks().allMatch(evaluated::contains)
+                ? unmetCondition()
+                : pending;
+    }
+
+    private Stream<ServiceReference<?>> checks() {
+        try {
+            return Stream.ofNullable(system.getAllServiceReferences(READY_CHECK_SERVICE, null))
+                    .flatMap(Stream::of);
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e); // impossible without a filter
+        }
+    }
+
+    private Optional<String> evaluate(ServiceReference<?> reference) {
+        if (!(system.getService(reference) instanceof Supplier<?> check)) {
+            // The bundle is null if the service was unregistered.
+            return Optional.ofNullable(reference.getBundle())
+                    .map(
+                            bundle ->
+                                    "a component of "
+                                            + bundle.getSymbolicName()
+                                            + " has not started");
+        }
+        try {
+            return ((Optional<?>) check.get()).map(String::valueOf);
+        } catch (RuntimeException | LinkageError e) {
+            return Optional.of(check.getClass().getName() + ": readiness check failed: " + e);
+        } finally {
+            system.ungetService(reference);
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package io.patchbay.net;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.util.AttributeKey;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Charges an accepted channel to the budget for unauthenticated peers, and closes the channel when
+ * the budget sheds it. Must be used on the channel's event loop.
+ *
+ * <p>The estimate covers a fixed overhead, unsent output and all input. Input counts as retained
+ * unless the protocol reports otherwise, so a handler that does no accounting is still bounded.
+ * Protocols report only what can be larger in memory than on the wire. All sizes are in bytes.
+ */
+public final class ChannelMemoryAccount {
+    private static final AttributeKey<ChannelMemoryAccount> KEY =
+            AttributeKey.valueOf(ChannelMemoryAccount.class, "memory");
+    private static final int CHANNEL_BYTES = 5 * 1024;
+    private static final int TLS_BYTES = 24 * 1024;
+
+    /** Estimates are rounded up to this, so that most reads do not take the budget's lock. */
+    private static final int STEP_BYTES = 4096;
+
+    private final Channel channel;
+    private final @Nullable EventLoops loops;
+    private @Nullable Meter meter;
+    private long overhead;
+
+    private ChannelMemoryAccount(Channel channel, @Nullable EventLoops loops) {
+        this.channel = channel;
+        this.loops = loops;
+    }
+
+    static void install(Channel channel, EventLoops loops, boolean tls) {
+        var memory = new ChannelMemoryAccount(channel, loops);
+        memory.overhead = CHANNEL_BYTES + (tls ? TLS_BYTES : 0L);
+        channel.attr(KEY).set(memory);
+        memory.markUnauthenticated();
+    }
+
+    /**
+     * Returns the accounting of a channel, or of its parent for a multiplexed stream. It charges
+     * nothing if the channel was not accepted by a {@link SocketListener}.
+     */
+    public static ChannelMemoryAccount of(Channel channel) {
+        if (channel.hasAttr(KEY)) {
+            return channel.attr(KEY).get();
+        }
+        return channel.parent() == null
+                ? new ChannelMemoryAccount(channel, null)
+                : of(channel.parent());
+    }
+
+    /** Stops charging the channel because its peer has authenticated. */
+    public void markAuthenticated() {
+        if (meter != null) {
+            channel.pipeline().remove(meter);
+        }
+    }
+
+    /** Starts charging the channel, unless it is charged already. */
+    public void markUnauthenticated() {
+        if (meter == null && loops != null && channel.isOpen()) {
+            var added = new Meter(loops.unauthenticatedBudget().open(closeLater(loops)));
+            meter = added;
+            channel.pipeline().addFirst(added);
+            added.update();
+        }
+    }
+
+    /**
+     * Opens an account for partially received messages that closes the channel when it is shed.
+     * Returns null if the channel is unauthenticated, and so charged already, or was not accepted
+     * by a {@link SocketListener}.
+     */
+    MemoryBudget.@Nullable Account openInboundAccount() {
+        return loops == null || meter != null
+                ? null
+                : loops.inboundBudget().open(closeLater(loops));
+    }
+
+    private Runnable closeLater(EventLoops eventLoops) {
+        NettyLoop loop = eventLoops.loop(channel.eventLoop());
+        return () -> loop.execute(() -> channel.unsafe().close(channel.unsafe().voidPromise()));
+    }
+
+    /** Returns whether the channel was shed and is about to close; input must then be dropped. */
+    public boolean isShed() {
+        return meter != null && meter.account.isShed();
+    }
+
+    /** Adds memory that a handler holds, or subtracts it again if the amount is negative. */
+    public void adjust(long bytes) {
+        overhead += bytes;
+        if (meter != null) {
+            meter.update();
+        }
+    }
+
+    /**
+     * Makes room for output that is about to be written. Returns false if the channel is shed
+     * instead; the output must then be dropped, because the close may be queued behind many tasks.
+     */
+    public boolean admitsOutput(long bytes) {
+        overhead += bytes;
+        boolean admitted = addInput(0);
+        overhead -= bytes; // from the next update on, the bytes count as pending output
+        return admitted;
+    }
+
+    /** Reports the input that the protocol still holds, apart from the most recent read. */
+    public void setInput(long bytes) {
+        if (meter != null) {
+            meter.input = bytes + meter.lastRead;
+            meter.update();
+        }
+    }
+
+    /** Reports an upper bound for the input still held, apart from the most recent read. */
+    public void limitInput(long bytes) {
+        if (meter != null && meter.input > bytes + meter.lastRead) {
+            setInput(bytes);
+        }
+    }
+
+    /** Adds data derived from the input; returns false if the channel is shed. */
+    boolean addInput(long bytes) {
+        if (meter != null) {
+            meter.input += bytes;
+            meter.update();
+        }
+        return !isShed();
+    }
+
+    /** See {@link MemoryBudget.Account#retain}. */
+    public Runnable retain() {
+        return meter == null ? () -> {} : meter.account.retain();
+    }
+
+    /** The first handler of the pipeline while the peer is unauthenticated. */
+    private final class Meter extends ChannelDuplexHandler {
+        private final MemoryBudget.Account account;
+        private long input;
+        private long lastRead;
+        private long output;
+        private long charged;
+
+        Meter(MemoryBudget.Account account) {
+            this.account = account;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object message) {
+            if (!(message instanceof ByteBuf in)) {
+                context.fireChannelRead(message);
+                return;
+            }
+            lastRead = 2L * in.readableBytes(); // buffers grow by doubling
+            if (!addInput(lastRead)) {
+                in.release();
+            } else if (in.capacity() <= lastRead) {
+                context.fireChannelRead(in);
+            } else {
+                // A decoder that waits for more input would retain the whole read buffer.
+                ByteBuf copy = context.alloc().heapBuffer(in.readableBytes()).writeBytes(in);
+                in.release();
+                context.fireChannelRead(copy);
+            }
+        }
+
+        @Override
+        public void flush(ChannelHandlerContext context) {
+            context.flush();
+            update();
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext context) {
+            if (channel.isWritable()) {
+                context.executor().execute(this::update);
+            }
+            context.fireChannelWritabilityChanged();
+        }
+
+        @Override
+        public void handlerRemoved(ChannelHandlerContext context) {
+            meter = null;
+            account.close();
+        }
+
+        void update() {
+            ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
+            long pending = outbound == null ? 0 : outbound.totalPendingWriteBytes();
+            // The last unsent slice of a response retains all of it.
+            output = pending == 0 ? 0 : Math.max(output, pending);
+            long estimate = Math.ceilDiv(overhead + input + output, STEP_BYTES) * STEP_BYTES;
+            if (estimate < charged) {
+                account.shrinkTo(estimate);
+                charged = estimate;
+            } else if (estimate > charged && account.reserve(estimate - charged)) {
+                charged = estimate;
+            }
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package io.patchbay.net;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.support.crypto.Pem;
+import io.patchbay.support.reload.FileWatch;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+
+/**
+ * A key manager that selects the server certificate by SNI (RFC 6066 section 3), defaulting to the
+ * first one. Reloaded certificates apply to new connections. Thread-safe.
+ */
+final class SniCertificateSelector extends X509ExtendedKeyManager {
+    private static final Logger LOG = LoggerFactory.getLogger(SniCertificateSelector.class);
+    private static final int DNS_NAME = 2;
+
+    private record Entry(
+            String alias, List<String> names, X509Certificate[] chain, PrivateKey key) {
+        boolean matchesHost(String host) {
+            int dot = host.indexOf('.');
+            String wildcard = dot < 0 ? host : "*" + host.substring(dot);
+            return names.contains(host) || names.contains(wildcard);
+        }
+    }
+
+    private final String source;
+    private final List<CertificateKeyFiles> files;
+    private final FileWatch watch;
+    private volatile List<Entry> entries;
+    private volatile List<Entry> previous = List.of();
+    private int generation;
+
+    /**
+     * Loads the certificates and keys.
+     *
+     * @param source the configuration file name, for error messages
+     * @throws ConfigException if a file is unreadable or invalid
+     */
+    SniCertificateSelector(String source, List<CertificateKeyFiles> files) {
+        this.source = source;
+        this.files = files;
+        this.watch =
+                new FileWatch(
+                        files.stream()
+                                .flatMap(
+                                        keyFiles ->
+                                                Stream.of(keyFiles.certificate(), keyFiles.key()))
+                                .toList());
+        watch.hasChanged();
+        this.entries = read();
+    }
+
+    /** Reloads the files if they changed, keeping the current certificates on failure. Blocks. */
+    synchronized void refresh() {
+        if (!watch.hasChanged()) {
+            return;
+        }
+        try {
+            List<Entry> next = read();
+            previous = entries;
+            entries = next;
+            LOG.info("{}: reloaded TLS certificates, valid until {}", source, expiry());
+        } catch (ConfigException e) {
+            LOG.error("{}; keeping the previous TLS certificates", e.getMessage());
+        }
+    }
+
+    /** Returns the earliest certificate expiry. */
+    Instant expiry() {
+        return entries.stream()
+                .map(entry -> entry.chain[0].getNotAfter().toInstant())
+                .min(Instant::compareTo)
+                .orElse(Instant.MAX);
+    }
+
+    private List<Entry> read() {
+        generation++;
+        var loaded = new ArrayList<Entry>();
+        for (CertificateKeyFiles keyFiles : files) {
+            loaded.add(read(keyFiles, generation + "." + loaded.size()));
+        }
+        return List.copyOf(loaded);
+    }
+
+    private Entry read(CertificateKeyFiles keyFiles, String alias) {
+        X509Certificate[] chain;
+        try {
+            chain = Pem.readCertificates(keyFiles.certificate());
+        } catch (IOException | GeneralSecurityException e) {
+            throw invalid("tls.certificate.file", keyFiles.certificate(), e);
+        }
+        try {
+            PrivateKey key = Pem.readPrivateKey(keyFiles.key(), chain[0]);
+            return new Entry(alias, names(chain[0]), chain, key);
+        } catch (IOException | GeneralSecurityException e) {
+            throw invalid("tls.key.file", keyFiles.key(), e);
+        }
+    }
+
+    private ConfigException invalid(String key, Path file, Exception cause) {
+        return new ConfigException(source, key, file, "valid PEM (" + cause.getMessage() + ")");
+    }
+
+    private static List<String> names(X509Certificate certificate)
+            throws CertificateParsingException {
+        var names = new ArrayList<String>();
+        var alternatives = certificate.getSubjectAlternativeNames();
+        for (List<?> alternative : alternatives == null ? List.<List<?>>of() : alternatives) {
+            if (alternative.get(0).equals(DNS_NAME)) {
+                names.add(alternative.get(1).toString().toLowerCase(Locale.ROOT));
+            }
+        }
+        return List.copyOf(names);
+    }
+
+    private Optional<Entry> entry(@Nullable String alias) {
+        for (List<Entry> candidates : List.of(entries, previous)) {
+            for (Entry entry : candidates) {
+                if (entry.alias.equals(alias)) {
+                    return Optional.of(entry);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public @Nullable String chooseEngineServerAlias(
+            String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
+        List<Entry> loaded = entries;
+        String host = host(engine);
+        List<Entry> matching = loaded.stream().filter(entry -> entry.matchesHost(host)).toList();
+        return (matching.isEmpty() ? loaded.subList(0, 1) : matching)
+                .stream()
+                        .filter(entry -> hasKeyType(keyType, entry))
+                        .map(Entry::alias)
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    private static boolean hasKeyType(String keyType, Entry entry) {
+        String algorithm = entry.chain[0].getPublicKey().getAlgorithm();
+        return keyType.equals(algorithm) || keyType.startsWith(algorithm + "_");
+    }
+
+    private static String host(SSLEngine engine) {
+        if (engine.getHandshakeSession() instanceof ExtendedSSLSession session) {
+            for (SNIServerName name : session.getRequestedServerNames()) {
+                if (name instanceof SNIHostName host) {
+                    return host.getAsciiName().toLowerCase(Locale.ROOT);
+                }
+            }
+        }
+        return "";
+    }
+
+    @Override
+    public X509Certificate @Nullable [] getCertificateChain(String alias) {
+        return entry(alias).map(found -> found.chain.clone()).orElse(null);
+    }
+
+    @Override
+    public @Nullable PrivateKey getPrivateKey(String alias) {
+        return entry(alias).map(Entry::key).orElse(null);
+    }
+
+    @Override
+    public @Nullable String chooseServerAlias(
+            String keyType, Principal @Nullable [] issuers, Socket socket) {
+        return null;
+    }
+
+    @Override
+    public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
+        return entries.stream().map(Entry::alias).toArray(String[]::new);
+    }
+
+    @Override
+    public String @Nullable [] getClientAliases(String keyType, Principal @Nullable [] issuers) {
+        return null;
+    }
+
+    @Override
+    public @Nullable String chooseClientAlias(
+            String[] keyTypes, Principal @Nullable [] issuers, Socket socket) {
+        return null;
+    }
+}

@@ -1,0 +1,218 @@
+package io.patchbay.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler.Sharable;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.transport.ConnectOptions;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+/** A server or client TLS context that uses the JDK provider. Thread-safe. */
+public final class TlsContext {
+    private static final CloseNotifyHandler CLOSE_NOTIFY_HANDLER = new CloseNotifyHandler();
+
+    private final SslContext context;
+    private final @Nullable SniCertificateSelector keys;
+
+    /** The destination for SNI and host name verification, or null if there is none. */
+    private final @Nullable ConnectOptions server;
+
+    private TlsContext(
+            SslContext context,
+            @Nullable SniCertificateSelector keys,
+            @Nullable ConnectOptions server) {
+        this.context = context;
+        this.keys = keys;
+        this.server = server;
+    }
+
+    /**
+     * Creates a server context. Blocks while reading the PEM files.
+     *
+     * @param source the configuration file name, for error messages
+     * @throws ConfigException if a file is unreadable or invalid
+     */
+    public static TlsContext forServer(String source, TlsSettings settings) {
+        checkFiles(source, settings);
+        var keys = new SniCertificateSelector(source, settings.keys());
+        SslContextBuilder builder = SslContextBuilder.forServer(keys);
+        if (!settings.applicationProtocols().isEmpty()) {
+            builder.applicationProtocolConfig(alpnConfig(settings.applicationProtocols()));
+        }
+        return new TlsContext(build(builder, source, settings), keys, null);
+    }
+
+    /**
+     * Creates a client context for mutual TLS that presents the configured certificate and trusts
+     * the client CAs. Host name verification is disabled, so the caller must check the server's
+     * identity. Blocks while reading the PEM files.
+     *
+     * @param source the configuration file name, for error messages
+     * @throws ConfigException if a file is unreadable or invalid
+     */
+    public static TlsContext forClient(String source, TlsSettings settings) {
+        checkFiles(source, settings);
+        SslContextBuilder builder = SslContextBuilder.forClient();
+        try {
+            builder.keyManager(settings.certificate().toFile(), settings.key().toFile());
+        } catch (IllegalArgumentException e) {
+            throw invalid(source, "tls.key.file", settings.key(), e);
+        }
+        builder.endpointIdentificationAlgorithm(null);
+        return new TlsContext(build(builder, source, settings), null, null);
+    }
+
+    /**
+     * Creates a client context for a connection to the given host. Blocks while reading the PEM
+     * files.
+     *
+     * @throws SSLException if a file is unreadable or invalid
+     */
+    public static TlsContext forDestination(ConnectOptions server, ConnectOptions.Tls settings)
+            throws SSLException {
+        SslContextBuilder builder =
+                SslContextBuilder.forClient()
+                        .sslProvider(SslProvider.JDK)
+                        .protocols(settings.versions());
+        try {
+            settings.trustedCertificates().ifPresent(ca -> builder.trustManager(ca.toFile()));
+            if (settings.certificate().isPresent() && settings.key().isPresent()) {
+                builder.keyManager(
+                        settings.certificate().get().toFile(), settings.key().get().toFile());
+            }
+        } catch (IllegalArgumentException e) {
+            throw new SSLException("Cannot load a PEM file (" + e.getMessage() + ")", e);
+        }
+        if (!settings.verifyPeer()) {
+            builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+            builder.endpointIdentificationAlgorithm(null);
+        }
+        return new TlsContext(builder.build(), null, server);
+    }
+
+    private static void checkFiles(String source, TlsSettings settings) {
+        for (CertificateKeyFiles files : settings.keys()) {
+            requireReadable(source, "tls.certificate.file", files.certificate());
+            requireReadable(source, "tls.key.file", files.key());
+        }
+        settings.clientCa().ifPresent(ca -> requireReadable(source, "tls.client.ca.file", ca));
+    }
+
+    private static SslContext build(
+            SslContextBuilder builder, String source, TlsSettings settings) {
+        configureTrust(builder, source, settings);
+        try {
+            return builder.sslProvider(SslProvider.JDK)
+                    .clientAuth(settings.clientAuth())
+                    .protocols(settings.protocols())
+                    .build();
+        } catch (SSLException | IllegalArgumentException e) {
+            throw invalid(source, "tls.certificate.file", settings.certificate(), e);
+        }
+    }
+
+    /**
+     * Configures ALPN so that a client without a matching protocol falls back to the default one.
+     */
+    private static ApplicationProtocolConfig alpnConfig(List<String> protocols) {
+        return new ApplicationProtocolConfig(
+                ApplicationProtocolConfig.Protocol.ALPN,
+                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                protocols);
+    }
+
+    /** Reloads changed certificate files for new connections. Blocks. */
+    void refresh() {
+        if (keys != null) {
+            keys.refresh();
+        }
+    }
+
+    /** Returns the earliest expiry of the server certificates. */
+    Instant expiry() {
+        return keys == null ? Instant.MAX : keys.expiry();
+    }
+
+    /**
+     * Adds TLS to the pipeline, ahead of the transport's handlers, with a ten-second handshake
+     * timeout. A {@code close_notify} closes the channel like a TCP half-close, because the peer
+     * may be waiting for ours.
+     */
+    void install(Channel channel) {
+        SslHandler handler =
+                server == null
+                        ? context.newHandler(channel.alloc())
+                        : context.newHandler(channel.alloc(), server.host(), server.port());
+        channel.pipeline().addLast(handler, CLOSE_NOTIFY_HANDLER);
+    }
+
+    @Sharable
+    private static final class CloseNotifyHandler extends ChannelInboundHandlerAdapter {
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event)
+                throws Exception {
+            if (event instanceof SslCloseCompletionEvent) {
+                context.close();
+            }
+            super.userEventTriggered(context, event);
+        }
+    }
+
+    /** Returns the peer's certificate chain; empty if it presented none or TLS is not used. */
+    static List<X509Certificate> peerCertificates(Channel channel) {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        var chain = new ArrayList<X509Certificate>();
+        if (handler != null) {
+            try {
+                for (Certificate certificate :
+                        handler.engine().getSession().getPeerCertificates()) {
+                    chain.add((X509Certificate) certificate);
+                }
+            } catch (SSLPeerUnverifiedException e) {
+                return List.of();
+            }
+        }
+        return List.copyOf(chain);
+    }
+
+    private static void configureTrust(
+            SslContextBuilder builder, String source, TlsSettings settings) {
+        try {
+            settings.clientCa().ifPresent(ca -> builder.trustManager(ca.toFile()));
+        } catch (IllegalArgumentException e) {
+            throw invalid(source, "tls.client.ca.file", settings.clientCa().orElseThrow(), e);
+        }
+    }
+
+    private static void requireReadable(String source, String key, Path file) {
+        if (!Files.isReadable(file)) {
+            throw new ConfigException(source, key, file, "a readable PEM file");
+        }
+    }
+
+    private static ConfigException invalid(String source, String key, Path file, Exception error) {
+        Throwable cause = error.getCause() == null ? error : error.getCause();
+        return new ConfigException(source, key, file, "valid PEM (" + cause.getMessage() + ")");
+    }
+}

@@ -1,0 +1,48 @@
+package io.patchbay.security.record;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.json.InvalidJsonException;
+import io.patchbay.json.Json;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads and writes the JSON form of records. */
+public final class RecordJsonCodec {
+    private RecordJsonCodec() {}
+
+    public static @Nullable Object read(Path file) {
+        byte[] json;
+        try {
+            json = Files.readAllBytes(file);
+        } catch (IOException e) {
+            throw new ConfigException(file + ": cannot be read: " + e.getMessage());
+        }
+        return read(file.toString(), json);
+    }
+
+    public static @Nullable Object read(String document, byte[] json) {
+        try {
+            return Json.read(json);
+        } catch (InvalidJsonException e) {
+            throw new ConfigException(document + ", " + e.getMessage());
+        }
+    }
+
+    /** Reads a document received from a peer; see {@link Json#readUntrusted}. */
+    public static @Nullable Object readUntrusted(String document, byte[] json) {
+        try {
+            return Json.readUntrusted(json);
+        } catch (InvalidJsonException e) {
+            throw new ConfigException(document + ", " + e.getMessage());
+        }
+    }
+
+    /** Writes canonical JSON, so that equal values produce equal bytes. */
+    public static byte[] write(Object value) {
+        return Json.canonical(value);
+    }
+}

@@ -1,0 +1,20 @@
+package io.patchbay.security.record;
+
+/**
+ * The format of role names in grants: {@code all} (every non-anonymous client), {@code anonymous},
+ * {@code user/name} or {@code group/name}.
+ */
+public final class RoleNameFormat {
+    public static final String USER_PREFIX = "user/";
+    public static final String GROUP_PREFIX = "group/";
+
+    private RoleNameFormat() {}
+
+    public static String user(String username) {
+        return USER_PREFIX + username;
+    }
+
+    public static String group(String name) {
+        return GROUP_PREFIX + name;
+    }
+}

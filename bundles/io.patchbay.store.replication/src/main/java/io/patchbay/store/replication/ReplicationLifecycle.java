@@ -1,0 +1,361 @@
+package io.patchbay.store.replication;
+
+import io.patchbay.api.cluster.ClusterIdentity;
+import io.patchbay.api.store.LocalStore;
+import io.patchbay.api.store.Store;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.store.replication.replica.Replica;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Replicates the local store once other nodes exist, and decides when the store may be used. An
+ * empty node must first copy a peer's records or establish that it is the first node. A restarted
+ * node must first catch up, so that it does not accept revoked credentials. Thread-safe and
+ * non-blocking.
+ */
+final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
+    /**
+     * The services that cluster initialisation needs. Never called with this object's monitor held.
+     */
+    interface BootstrapContext {
+        /** See {@link io.patchbay.api.cluster.Cluster#bootstrapBlocker}. */
+        Optional<String> blocker(Set<String> emptyNodes);
+
+        void announceIdentity();
+
+        /** Unregisters the store service and returns when its users have stopped. */
+        void withdrawStore();
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicationLifecycle.class);
+
+    private static final String EXPELLED_MESSAGE =
+            "this node was expelled from the cluster; see docs/replication.md for how to rejoin";
+
+    private final LocalStore local;
+    private final MergeRuleRegistry rules;
+    private final String node;
+    private final Consumer<Store> onStoreReady;
+    private final Consumer<String> shutdownAction;
+    private final BootstrapContext context;
+    private final StoredClusterIdentity identity;
+
+    /** Whether the node started with records, which it may use without asking its seeds. */
+    private final boolean hasOwnRecords;
+
+    /** Orders the registration and withdrawal of the store service. */
+    private final Object publication = new Object();
+
+    private volatile ReplicatedStore store;
+    private volatile Set<String> peers = Set.of();
+    private volatile boolean isResetting;
+    private boolean awaitsDefaults;
+
+    private final ReplicationChannels channels = new ReplicationChannels();
+    private final CatchUpCheck catchUp;
+    private volatile boolean isOpen;
+    private boolean isOpening;
+    private volatile @Nullable Replicator replicator;
+    private volatile ReplicaState state = ReplicaState.STANDALONE;
+    private volatile String pendingCondition = "cluster discovery";
+
+    /**
+     * @param node the name of this node
+     * @param onStoreReady is given the store when it can be used, and a new one after a withdrawal
+     * @param shutdownAction is told why the router must end: the others have expelled it while in
+     *     use
+     */
+    ReplicationLifecycle(
+            LocalStore local,
+            MergeRuleRegistry rules,
+            String node,
+            Consumer<Store> onStoreReady,
+            Consumer<String> shutdownAction,
+            BootstrapContext context) {
+        this.shutdownAction = shutdownAction;
+        this.local = local;
+        this.rules = rules;
+        this.node = node;
+        this.onStoreReady = onStoreReady;
+        this.context = context;
+        this.identity = new StoredClusterIdentity(local);
+        this.store = new ReplicatedStore(local, identity);
+        var storage = new LocalReplicaStorage(local);
+        boolean wasReplicated = Replica.wasReplicated(storage);
+        this.hasOwnRecords = wasReplicated && Replica.hasRecords(storage);
+        this.catchUp = new CatchUpCheck(wasReplicated);
+        if (wasReplicated) {
+            ensureReplicator();
+        } else if (Replica.hasRecords(storage) || claim().state() == State.PROVISIONAL) {
+            publishStore();
+        }
+    }
+
+    /**
+     * Updates the set of other reachable nodes.
+     *
+     * @param isDiscovering whether node discovery is still in progress
+     */
+    void updateMembership(Set<String> reachableNodes, boolean isDiscovering) {
+        peers = reachableNodes;
+        if (replicator == null
+                && reachableNodes.isEmpty()
+                && !isDiscovering
+                && mayBootstrap(reachableNodes)
+                && bootstrapStandalone()) {
+            context.announceIdentity();
+            publish();
+        } else if (needsReplica() && (!reachableNodes.isEmpty() || !isDiscovering)) {
+            // Start versioning only now, so that records created while standalone rank below those
+            // that the cluster already has.
+            ensureReplicator();
+        }
+        submit(
+                replica -> {
+                    replica.updateMembership(reachableNodes, isDiscovering);
+                    catchUp.setDiscovering(isDiscovering);
+                });
+    }
+
+    private synchronized boolean needsReplica() {
+        return !isOpen && !isResetting;
+    }
+
+    private boolean mayBootstrap(Set<String> emptyNodes) {
+        return hasOwnRecords
+                || (claim().state() == State.EMPTY && context.blocker(emptyNodes).isEmpty());
+    }
+
+    private synchronized boolean bootstrapStandalone() {
+        if (replicator != null || !identity.tryCreateClusterId()) {
+            return false;
+        }
+        // Without a cluster bundle the node has no name, and no peer needs the marker.
+        if (!node.isEmpty()) {
+            local.commit(List.of(BootstrapMarker.put(node)));
+        }
+        isOpen = true;
+        return true;
+    }
+
+    /** Adds the cluster ID and the marker to the step that starts a new history. */
+    private void bootstrapReplica(Replica replica) {
+        if (claim().state() == State.EMPTY
+                && replica.isSoleWriter()
+                && identity.tryCreateClusterId()) {
+            replica.write(List.of(BootstrapMarker.put(node)));
+            submit(committed -> context.announceIdentity());
+        }
+    }
+
+    @Override
+    public Claim claim() {
+        return identity.claim();
+    }
+
+    @Override
+    public synchronized Verdict negotiate(Claim peer) {
+        if (isResetting) {
+            return Verdict.RETRY;
+        }
+        Verdict verdict = identity.negotiate(peer);
+        if (verdict == Verdict.RETRY) {
+            LOG.warn(
+                    "Discarding this node's generated administrator and keys to join cluster {}",
+                    peer.id());
+            isResetting = true;
+            Thread.ofPlatform().name("patchbay-replication-reset").start(this::reset);
+        }
+        return verdict;
+    }
+
+    /**
+     * Empties a provisional node. It has no links and no replicator, and accepts none meanwhile.
+     */
+    private void reset() {
+        try {
+            store.discard();
+            synchronized (publication) {
+                pendingCondition = "the initial copy from another node";
+                context.withdrawStore();
+            }
+            local.commit(List.of()).toCompletableFuture().join(); // flush earlier writes
+            identity.discardRecords().toCompletableFuture().join();
+            synchronized (this) {
+                store = new ReplicatedStore(local, identity);
+                isOpen = false;
+                isResetting = false;
+            }
+        } catch (RuntimeException e) {
+            shutdownAction.accept("failed to discard the generated defaults: " + e);
+        }
+    }
+
+    private void publishStore() {
+        synchronized (this) {
+            if (isOpen) {
+                return;
+            }
+            isOpen = true;
+        }
+        publish();
+    }
+
+    private void publish() {
+        synchronized (publication) {
+            if (claim().state() != State.JOINING) {
+                pendingCondition = "";
+                onStoreReady.accept(store);
+            }
+        }
+    }
+
+    /**
+     * Starts the replicator if necessary. Subsequent changes are versioned, so that peers can
+     * detect gaps.
+     */
+    private synchronized Replicator ensureReplicator() {
+        Replicator running = replicator;
+        if (running == null) {
+            LOG.info("Store replication started");
+            identity.markLinked();
+            running =
+                    new Replicator(
+                            local,
+                            rules,
+                            channels,
+                            node,
+                            isOpen,
+                            this::bootstrapReplica,
+                            this::afterStep);
+            running.submit(replica -> replica.setBootstrapCondition(this::mayBootstrap));
+            replicator = running;
+            store.enableReplication(running);
+            running.start();
+        }
+        return running;
+    }
+
+    /** Updates the state after a replica step. Runs on the replicator thread. */
+    private void afterStep(Replica replica) {
+        boolean wasExpelled = state.isExpelled();
+        state = ReplicaState.of(replica);
+        if (!catchUp.isDone()) {
+            catchUp.check(replica.unsyncedNodes());
+        }
+        if (state.isExpelled()) {
+            if (!wasExpelled) {
+                fence();
+            }
+        } else if (!isOpening && !isOpen) {
+            openWhenInitialised();
+        }
+    }
+
+    private void openWhenInitialised() {
+        Optional<String> initialiser =
+                BootstrapMarker.read(local).filter(name -> !name.equals(node));
+        // The removal of the marker can arrive before the defaults that preceded it.
+        awaitsDefaults = initialiser.isPresent() || (awaitsDefaults && state.peersAhead() > 0);
+        if (state.isBootstrapped()
+                && catchUp.isDone()
+                && !awaitsDefaults
+                && !claim().id().isEmpty()) {
+            isOpening = true;
+            // Consumers of the store may block on commits, which this thread has to process.
+            Thread.ofPlatform().name("patchbay-replication-open").start(this::publishStore);
+        } else {
+            pendingCondition =
+                    initialiser
+                            .map(name -> "node " + name + " to finish initialising the cluster")
+                            .orElse("the records of another node");
+        }
+    }
+
+    /** Stops an expelled node from serving, because its permissions data may be stale. */
+    private void fence() {
+        if (isOpening || isOpen) {
+            shutdownAction.accept(EXPELLED_MESSAGE);
+        } else {
+            LOG.error("{}", EXPELLED_MESSAGE);
+        }
+    }
+
+    private void submit(Consumer<Replica> action) {
+        Replicator running = replicator;
+        if (running != null) {
+            running.submit(action);
+        }
+    }
+
+    /** Resolves existing conflicts again after the merge rules have changed. */
+    void reevaluateConflicts() {
+        submit(Replica::reevaluateConflicts);
+    }
+
+    void expel(String removedNode) {
+        LOG.info("Expelling node {} from store replication", removedNode);
+        submit(replica -> replica.expel(removedNode));
+    }
+
+    /** Registers a channel to another node. Runs on the channel's event loop. */
+    ConnectionHandler openChannel(Connection channel, String remoteNode) {
+        return channels.open(channel, remoteNode, ensureReplicator());
+    }
+
+    ReplicaState state() {
+        return state;
+    }
+
+    ReplicationChannels channels() {
+        return channels;
+    }
+
+    Optional<Replicator> replicator() {
+        return Optional.ofNullable(replicator);
+    }
+
+    Optional<String> unmetCondition() {
+        if (state.isExpelled()) {
+            return Optional.of(EXPELLED_MESSAGE);
+        }
+        Optional<Throwable> failure = replicator().flatMap(Replicator::failure);
+        if (failure.isPresent()) {
+            return failure.map(
+                    e ->
+                            "store replication failed; writes will fail until this node is restarted: "
+                                    + e);
+        }
+        Optional<String> catchUpReason = catchUp.unmetCondition();
+        return catchUpReason.isPresent() || pendingCondition.isEmpty()
+                ? catchUpReason
+                : Optional.of("the store waits for " + pendingCondition + bootstrapDetail());
+    }
+
+    private String bootstrapDetail() {
+        if (claim().state() == State.EMPTY) {
+            return context.blocker(peers).map(reason -> " (" + reason + ")").orElse("");
+        }
+        return peers.isEmpty()
+                ? " (a cluster exists but is unreachable; if it is lost, remove data/store and see docs/replication.md)"
+                : "";
+    }
+
+    @Override
+    public void close() {
+        Replicator running = replicator;
+        if (running != null) {
+            running.close();
+        }
+        channels.close();
+    }
+}

@@ -1,0 +1,21 @@
+package io.patchbay.store.replication.replica;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Comparator;
+
+/**
+ * One version of a record.
+ *
+ * @param timestamp the hybrid logical clock time of the change
+ * @param value {@code null} for a tombstone, or if the value is stored in the record's data map
+ */
+record RecordVersion(Dot dot, long timestamp, boolean isTombstone, byte @Nullable [] value) {
+    /** The last-writer-wins order of concurrent versions, with the latest last. */
+    static final Comparator<RecordVersion> BY_TIMESTAMP =
+            Comparator.comparingLong(RecordVersion::timestamp).thenComparing(RecordVersion::dot);
+
+    RecordVersion withValue(byte @Nullable [] newValue) {
+        return new RecordVersion(dot, timestamp, isTombstone, newValue);
+    }
+}

@@ -1,0 +1,453 @@
+package io.patchbay.store.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.patchbay.api.store.Change;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.store.replication.InProcessCluster.Member;
+import io.patchbay.store.replication.replica.ReplicaCounters;
+import io.patchbay.testkit.MemoryStore;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+class ReplicationLifecycleTest {
+    private final InProcessCluster nodes = new InProcessCluster();
+    private Member a;
+    private Member b;
+
+    @AfterEach
+    void close() {
+        nodes.close();
+    }
+
+    /** Starts two nodes, replicates the user alice, and partitions them. */
+    private void startPartitionedPair() throws Exception {
+        a = nodes.start("a");
+        b = nodes.start("b");
+        nodes.connectAll();
+        a.put("users", "alice", "1");
+        b.awaitValue("users", "alice", "1");
+        nodes.partitionAll();
+    }
+
+    @Test
+    void replicatesWritesAndNotifiesListeners() throws Exception {
+        a = nodes.start("a");
+        b = nodes.start("b");
+        Member c = nodes.start("c");
+        nodes.connectAll();
+        var notifications = new CopyOnWriteArrayList<String>();
+        c.store()
+                .listen(
+                        changes ->
+                                changes.forEach(
+                                        change ->
+                                                notifications.add(
+                                                        change.map() + " " + change.key())));
+
+        b.put("users", "alice", "1");
+        a.awaitValue("users", "alice", "1");
+        c.awaitValue("users", "alice", "1");
+        a.remove("users", "alice");
+        b.awaitValue("users", "alice", null);
+        c.awaitValue("users", "alice", null);
+
+        await().untilAsserted(
+                        () ->
+                                assertThat(notifications)
+                                        .containsExactly("users alice", "users alice"));
+    }
+
+    @Test
+    void convergesWhenEmptyNodesStartTogether() throws Exception {
+        List<Member> all = List.of(nodes.start("b"), nodes.start("a"), nodes.start("c"));
+        assertThat(all).noneMatch(Member::hasStore);
+        nodes.connectAll();
+
+        for (Member member : all) {
+            if (member.get("own", "secret") == null) {
+                member.put("own", "secret", member.toString());
+            }
+        }
+
+        await().untilAsserted(
+                        () ->
+                                assertThat(all.get(0).get("own", "secret"))
+                                        .isEqualTo(all.get(1).get("own", "secret"))
+                                        .isEqualTo(all.get(2).get("own", "secret")));
+    }
+
+    @Test
+    void replicatesRecordsWrittenWhileStandalone() throws Exception {
+        a = nodes.start("a");
+        a.replication().updateMembership(Set.of(), false);
+        for (int i = 0; i < 3000; i++) {
+            a.put("users", "u" + i, "v" + i);
+        }
+        assertThat(a.replication().replicator()).isEmpty();
+        assertThat(a.localStore().maps()).doesNotContain("v.users");
+
+        b = nodes.start("b");
+        nodes.connectAll();
+
+        assertThat(b.store().map("users").size()).isEqualTo(3000);
+        assertThat(b.get("users", "u2999")).isEqualTo("v2999");
+        a.put("users", "u1", "new");
+        b.awaitValue("users", "u1", "new");
+    }
+
+    @Test
+    void doesNotReplicateLocalMaps() throws Exception {
+        a = nodes.start("a");
+        b = nodes.start("b");
+        nodes.connectAll();
+
+        a.put("local.queue", "next", "1");
+        a.put("users", "alice", "1");
+        b.awaitValue("users", "alice", "1");
+
+        assertThat(a.get("local.queue", "next")).isEqualTo("1");
+        assertThat(b.get("local.queue", "next")).isNull();
+    }
+
+    @Test
+    void mergesChangesAfterPartitionHeals() throws Exception {
+        startPartitionedPair();
+        a.put("users", "a", "1");
+        b.put("users", "b", "1");
+        a.put("users", "alice", "a");
+        b.put("users", "alice", "b");
+        b.put("users", "alice", "b later");
+        nodes.connectAll();
+
+        a.awaitValue("users", "b", "1");
+        b.awaitValue("users", "a", "1");
+        await().until(() -> a.get("users", "alice").equals(b.get("users", "alice")));
+    }
+
+    @Test
+    void resumesReplicationAfterRestart() throws Exception {
+        startPartitionedPair();
+        b.replication().close();
+        a.put("users", "alice", "2");
+
+        Member restarted = nodes.start("b", b.localStore());
+        nodes.connectAll();
+
+        restarted.awaitValue("users", "alice", "2");
+        restarted.put("users", "bob", "1");
+        a.awaitValue("users", "bob", "1");
+    }
+
+    @Test
+    void withholdsStoreUntilRestartedNodeCatchesUp() throws Exception {
+        startPartitionedPair();
+        b.replication().close();
+        for (int i = 0; i < 3000; i++) {
+            a.put("users", "u" + i, "v" + i);
+        }
+
+        Member restarted = nodes.start("b", b.localStore());
+        assertThat(restarted.replication().unmetCondition().orElseThrow()).contains("catching up");
+        assertThat(restarted.hasStore()).isFalse();
+        nodes.connectAll();
+
+        assertThat(restarted.store().map("users").size()).isEqualTo(3001);
+        await().atMost(InProcessCluster.TIMEOUT)
+                .until(() -> restarted.replication().unmetCondition().isEmpty());
+    }
+
+    @Test
+    void usesLocalRecordsWhenNoPeerIsDiscovered() throws Exception {
+        startPartitionedPair();
+        b.replication().close();
+
+        Member restarted = nodes.start("b", b.localStore());
+        restarted.replication().updateMembership(Set.of(), true);
+        assertThat(restarted.hasStore()).isFalse();
+        restarted.replication().updateMembership(Set.of(), false);
+
+        assertThat(restarted.get("users", "alice")).isEqualTo("1");
+    }
+
+    @Test
+    void keepsRecordsUnderNewIdentityAfterRename() throws Exception {
+        startPartitionedPair();
+        b.replication().close();
+        nodes.remove("b");
+        Member renamed = nodes.start("c", b.localStore());
+        nodes.connectAll();
+        renamed.awaitValue("users", "alice", "1");
+
+        a.replication().expel("b");
+        a.put("users", "alice", "2");
+
+        renamed.awaitValue("users", "alice", "2");
+        assertThat(renamed.isShutdownRequested()).isFalse();
+    }
+
+    @Test
+    void withholdsStoreFromExpelledNode() throws Exception {
+        startPartitionedPair();
+        a.replication().expel("b");
+
+        nodes.connectAll();
+        await().atMost(InProcessCluster.TIMEOUT).until(b::isShutdownRequested);
+        nodes.partitionAll();
+        b.replication().close();
+        Member restarted = nodes.start("b", b.localStore());
+        nodes.connectAll();
+
+        await().atMost(InProcessCluster.TIMEOUT)
+                .until(
+                        () ->
+                                restarted
+                                        .replication()
+                                        .unmetCondition()
+                                        .orElse("")
+                                        .contains("was expelled"));
+        assertThat(restarted.hasStore()).isFalse();
+    }
+
+    @Test
+    void detectsAndRepairsDivergence() throws Exception {
+        startPartitionedPair();
+        b.replication().close();
+        b.localStore()
+                .commit(
+                        List.of(
+                                Change.remove("users", "alice"),
+                                Change.remove("v.users", "alice")));
+
+        Member restarted = nodes.start("b", b.localStore());
+        nodes.connectAll();
+
+        await().atMost(InProcessCluster.TIMEOUT)
+                .until(() -> mismatches(a) + mismatches(restarted) > 0);
+        await().atMost(InProcessCluster.TIMEOUT)
+                .until(
+                        () ->
+                                Objects.equals(
+                                        a.get("users", "alice"), restarted.get("users", "alice")));
+    }
+
+    @Test
+    void skipsOnlyOversizedRecords() throws Exception {
+        a = nodes.start("a");
+        a.replication().updateMembership(Set.of(), false);
+        for (int i = 0; i < 1500; i++) {
+            a.put("users", "\uc138".repeat(40) + i, "v".repeat(100));
+        }
+        a.put("users", "large", "v".repeat(60_000));
+        b = nodes.start("b");
+        nodes.limitMessages(1 << 16);
+
+        nodes.connectAll();
+
+        assertThat(b.store().map("users").size()).isEqualTo(1500);
+        a.put("users", "alice", "v".repeat(30_000));
+        b.awaitValue("users", "alice", "v".repeat(30_000));
+        a.put("users", "bob", "v".repeat(50_000));
+        a.put("users", "large", "small");
+        b.awaitValue("users", "large", "small");
+        assertThat(b.get("users", "bob")).isNull();
+        assertThat(a.replication().channels().dropped()).isZero();
+        assertThat(counters(a).oversized.sum()).isPositive();
+        assertThat(counters(b).pulls.sum()).isLessThan(20);
+    }
+
+    @Test
+    void doesNotWaitForOversizedRecordsAfterRestart() throws Exception {
+        startPartitionedPair();
+        b.replication().close();
+        a.put("users", "large", "v".repeat(60_000));
+        nodes.limitMessages(1 << 16);
+
+        Member restarted = nodes.start("b", b.localStore());
+        nodes.connectAll();
+
+        await().until(restarted::hasStore);
+    }
+
+    private static ReplicaCounters counters(Member member) {
+        return member.replication().replicator().orElseThrow().counters();
+    }
+
+    private static long mismatches(Member member) {
+        return counters(member).mismatches.sum();
+    }
+
+    @Test
+    void replicatesRestoredBackup() throws Exception {
+        a = nodes.start("a");
+        b = nodes.start("b");
+        nodes.connectAll();
+        a.put("users", "kept", "1");
+        a.put("users", "changed", "1");
+        b.awaitValue("users", "changed", "1");
+        a.store().backup(Path.of("backup")).toCompletableFuture().join();
+        b.put("users", "changed", "2");
+        b.remove("users", "kept");
+        b.put("users", "added", "2");
+        a.awaitValue("users", "added", "2");
+
+        a.store().restore(Path.of("backup")).toCompletableFuture().join();
+
+        for (Member member : List.of(a, b)) {
+            member.awaitValue("users", "kept", "1");
+            member.awaitValue("users", "changed", "1");
+            member.awaitValue("users", "added", null);
+        }
+        b.put("users", "later", "3");
+        a.awaitValue("users", "later", "3");
+    }
+
+    @Test
+    void completesConcurrentRestores() throws Exception {
+        startPartitionedPair();
+        a.store().backup(Path.of("backup")).toCompletableFuture().join();
+        var submitted = new CountDownLatch(1);
+        a.localStore().listen(changes -> block(submitted));
+        a.store().commit(List.of(Change.remove("users", "alice")));
+
+        var first = a.store().restore(Path.of("backup"));
+        var second = a.store().restore(Path.of("backup"));
+        submitted.countDown();
+
+        assertThat(first).succeedsWithin(InProcessCluster.TIMEOUT);
+        assertThat(second).succeedsWithin(InProcessCluster.TIMEOUT);
+        assertThat(a.get("users", "alice")).isEqualTo("1");
+    }
+
+    @Test
+    void preservesAcknowledgedRestoreAfterCrash() throws Exception {
+        startPartitionedPair();
+        a.store().backup(Path.of("backup")).toCompletableFuture().join();
+        a.put("users", "alice", "2");
+        nodes.connectAll();
+        b.awaitValue("users", "alice", "2");
+        nodes.partitionAll();
+
+        restoreAndCrash(Path.of("backup"));
+        Member restarted = nodes.start("a", a.localStore());
+        nodes.connectAll();
+
+        b.awaitValue("users", "alice", "1");
+        assertThat(restarted.get("users", "alice")).isEqualTo("1");
+    }
+
+    /** Restores a backup and blocks the replicator thread permanently once it reports success. */
+    private void restoreAndCrash(Path backup) throws Exception {
+        var submitted = new CountDownLatch(1);
+        var reported = new CountDownLatch(1);
+        a.localStore().listen(changes -> block(submitted));
+        a.store()
+                .restore(backup)
+                .thenRun(
+                        () -> {
+                            reported.countDown();
+                            block(new CountDownLatch(1));
+                        });
+        submitted.countDown();
+        assertThat(reported.await(InProcessCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    }
+
+    private static void block(CountDownLatch latch) {
+        try {
+            latch.await();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Test
+    void rejectsReservedMapNames() throws Exception {
+        Member a = nodes.start("a", new MemoryStore());
+        a.replication().updateMembership(Set.of(), false);
+        var change = Change.put("v.users", "k", "1".getBytes(StandardCharsets.UTF_8));
+
+        assertThatThrownBy(() -> a.store().commit(List.of(change)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("v.users");
+    }
+
+    @Test
+    void rejectsMapNameTooLongForMetadataPrefix() throws Exception {
+        a = nodes.start("a");
+        a.replication().updateMembership(Set.of(), false);
+        assertThatThrownBy(() -> a.put("m".repeat(63), "k", "1"))
+                .isInstanceOf(IllegalArgumentException.class);
+        b = nodes.start("b");
+        nodes.connectAll();
+
+        assertThatThrownBy(() -> a.put("m".repeat(63), "k", "1"))
+                .isInstanceOf(IllegalArgumentException.class);
+
+        a.put("m".repeat(62), "k", "1");
+        b.awaitValue("m".repeat(62), "k", "1");
+    }
+
+    /** Covers a peer with a newer version that allows longer keys. */
+    @Test
+    void disconnectsPeerThatSendsInvalidKey() throws Exception {
+        a = nodes.start("a");
+        a.replication().updateMembership(Set.of(), false);
+        b = nodes.start("b");
+        var opened = new CompletableFuture<ConnectionHandler>();
+        InMemoryConnection.connect(
+                32 << 20,
+                connection -> {
+                    opened.complete(a.replication().openChannel(connection, "b"));
+                    return opened.join();
+                },
+                connection -> b.replication().openChannel(connection, "a"));
+        String key = "8108" + "6b".repeat(1025);
+        byte[] page = HexFormat.of().parseHex("0500000001" + "016d" + key + "00000001");
+
+        opened.get().receive(page, 0, page.length);
+
+        await().until(() -> a.replication().channels().malformed() == 1);
+        await().until(() -> a.replication().channels().size() == 0);
+        a.put("users", "alice", "1");
+        assertThat(a.replication().unmetCondition()).isEmpty();
+    }
+
+    @Test
+    void reportsReplicatorFailure() throws Exception {
+        a = nodes.start("a");
+        b = nodes.start("b");
+        nodes.connectAll();
+        a.store();
+        assertThat(a.replication().unmetCondition()).isEmpty();
+        a.localStore()
+                .listen(
+                        changes -> {
+                            throw new IllegalStateException("the disk is gone");
+                        });
+
+        for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(() -> a.put("users", "alice", "1"))
+                    .hasMessageContaining("the disk is gone");
+        }
+
+        assertThat(a.replication().unmetCondition().orElseThrow()).contains("the disk is gone");
+        assertThat(a.store().restore(Path.of("backup")))
+                .failsWithin(InProcessCluster.TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining("the disk is gone");
+    }
+}

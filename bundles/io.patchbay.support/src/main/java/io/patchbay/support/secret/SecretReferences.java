@@ -1,0 +1,177 @@
+package io.patchbay.support.secret;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.patchbay.api.config.SecretProvider;
+import io.patchbay.api.management.ManagementError;
+import io.patchbay.json.Json;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Resolves secret references and redacts secrets. {@code $[env:NAME]} refers to an environment
+ * variable, {@code $[file:path]} to the contents of a file, and {@code $[name:key]} to a {@link
+ * SecretProvider}. Thread-safe.
+ */
+public final class SecretReferences {
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\[([A-Za-z0-9-]+):([^\\]]+)]");
+
+    private static final String REDACTED = "***";
+    private static final Pattern SENSITIVE_KEY =
+            Pattern.compile(
+                    "(?i)passw|secret|token(?!_path)|credential|jaas|private|authorization|^vars$"
+                            + "|^privkey$");
+
+    private final Map<String, SecretProvider> providers = new ConcurrentHashMap<>();
+
+    /** Adds a provider, unless one with the same name is already present. */
+    public void add(SecretProvider provider) {
+        providers.putIfAbsent(provider.name(), provider);
+    }
+
+    public void remove(SecretProvider provider) {
+        providers.remove(provider.name(), provider);
+    }
+
+    /**
+     * Replaces all secret references in a string. File references are read on the calling thread.
+     *
+     * @return the resolved string, or empty if any reference cannot be resolved
+     */
+    public Optional<String> resolve(String text) {
+        Matcher reference = REFERENCE.matcher(text);
+        var resolved = new StringBuilder();
+        while (reference.find()) {
+            Optional<String> secret = lookUp(reference.group(1), reference.group(2));
+            if (secret.isEmpty()) {
+                return secret;
+            }
+            reference.appendReplacement(resolved, Matcher.quoteReplacement(secret.get()));
+        }
+        return Optional.of(reference.appendTail(resolved).toString());
+    }
+
+    /** Returns whether the name of a key suggests that its value is a secret. */
+    public static boolean isSensitive(String key) {
+        return SENSITIVE_KEY.matcher(key).find();
+    }
+
+    /** Returns whether the string consists of exactly one secret reference. */
+    public static boolean isReference(String text) {
+        return REFERENCE.matcher(text).matches();
+    }
+
+    /**
+     * Returns a copy of the settings for display. A value is replaced by {@code ***} if its key, or
+     * the key of an enclosing object, looks sensitive. Secret references stay visible.
+     */
+    public static Map<String, Object> redact(Map<?, ?> settings) {
+        return redact(settings, false);
+    }
+
+    private static Map<String, Object> redact(Map<?, ?> settings, boolean isSecret) {
+        var redacted = new LinkedHashMap<String, Object>();
+        settings.forEach(
+                (name, value) -> {
+                    String key = String.valueOf(name);
+                    redacted.put(key, redact(value, isSecret || isSensitive(key)));
+                });
+        return redacted;
+    }
+
+    private static Object redact(Object value, boolean isSecret) {
+        if (value instanceof Map<?, ?> map) {
+            return redact(map, isSecret);
+        }
+        if (value instanceof List<?> list && !isSecret) {
+            return list.stream().map(item -> redact(item, false)).toList();
+        }
+        boolean isReference = value instanceof String text && isReference(text);
+        return isSecret && !isReference ? REDACTED : value;
+    }
+
+    /**
+     * Reverses {@link #redact}: returns a copy of the submitted settings in which each {@code ***}
+     * is replaced by the previous value. List items are matched by {@code uri}, {@code name} or
+     * their visible content, so that reordering a list does not move a secret to another item.
+     *
+     * @throws WampException if a redacted secret has no previous value
+     */
+    public static Map<String, Object> restoreRedacted(Map<?, ?> submitted, Map<?, ?> previous) {
+        var restored = new LinkedHashMap<String, Object>();
+        submitted.forEach(
+                (name, value) -> {
+                    String key = String.valueOf(name);
+                    if (REDACTED.equals(value) && previous.get(key) == null) {
+                        throw ManagementError.exception(
+                                ManagementError.INVALID_VALUE,
+                                "'" + key + "' is redacted and has no previous value",
+                                key);
+                    }
+                    restored.put(key, restore(value, previous.get(key)));
+                });
+        return restored;
+    }
+
+    private static Object restore(Object value, @Nullable Object previous) {
+        return switch (value) {
+            case Map<?, ?> map ->
+                    restoreRedacted(map, previous instanceof Map<?, ?> old ? old : Map.of());
+            case List<?> list ->
+                    restoreItems(list, previous instanceof List<?> old ? old : List.of());
+            case null, default -> REDACTED.equals(value) && previous != null ? previous : value;
+        };
+    }
+
+    private static List<Object> restoreItems(List<?> items, List<?> previous) {
+        var unmatched = new ArrayList<Object>(previous);
+        var restored = new ArrayList<Object>();
+        for (Object item : items) {
+            int index =
+                    unmatched.stream()
+                            .map(SecretReferences::identity)
+                            .toList()
+                            .indexOf(identity(item));
+            restored.add(restore(item, index < 0 ? null : unmatched.remove(index)));
+        }
+        return restored;
+    }
+
+    private static String identity(Object item) {
+        Object id =
+                item instanceof Map<?, ?> map
+                        ? map.get(map.containsKey("uri") ? "uri" : "name")
+                        : null;
+        return new String(Json.canonical(id == null ? redact(item, false) : id), UTF_8);
+    }
+
+    private Optional<String> lookUp(String providerName, String key) {
+        return switch (providerName) {
+            case "env" -> Optional.ofNullable(System.getenv(key));
+            case "file" -> readFile(Path.of(key));
+            default ->
+                    Optional.ofNullable(providers.get(providerName))
+                            .flatMap(provider -> provider.secret(key));
+        };
+    }
+
+    private static Optional<String> readFile(Path path) {
+        try {
+            return Optional.of(Files.readString(path).strip());
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+}

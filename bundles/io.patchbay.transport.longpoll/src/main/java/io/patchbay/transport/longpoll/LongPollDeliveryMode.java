@@ -1,0 +1,63 @@
+package io.patchbay.transport.longpoll;
+
+import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.serializer.Subprotocol;
+import io.patchbay.http.wamp.DeliveryMode;
+import io.patchbay.http.wamp.ReceiveRequest;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** A request for messages waits until there is one, and takes several if they come in batches. */
+record LongPollDeliveryMode(Duration idleTimeout, int successStatus) implements DeliveryMode {
+    private static final int DAY_MS = 86_400_000;
+    private static final String SUCCESS_STATUS_KEY = "success.status";
+
+    /**
+     * Parses and validates the settings.
+     *
+     * @throws ConfigException if a value is invalid
+     */
+    static LongPollDeliveryMode of(ConfigReader settings) {
+        int successStatus = settings.getInt(SUCCESS_STATUS_KEY, 200, 299);
+        if (successStatus != 202 && successStatus != 204) {
+            throw settings.invalid(SUCCESS_STATUS_KEY, "202 or 204");
+        }
+        return new LongPollDeliveryMode(
+                Duration.ofMillis(settings.getInt("poll.timeout.ms", 1, DAY_MS)), successStatus);
+    }
+
+    @Override
+    public String name() {
+        return "longpoll";
+    }
+
+    @Override
+    public String receiveMethod() {
+        return "POST";
+    }
+
+    @Override
+    public String subprotocolSuffix() {
+        return "";
+    }
+
+    @Override
+    public boolean supports(Subprotocol subprotocol) {
+        return true;
+    }
+
+    /**
+     * Starts a poll, which acknowledges all earlier messages unless {@code Last-Event-ID} requests
+     * a replay.
+     */
+    @Override
+    public Optional<ReceiveRequest> receive(ReceiveContext context) {
+        if (!context.tryResume()) {
+            return Optional.empty();
+        }
+        context.outbox().trimReplayBuffer(0);
+        return Optional.of(new PollRequest(context.subprotocol(), context.response()));
+    }
+}
