@@ -274,7 +274,10 @@ public final class SocketListener {
         try {
             file.setPermissions(settings.unixPermissions());
         } catch (IOException e) {
-            throw invalid("unix.permissions", settings.unixPermissions(), e.toString());
+            throw invalid(
+                    "unix.permissions",
+                    settings.unixPermissions(),
+                    "permissions that can be applied (" + e + ")");
         }
     }
 
