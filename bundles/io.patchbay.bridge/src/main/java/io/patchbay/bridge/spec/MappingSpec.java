@@ -4,10 +4,10 @@ import static io.patchbay.support.spec.RecordBinder.require;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.support.spec.Default;
 import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.RecordBinder;
 import io.patchbay.support.spec.UnknownKeyPolicy;
+import io.patchbay.support.spec.WhenAbsent;
 import io.patchbay.wamp.MatchPolicy;
 
 import org.jspecify.annotations.Nullable;
@@ -96,13 +96,13 @@ public record MappingSpec(
             Optional<Map<String, Object>> from,
             Optional<Object> filter,
             Map<String, Object> action,
-            @Default("at_least_once") Guarantee delivery,
+            @WhenAbsent("at_least_once") Guarantee delivery,
             Queue queue,
             Retry retry,
             DeadLetters deadLetters,
-            @Default(value = "1", min = 1, max = 1000) int shards,
-            @Default("false") boolean paused,
-            @Default("false") boolean ready) {
+            @WhenAbsent(value = "1", min = 1, max = 1000) int shards,
+            @WhenAbsent("false") boolean paused,
+            @WhenAbsent("false") boolean ready) {
         Document {
             require(
                     match.isPresent() != from.isPresent(),
@@ -111,23 +111,24 @@ public record MappingSpec(
         }
     }
 
-    record MatchSection(String realm, @Default("") String topic, MatchOptions options) {}
+    record MatchSection(String realm, @WhenAbsent("") String topic, MatchOptions options) {}
 
     @IgnoredKeys({"get_retained", "nkey"})
-    record MatchOptions(@Default("exact") MatchPolicy match) {}
+    record MatchOptions(@WhenAbsent("exact") MatchPolicy match) {}
 
     record Queue(
-            @Default(value = "1GiB", min = 1 << 16, max = 1L << 50) long maxBytes,
-            @Default(value = "1", min = 1, max = 2) int copies,
-            @Default("0") Duration maxAge,
-            @Default("drop_newest") OverflowPolicy whenFull) {}
+            @WhenAbsent(value = "1GiB", min = 1 << 16, max = 1L << 50) long maxBytes,
+            @WhenAbsent(value = "1", min = 1, max = 2) int copies,
+            @WhenAbsent("0") Duration maxAge,
+            @WhenAbsent("drop_newest") OverflowPolicy whenFull) {}
 
     record Retry(
-            @Default("100ms") Duration min,
-            @Default("30s") Duration max,
-            @Default(value = "0", max = 1_000_000) int limit) {}
+            @WhenAbsent("100ms") Duration min,
+            @WhenAbsent("30s") Duration max,
+            @WhenAbsent(value = "0", max = 1_000_000) int limit) {}
 
-    record DeadLetters(@Default(value = "256MiB", min = 1 << 16, max = 1L << 50) long maxBytes) {}
+    record DeadLetters(
+            @WhenAbsent(value = "256MiB", min = 1 << 16, max = 1L << 50) long maxBytes) {}
 
     /** Parses a mapping and rejects unknown keys. */
     public static MappingSpec read(Map<String, Object> json) {

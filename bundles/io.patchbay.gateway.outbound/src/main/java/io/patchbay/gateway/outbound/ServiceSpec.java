@@ -3,10 +3,10 @@ package io.patchbay.gateway.outbound;
 import static io.patchbay.support.spec.RecordBinder.require;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.support.spec.Default;
 import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.RecordBinder;
 import io.patchbay.support.spec.UnknownKeyPolicy;
+import io.patchbay.support.spec.WhenAbsent;
 import io.patchbay.wamp.Uri;
 
 import java.net.URI;
@@ -24,9 +24,9 @@ import java.util.Optional;
 @IgnoredKeys("tls_verify")
 record ServiceSpec(
         String baseUrl,
-        @Default("") String prefix,
-        @Default("30s") Duration timeout,
-        @Default(value = "3", max = 10) int retries,
+        @WhenAbsent("") String prefix,
+        @WhenAbsent("30s") Duration timeout,
+        @WhenAbsent(value = "3", max = 10) int retries,
         Pool pool,
         Map<String, Procedure> procedures,
         Optional<Auth> auth) {
@@ -61,10 +61,11 @@ record ServiceSpec(
         "follow_redirect",
         "max_redirect"
     })
-    record Pool(@Default(value = "25", max = 100_000) int size) {}
+    record Pool(@WhenAbsent(value = "25", max = 100_000) int size) {}
 
     /** A WAMP procedure mapped to an HTTP endpoint. */
-    record Procedure(Uri realm, Uri uri, @Default("get") Method method, @Default("/") String path) {
+    record Procedure(
+            Uri realm, Uri uri, @WhenAbsent("get") Method method, @WhenAbsent("/") String path) {
         Procedure {
             require(!realm.toString().isBlank(), "realm", "a realm URI");
             require(!uri.toString().isBlank(), "uri", "a procedure URI");
@@ -83,30 +84,30 @@ record ServiceSpec(
     @IgnoredKeys("error_path")
     record Fetch(
             String url,
-            @Default("post") Method method,
+            @WhenAbsent("post") Method method,
             Map<String, String> headers,
             Map<String, String> body,
-            @Default("form") BodyEncoding bodyEncoding,
+            @WhenAbsent("form") BodyEncoding bodyEncoding,
             Optional<BasicAuth> basicAuth,
-            @Default("access_token") String tokenPath,
-            @Default("expires_in") String expiresInPath) {
+            @WhenAbsent("access_token") String tokenPath,
+            @WhenAbsent("expires_in") String expiresInPath) {
         Fetch {
             require(url.contains("{{") || isHttpUrl(url), "url", "an http or https URL");
         }
     }
 
-    record BasicAuth(@Default("") String username, @Default("") String password) {}
+    record BasicAuth(@WhenAbsent("") String username, @WhenAbsent("") String password) {}
 
     /** How the token is added to a request. */
     record Apply(
-            @Default("header") Placement placement,
-            @Default("Authorization") String name,
-            @Default("Bearer {{token}}") String format) {}
+            @WhenAbsent("header") Placement placement,
+            @WhenAbsent("Authorization") String name,
+            @WhenAbsent("Bearer {{token}}") String format) {}
 
     @IgnoredKeys({"provider", "secret_id", "region"})
     record SecretVars(Map<String, String> vars) {}
 
-    record Cache(@Default("1h") Duration defaultTtl, @Default("1m") Duration refreshMargin) {}
+    record Cache(@WhenAbsent("1h") Duration defaultTtl, @WhenAbsent("1m") Duration refreshMargin) {}
 
     ServiceSpec {
         require(isHttpUrl(baseUrl.strip() + prefix.strip()), "base_url", "an http or https URL");

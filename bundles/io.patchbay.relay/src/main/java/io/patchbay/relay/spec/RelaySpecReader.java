@@ -6,10 +6,10 @@ import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.transport.ConnectOptions;
 import io.patchbay.relay.spec.CryptosignKeySpec.Source;
-import io.patchbay.support.spec.Default;
 import io.patchbay.support.spec.IgnoredKeys;
 import io.patchbay.support.spec.RecordBinder;
 import io.patchbay.support.spec.UnknownKeyPolicy;
+import io.patchbay.support.spec.WhenAbsent;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
@@ -68,13 +68,13 @@ public final class RelaySpecReader {
     })
     record Document(
             String name,
-            @Default("false") boolean enabled,
+            @WhenAbsent("false") boolean enabled,
             String endpoint,
-            @Default("tcp") Transport transport,
+            @WhenAbsent("tcp") Transport transport,
             Tls tlsOpts,
             Optional<Duration> connectTimeout,
-            @Default("5s") Duration timeout,
-            @Default("infinity") String maxFrameSize,
+            @WhenAbsent("5s") Duration timeout,
+            @WhenAbsent("infinity") String maxFrameSize,
             Ping ping,
             Reconnect reconnect,
             Outage outage,
@@ -101,7 +101,7 @@ public final class RelaySpecReader {
             Optional<String> cacertfile,
             Optional<String> certfile,
             Optional<String> keyfile,
-            @Default("verify_peer") Verify verify,
+            @WhenAbsent("verify_peer") Verify verify,
             Optional<Object> versions) {
         Tls {
             require(
@@ -112,19 +112,19 @@ public final class RelaySpecReader {
     }
 
     record Ping(
-            @Default("true") boolean enabled,
+            @WhenAbsent("true") boolean enabled,
             Optional<Duration> idleTimeout,
-            @Default("20s") Duration interval,
-            @Default("10s") Duration timeout,
-            @Default(value = "2", min = 1, max = 100) Optional<Integer> maxAttempts,
-            @Default(value = "2", min = 1, max = 100) int maxRetries) {}
+            @WhenAbsent("20s") Duration interval,
+            @WhenAbsent("10s") Duration timeout,
+            @WhenAbsent(value = "2", min = 1, max = 100) Optional<Integer> maxAttempts,
+            @WhenAbsent(value = "2", min = 1, max = 100) int maxRetries) {}
 
     record Reconnect(
-            @Default("true") boolean enabled,
-            @Default("100") int maxRetries,
-            @Default("5s") Duration backoffMin,
-            @Default("60s") Duration backoffMax,
-            @Default("jitter") BackoffType backoffType) {
+            @WhenAbsent("true") boolean enabled,
+            @WhenAbsent("100") int maxRetries,
+            @WhenAbsent("5s") Duration backoffMin,
+            @WhenAbsent("60s") Duration backoffMax,
+            @WhenAbsent("jitter") BackoffType backoffType) {
         Reconnect {
             require(backoffMin.isPositive(), "backoff_min", "a positive duration");
             require(backoffMax.compareTo(backoffMin) >= 0, "backoff_max", "at least backoff_min");
@@ -132,8 +132,8 @@ public final class RelaySpecReader {
     }
 
     record Outage(
-            @Default("30s") Duration maxTime,
-            @Default(value = "8MiB", max = 1 << 30) int maxBytes) {}
+            @WhenAbsent("30s") Duration maxTime,
+            @WhenAbsent(value = "8MiB", max = 1 << 30) int maxBytes) {}
 
     record Realm(
             Uri uri,
@@ -184,9 +184,9 @@ public final class RelaySpecReader {
 
     record Procedure(
             Uri uri,
-            @Default("exact") MatchPolicy match,
-            @Default("out") Direction direction,
-            @Default("dynamic") Mode registration) {
+            @WhenAbsent("exact") MatchPolicy match,
+            @WhenAbsent("out") Direction direction,
+            @WhenAbsent("dynamic") Mode registration) {
         Procedure {
             requirePattern(uri);
         }
@@ -198,10 +198,10 @@ public final class RelaySpecReader {
 
     record Topic(
             Uri uri,
-            @Default("exact") MatchPolicy match,
-            @Default("out") Direction direction,
-            @Default("static") Mode subscription,
-            @Default("false") boolean retain) {
+            @WhenAbsent("exact") MatchPolicy match,
+            @WhenAbsent("out") Direction direction,
+            @WhenAbsent("static") Mode subscription,
+            @WhenAbsent("false") boolean retain) {
         Topic {
             requirePattern(uri);
         }

@@ -38,9 +38,9 @@ import java.util.List;
  * Thread-safe.
  *
  * <p>Keys are the component names in snake case. A scalar ({@code String}, {@code Uri}, {@code
- * Duration}, enum, integer or boolean) is required unless it has a {@link Default} or is an {@code
- * Optional}. An absent list, map or record is read as an empty one. Constructors validate with
- * {@link #require}.
+ * Duration}, enum, integer or boolean) is required unless it has a {@link WhenAbsent} or is an
+ * {@code Optional}. An absent list, map or record is read as an empty one. Constructors validate
+ * with {@link #require}.
  */
 public final class RecordBinder<T extends Record> {
     private static final Logger LOG = LoggerFactory.getLogger(RecordBinder.class);

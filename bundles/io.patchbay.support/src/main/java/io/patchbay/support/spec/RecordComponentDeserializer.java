@@ -92,7 +92,7 @@ final class RecordComponentDeserializer extends JsonDeserializer<Object>
                             : context.getNodeFactory().objectNode();
             return context.readTreeAsValue(node.isNull() ? empty : node, type);
         }
-        Default defaults = property.getAnnotation(Default.class);
+        WhenAbsent defaults = property.getAnnotation(WhenAbsent.class);
         boolean isAbsent =
                 node.isNull() || (!type.hasRawClass(String.class) && "".equals(node.textValue()));
         Object value =
@@ -111,7 +111,7 @@ final class RecordComponentDeserializer extends JsonDeserializer<Object>
 
     private Object readScalar(ConfigReader parent, Class<?> type) {
         String key = property.getName();
-        Default range = property.getAnnotation(Default.class);
+        WhenAbsent range = property.getAnnotation(WhenAbsent.class);
         long min = range == null ? 0 : range.min();
         long max = range == null ? Integer.MAX_VALUE : range.max();
         if (type == int.class || type == Integer.class) {

@@ -20,7 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 
 class RecordBinderTest {
-    record Pool(@Default(value = "2", min = 1, max = 9) int size, @Default("1KiB") long maxBytes) {}
+    record Pool(
+            @WhenAbsent(value = "2", min = 1, max = 9) int size,
+            @WhenAbsent("1KiB") long maxBytes) {}
 
     record Server(String hostName, Optional<String> password) {
         Server {
@@ -30,8 +32,8 @@ class RecordBinderTest {
 
     @IgnoredKeys("legacy")
     record Document(
-            @Default("30s") Duration timeout,
-            @Default("off") boolean enabled,
+            @WhenAbsent("30s") Duration timeout,
+            @WhenAbsent("off") boolean enabled,
             Pool pool,
             List<Server> servers,
             Map<String, String> headers) {}

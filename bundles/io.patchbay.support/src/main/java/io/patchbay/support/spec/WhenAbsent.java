@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 /** The default value of a scalar record component and, for an integer, its inclusive range. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.PARAMETER)
-public @interface Default {
+public @interface WhenAbsent {
     /** The value as an operator would write it, such as {@code 30s}. */
     String value();
 
