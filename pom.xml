@@ -30,6 +30,8 @@
     <format>check</format>
     <format.path>.</format.path>
     <argLine/>
+    <!-- Resolved through the toolchain. -->
+    <java.executable>java</java.executable>
     <!-- Tests are too short to benefit from optimizing JIT compilation. -->
     <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.short>
     <test.jvm.options>-Xmx768m</test.jvm.options>
@@ -327,6 +329,17 @@
 
   <profiles>
     <profile>
+      <!-- No toolchain is selected if Maven's own JDK is recent enough, and the java on the PATH may be older. -->
+      <id>maven-jdk</id>
+      <activation>
+        <jdk>[21,)</jdk>
+      </activation>
+      <properties>
+        <java.executable>${java.home}/bin/java</java.executable>
+      </properties>
+    </profile>
+
+    <profile>
       <!-- Modules that the distribution does not need. -->
       <id>tests</id>
       <activation>
@@ -393,7 +406,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${java.executable}</executable>
                   <arguments>
                     <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>

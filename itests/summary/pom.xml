@@ -34,7 +34,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.executable}</executable>
               <arguments>
                 <argument>${project.basedir}/SkipSummary.java</argument>
                 <argument>${skip.report}</argument>
