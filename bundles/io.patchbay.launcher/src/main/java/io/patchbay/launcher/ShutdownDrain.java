@@ -9,6 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -16,8 +17,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Lets the router say goodbye before the framework stops: runs every {@link Runnable} service with
- * the property {@code patchbay.shutdown=drain}, all at once, and waits for them for a bounded time.
+ * Drains the router before the framework stops: runs every {@link Runnable} service with the
+ * property {@code patchbay.shutdown=drain}, all at once, and waits for them for a bounded time.
  * Services with {@code patchbay.shutdown=sources} run first, for at most half of that time, so that
  * their last messages still reach sessions and other nodes.
  */
@@ -51,7 +52,7 @@ final class ShutdownDrain {
         Executor threads = Thread.ofPlatform().name("patchbay-drain").daemon()::start;
         var running =
                 services(filter).stream()
-                        .map(system::getService)
+                        .map(reference -> (Runnable) system.getService(reference))
                         .filter(Objects::nonNull)
                         .map(task -> CompletableFuture.runAsync(task, threads))
                         .toArray(CompletableFuture<?>[]::new);
@@ -65,9 +66,12 @@ final class ShutdownDrain {
         return true;
     }
 
-    private java.util.Collection<ServiceReference<Runnable>> services(String filter) {
+    /** Includes services that also implement API types, of which the launcher has its own copy. */
+    private List<ServiceReference<?>> services(String filter) {
         try {
-            return system.getServiceReferences(Runnable.class, filter);
+            ServiceReference<?>[] references =
+                    system.getAllServiceReferences(Runnable.class.getName(), filter);
+            return references == null ? List.of() : List.of(references);
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }
