@@ -172,7 +172,7 @@ final class BridgeRegistry implements AutoCloseable {
                 source.beforeStop();
             } else if (spec.isPaused()) {
                 source.updatePaused(spec);
-                source.closeImporters();
+                source.closePublishers();
             }
         }
         awaitSourcesSettled();

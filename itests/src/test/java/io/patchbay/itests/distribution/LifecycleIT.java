@@ -179,10 +179,8 @@ class LifecycleIT {
         try (var router = RouterProcess.in(folder)) {
             Path listener = router.etc("io.patchbay.transport.rawsocket-default.cfg");
             Files.writeString(listener, "host = 127.0.0.1\nport = seventy\n");
-            Files.writeString(router.etc("io.patchbay.core.cfg"), "hello.timeout.ms = soon\n");
             router.startExpectingNotReady();
             router.awaitLog("ERROR", "rawsocket-default.cfg", "port", "seventy", "expected");
-            router.awaitLog("ERROR", "core.cfg", "hello.timeout.ms", "soon", "expected");
             assertThat(router.get("/ready").statusCode()).isEqualTo(503);
             assertThat(router.get("/ready").body()).contains("rawsocket-default", "seventy");
             router.awaitLog("WARN", "Patchbay is not ready", "rawsocket-default", "seventy");

@@ -170,13 +170,14 @@ class UnauthenticatedMemoryIT {
 
     @Test
     void limitsTheDecodedBody() throws Exception {
-        assertThat(post("/none/x", "", JSON, MANY_MAPS).statusCode()).isEqualTo(413);
+        // Without credentials the status is 503 if the shared budget is exhausted first.
+        assertThat(post("/none/x", "", JSON, MANY_MAPS).statusCode()).isIn(413, 503);
         assertThat(post("/basic/x", AdminClient.ADMIN, JSON, MANY_MAPS).statusCode())
                 .isEqualTo(413);
         assertThat(
                         post("/none/x", "", "application/x-www-form-urlencoded", form(300_000))
                                 .statusCode())
-                .isEqualTo(413);
+                .isIn(413, 503);
     }
 
     @Test

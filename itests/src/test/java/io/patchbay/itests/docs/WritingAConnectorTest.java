@@ -51,7 +51,7 @@ class WritingAConnectorTest {
         Files.writeString(folder.resolve("Loft.java"), LIBRARY);
         Files.writeString(
                 folder.resolve("PigeonConnector.java"),
-                "package io.patchbay.bridge.pigeon; import io.patchbay.api.bridge.*;"
+                "package io.patchbay.bridge.pigeon; import io.patchbay.api.bridge.*; import io.patchbay.api.config.*;"
                         + example.group(1));
         compile();
 

@@ -56,7 +56,7 @@ public final class InboundMapping extends RunningMapping {
     public void beforeStop() {
         context.shardAssignment().removeListener(assignmentListener);
         isStopping = true;
-        closeImporters();
+        closePublishers();
     }
 
     @Override
@@ -65,13 +65,13 @@ public final class InboundMapping extends RunningMapping {
     }
 
     /** Stops accepting records from the current sources, which the mapping's thread then closes. */
-    public void closeImporters() {
+    public void closePublishers() {
         activePublishers.forEach(InboundPublisher::close);
         hasRevokedShards = true;
         wake();
     }
 
-    /** Waits until the closed importers have stopped publishing. Does not wait for the broker. */
+    /** Waits until the closed publishers have stopped publishing. Does not wait for the broker. */
     public void awaitSettled() {
         activePublishers.forEach(InboundPublisher::awaitSettled);
     }
@@ -90,7 +90,7 @@ public final class InboundMapping extends RunningMapping {
      */
     private void onAssignmentChanged() {
         if (!assignedShards().containsAll(activeShards)) {
-            closeImporters();
+            closePublishers();
         }
         wake();
     }
@@ -149,7 +149,7 @@ public final class InboundMapping extends RunningMapping {
                 publishers.add(publisher);
                 activePublishers = List.copyOf(publishers);
                 if (!canUseLink()) {
-                    return; // a concurrent closeImporters() may have missed this importer
+                    return; // a concurrent closePublishers() may have missed this publisher
                 }
                 ConfigReader options = spec().reader("/from", sourceOptions);
                 Source source = connection.source(spec().name(), shard, options, publisher);

@@ -72,7 +72,7 @@ public final class NodeDialer {
             onFailure.accept(
                     new HandshakeRejectedException(
                             Reason.CERTIFICATE,
-                            "connections to other machines require TLS certificates;"
+                            "cluster connections to other machines require TLS certificates;"
                                     + " create them with `bin/patchbay cluster`"));
         } else {
             dialer.dial(

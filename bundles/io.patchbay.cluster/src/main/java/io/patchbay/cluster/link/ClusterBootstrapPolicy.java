@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Decides whether a new cluster may be initialised: only if no node that could hold existing data
+ * Decides whether a new cluster may be initialized: only if no node that could hold existing data
  * is unreachable, from this node or from any of its peers. Guarded by the lock of {@link Links},
  * except for {@link #claim}.
  */
@@ -49,7 +49,7 @@ public final class ClusterBootstrapPolicy {
         return identity.get().isPresent();
     }
 
-    /** Until the store is loaded, the claim keeps peers from initialising a cluster. */
+    /** Until the store is loaded, the claim keeps peers from initializing a cluster. */
     Claim claim() {
         return identity.get()
                 .map(ClusterIdentity::claim)

@@ -276,7 +276,8 @@ public final class RealmSession {
     private static Message.Error checkRequestType(Message.Error message) {
         if (message.requestType() != Message.INVOCATION) {
             throw new ProtocolViolationException(
-                    "received ERROR for request type " + message.requestType());
+                    "a client may send ERROR only for an INVOCATION, not for request type "
+                            + message.requestType());
         }
         return message;
     }

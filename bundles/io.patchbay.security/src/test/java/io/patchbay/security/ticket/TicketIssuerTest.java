@@ -270,7 +270,9 @@ class TicketIssuerTest {
                 "must be a ticket without a client scope");
         assertRejected("joe", request("nonsense", null, null), "must be a valid ticket");
         assertRejected(
-                "joe", request(app.token(), "other", null), "'client_id' must be the authid of");
+                "joe",
+                request(app.token(), "other", null),
+                "'client_id' must be no value or the authid of");
     }
 
     private void assertRejected(String username, TicketRequest request, String message) {

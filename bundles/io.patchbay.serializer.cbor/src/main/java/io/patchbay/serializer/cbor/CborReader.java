@@ -44,7 +44,8 @@ final class CborReader extends BinaryReader {
             case Cbor.FALSE, Cbor.TRUE -> ValueKind.BOOLEAN;
             case Cbor.NULL, Cbor.UNDEFINED -> ValueKind.NULL;
             case Cbor.FLOAT16, Cbor.FLOAT32, Cbor.FLOAT64 -> ValueKind.DECIMAL;
-            case Cbor.BREAK -> throw new MalformedDocumentException("misplaced break", at);
+            case Cbor.BREAK ->
+                    throw new MalformedDocumentException("unexpected break code 0xFF", at);
             default -> throw new MalformedDocumentException("unknown simple value", at);
         };
     }

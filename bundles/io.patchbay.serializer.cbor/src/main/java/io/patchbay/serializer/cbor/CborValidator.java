@@ -49,7 +49,8 @@ final class CborValidator {
                 switch (first) {
                     case Cbor.FALSE, Cbor.TRUE, Cbor.NULL, Cbor.UNDEFINED -> at + 1;
                     case Cbor.FLOAT16, Cbor.FLOAT32, Cbor.FLOAT64 -> Cbor.headEnd(at, first);
-                    case Cbor.BREAK -> throw new MalformedDocumentException("misplaced break", at);
+                    case Cbor.BREAK ->
+                            throw new MalformedDocumentException("unexpected break code 0xFF", at);
                     default -> throw new MalformedDocumentException("unknown simple value", at);
                 };
         if (next > end) {

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  */
 final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
     /**
-     * The services that cluster initialisation needs. Never called with this object's monitor held.
+     * The services that cluster initialization needs. Never called with this object's monitor held.
      */
     interface BootstrapContext {
         /** See {@link io.patchbay.api.cluster.Cluster#bootstrapBlocker}. */
@@ -257,15 +257,15 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
                 fence();
             }
         } else if (!isOpening && !isOpen) {
-            openWhenInitialised();
+            openWhenInitialized();
         }
     }
 
-    private void openWhenInitialised() {
-        Optional<String> initialiser =
+    private void openWhenInitialized() {
+        Optional<String> initializer =
                 BootstrapMarker.read(local).filter(name -> !name.equals(node));
         // The removal of the marker can arrive before the defaults that preceded it.
-        awaitsDefaults = initialiser.isPresent() || (awaitsDefaults && state.peersAhead() > 0);
+        awaitsDefaults = initializer.isPresent() || (awaitsDefaults && state.peersAhead() > 0);
         if (state.isBootstrapped()
                 && catchUp.isDone()
                 && !awaitsDefaults
@@ -275,8 +275,8 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
             Thread.ofPlatform().name("patchbay-replication-open").start(this::publishStore);
         } else {
             pendingCondition =
-                    initialiser
-                            .map(name -> "node " + name + " to finish initialising the cluster")
+                    initializer
+                            .map(name -> "node " + name + " to finish initializing the cluster")
                             .orElse("the records of another node");
         }
     }

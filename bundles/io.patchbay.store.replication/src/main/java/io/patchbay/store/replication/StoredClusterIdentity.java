@@ -78,7 +78,7 @@ final class StoredClusterIdentity {
                 new Claim(
                         hasConnectedToPeer ? State.ESTABLISHED : State.PROVISIONAL,
                         newId(System.currentTimeMillis())));
-        LOG.info("Initialising new cluster {}", claim.id());
+        LOG.info("Initializing new cluster {}", claim.id());
         return true;
     }
 

@@ -16,11 +16,12 @@ final class RawSocketTestServer implements AutoCloseable {
     /**
      * Starts the server.
      *
-     * @param settings alternating keys and values; {@code native} configures the event loops
+     * @param settings alternating keys and values; {@code io.transport} configures the event loops
      */
     RawSocketTestServer(ConnectionAcceptor acceptor, String... settings) {
         properties = properties(settings);
         String io = properties.getOrDefault("io.transport", "auto").toString();
+        properties.remove("io.transport");
         loops = new EventLoops(Map.of("io.threads", 2, "io.transport", io));
         transport = new RawSocketTransport(loops, acceptor, properties);
     }

@@ -107,7 +107,7 @@ class ReconfigurationTest {
         "message.limit.bytes, 1000, a power of two from 512 to 16777216",
         "message.limit.bytes, 33554432, an integer from 512 to 16777216",
         "handshake.timeout.ms, 0, an integer from 1 to 86400000",
-        "ping.interval.ms, 1s, an integer from 0 to 86400000",
+        "ping.interval.ms, 1MiB, an integer from 0 to 86400000",
         "unix.permissions, 0660, nine characters like rw-rw----",
         "tls.certificate.file, /none, a readable PEM file"
     })

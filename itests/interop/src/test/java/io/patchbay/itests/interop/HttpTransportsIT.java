@@ -91,7 +91,7 @@ class HttpTransportsIT {
 
     @Test
     void longPollOpensReceivesSendsAndCloses() {
-        join("poll", "LongPollDeliveryMode", "longpoll", "wamp.2.json");
+        join("poll", "LongPoll", "longpoll", "wamp.2.json");
         // Publish only after at least one poll has timed out.
         browser.evaluate("window.next = poll.receive(); 0");
         browser.await("poll.waits > 0");
@@ -106,7 +106,7 @@ class HttpTransportsIT {
 
     @Test
     void longPollResumesAfterConnectionLoss() {
-        join("cut", "LongPollDeliveryMode", "longpoll", "wamp.2.json");
+        join("cut", "LongPoll", "longpoll", "wamp.2.json");
         browser.evaluate("window.first = cut.receive(); 0");
         browser.await("cut.waits > 0");
 
@@ -167,7 +167,7 @@ class HttpTransportsIT {
 
     @Test
     void disconnectsLongPollClientThatStopsPolling() {
-        join("slow", "LongPollDeliveryMode", "longpoll", "wamp.2.json");
+        join("slow", "LongPoll", "longpoll", "wamp.2.json");
 
         String largePayload = "x".repeat(3_000_000);
         publish("slow", largePayload, largePayload, largePayload);
