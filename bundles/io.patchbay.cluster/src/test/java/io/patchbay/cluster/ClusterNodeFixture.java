@@ -81,7 +81,7 @@ final class ClusterNodeFixture implements ClusterIdentity, AutoCloseable {
         return (int) count("patchbay_cluster_handshakes_rejected_total", reason.label());
     }
 
-    /** The sum of the samples of that counter with that label. */
+    /** Returns the sum of the counter's samples that have the given label. */
     private double count(String counter, String label) {
         var sum = new DoubleAdder();
         cluster.collect(

@@ -74,10 +74,14 @@ public final class Router {
                 description = "Time to wait for in-flight calls during shutdown, in milliseconds")
         int shutdown_grace_ms() default 5_000;
 
-        @AttributeDefinition(description = "Bytes that may always be queued for one client")
+        @AttributeDefinition(
+                description = "Guaranteed outbound queue capacity per client, in bytes")
         int outbound_limit_bytes() default 4 << 20;
 
-        @AttributeDefinition(description = "How long a client over that limit may read nothing")
+        @AttributeDefinition(
+                description =
+                        "Time a client may exceed the outbound limit without reading,"
+                                + " in milliseconds")
         int slow_consumer_timeout_ms() default 10_000;
 
         @AttributeDefinition(

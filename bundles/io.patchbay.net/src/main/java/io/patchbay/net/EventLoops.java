@@ -55,7 +55,7 @@ public final class EventLoops implements MetricSource {
     private static final int MAX_LOOPS = 1024;
     private static final int STOP_TIMEOUT_S = 5;
 
-    /** All keys take effect when the router is started. */
+    /** All configuration keys are read at router startup. */
     @ObjectClassDefinition(name = "Event loops")
     public @interface Config {
         @AttributeDefinition(description = "Number of event loops; 0 = one per processor")

@@ -154,7 +154,7 @@ public final class MemoryBudget {
             return this::dereference;
         }
 
-        /** Returns whether the budget has told the owner to free its memory. */
+        /** Returns whether the budget has asked the owner to free its memory. */
         public boolean isShed() {
             return shed;
         }

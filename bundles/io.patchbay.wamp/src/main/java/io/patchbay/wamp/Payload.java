@@ -143,9 +143,10 @@ public final class Payload {
     }
 
     /**
-     * The same payload held as values.
+     * Returns this payload in decoded form.
      *
-     * @throws io.patchbay.wamp.format.DecodeLimitException if the values would need too much memory
+     * @throws io.patchbay.wamp.format.DecodeLimitException if the decoded values would exceed the
+     *     memory limit
      */
     public Payload decoded() {
         if (format == null) {

@@ -95,13 +95,13 @@ public interface AccessTokens {
     record CodeBinding(String redirectUri, String challenge) {}
 
     /**
-     * What tokens are for. A user has them once for each client and device.
+     * The subject of a token grant. A user has one grant per client and device.
      *
      * @param user the identity of the session that authenticated the user. The tokens are limited
      *     to its roles; none are issued if the account or its credentials have changed since
-     * @param client the user that is the client
+     * @param client the username of the client
      * @param device the client's device; empty for none
-     * @param isRefreshable whether there is a refresh token
+     * @param isRefreshable whether a refresh token is issued
      */
     record Grant(Identity user, String client, String device, boolean isRefreshable) {}
 

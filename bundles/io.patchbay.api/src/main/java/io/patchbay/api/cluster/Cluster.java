@@ -23,8 +23,8 @@ public interface Cluster {
     Set<Node> reachableNodes();
 
     /**
-     * Whether this node was told of others and has not found any of them since it started. The
-     * search also ends on a timeout, which does not prove that no other node exists: see {@link
+     * Returns whether this node has seeds but has not discovered another node since startup.
+     * Discovery also ends on a timeout, which does not prove that no other node exists: see {@link
      * #bootstrapBlocker}.
      */
     boolean isDiscovering();

@@ -11,16 +11,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * An action that is to be done.
+ * A request to execute a gateway action.
  *
- * @param action its members, computed for this request
- * @param http what came
- * @param session acts for whoever sent it, in the realm of the API
- * @param hasResponseTemplate whether the specification says how the answer looks; else the action
- *     may give it
- * @param traceOptions options of a call by which it can be told where the call comes from
- * @param progressHandler takes results that come before the last one, if the client wants them;
- *     false says that it does not any more
+ * @param action the action's fields, evaluated for this request
+ * @param http the HTTP request
+ * @param session the session that acts for the HTTP client in the API's realm
+ * @param hasResponseTemplate whether the API specification defines the response; otherwise the
+ *     action may supply it
+ * @param traceOptions the call options that propagate the trace context
+ * @param progressHandler receives progressive results, if the client requested them; returns false
+ *     once the client no longer accepts them
  * @param backPressure queried after each part; a stage asks the action to delay further parts until
  *     it completes
  */

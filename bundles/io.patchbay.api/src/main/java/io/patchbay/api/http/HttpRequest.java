@@ -68,9 +68,9 @@ public record HttpRequest(
     }
 
     /**
-     * The fields of a form that is the whole body, {@code application/x-www-form-urlencoded}.
+     * Parses the entire body as {@code application/x-www-form-urlencoded} and returns the fields.
      *
-     * @throws IllegalArgumentException if the body is none, or has more than 100 fields
+     * @throws IllegalArgumentException if the body is not a valid form or has more than 100 fields
      */
     public Map<String, List<String>> form() {
         String type = String.join(",", header("content-type")).split(";", 2)[0].strip();

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * What a realm verified when it admitted an {@link Identity}. Later decisions use this record
- * because a name can be reassigned to another account. Immutable; created by the realm, except for
- * {@link #unbound}, and never sent to clients.
+ * The facts that a realm verified when it admitted an {@link Identity}. Later decisions use this
+ * record because a name can be reassigned to another account. Immutable; created by the realm,
+ * except for {@link #unbound}, and never sent to clients.
  *
  * @param realm the realm whose credentials were verified. An SSO realm only if the client proved a
  *     password, key or ticket of that realm; otherwise the realm of the session

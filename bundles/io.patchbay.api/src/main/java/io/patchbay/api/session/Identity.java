@@ -7,17 +7,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Who a session acts for, as authentication found. Immutable.
+ * The authenticated identity of a session. Immutable.
  *
  * @param authid the principal
- * @param authrole the role it acts in
- * @param authmethod how it was authenticated
- * @param authprovider who vouches for it
- * @param authextra more about it, delivered in WELCOME
- * @param roles the groups that it acts in. Empty for a user of the realm who acts in all that are
- *     its own, and for anybody else who acts in {@code authrole} alone
- * @param authentication what the realm verified at login; null before admission and for sessions
- *     that a bundle opens without a login
+ * @param authrole the principal's active role
+ * @param authmethod the authentication method
+ * @param authprovider the authentication provider
+ * @param authextra additional authentication details, sent in WELCOME
+ * @param roles the active groups. If empty, a realm user has all of its groups, and any other
+ *     principal has only {@code authrole}
+ * @param authentication the facts that the realm verified at login; null before admission and for
+ *     sessions that a bundle opens without a login
  */
 public record Identity(
         String authid,

@@ -83,6 +83,6 @@ public interface Connection {
     /** Stops or resumes reading from the peer. */
     void setReading(boolean enabled);
 
-    /** Ends the connection once what was sent has left, or when the peer stops reading it. */
+    /** Closes the connection once pending output is flushed, or when the peer stops reading. */
     void close(CloseReason reason);
 }

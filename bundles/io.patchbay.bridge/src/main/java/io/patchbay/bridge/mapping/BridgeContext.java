@@ -11,14 +11,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * What all mappings share.
+ * The dependencies shared by all mappings.
  *
  * @param isRoutingReady whether startup has advanced far enough for inbound mappings to publish
- * @param directory where their queues are
- * @param origin names the cluster
- * @param broker what expressions can read of this router as {@code broker}
- * @param shardAssignment which node receives for a mapping
- * @param replicator has queues on a second node
+ * @param directory the queue directory
+ * @param origin the cluster identifier
+ * @param broker the router properties exposed to expressions as {@code broker}
+ * @param shardAssignment selects the node that consumes for a mapping
+ * @param replicator replicates queues to a second node
  */
 public record BridgeContext(
         LocalSessions sessions,

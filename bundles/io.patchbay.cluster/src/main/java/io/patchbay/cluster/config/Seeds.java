@@ -44,10 +44,11 @@ public record Seeds(List<String> entries, int defaultPort, Path base) {
     }
 
     /**
-     * The addresses, as {@code ip:port}, grouped by {@code host:port}. A host, service or file that
-     * yields none has an empty list. Asks the name service and reads files, which may block.
+     * Resolves the seeds to {@code ip:port} addresses, grouped by {@code host:port}. A host,
+     * service or file without addresses maps to an empty list. May block on DNS lookups and file
+     * reads.
      *
-     * @param onError is told in words what cannot be looked up
+     * @param onError receives an error message for each failed lookup
      */
     public Map<String, List<String>> addresses(Consumer<String> onError) {
         var addresses = new LinkedHashMap<String, List<String>>();

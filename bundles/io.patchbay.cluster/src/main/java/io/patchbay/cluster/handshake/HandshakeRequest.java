@@ -6,12 +6,12 @@ import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.wire.LinkAttributes;
 
 /**
- * Who opens a connection, and what for.
+ * Identifies the connecting node and the purpose of the connection.
  *
  * @param cluster the name of the cluster
- * @param address where the node can be reached, as {@code host:port}
- * @param protocol whose channel it is, or {@link #CONTROL}
- * @param index which of the user's channels
+ * @param address the node's advertised address, as {@code host:port}
+ * @param protocol the protocol that owns the channel, or {@link #CONTROL}
+ * @param index the channel index within the protocol
  * @param claim the cluster identity of the node
  */
 public record HandshakeRequest(

@@ -19,13 +19,13 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * A valid configuration.
+ * The validated cluster configuration.
  *
- * @param cluster the name that all nodes of the cluster have in common
- * @param address where others reach this node
- * @param quorum of nodes that this one must reach to serve clients
- * @param evictionTimeout after so long a node that is gone is forgotten; 0 = never
- * @param discoveryTimeout after so long without an answer of any seed the node serves alone
+ * @param cluster the cluster name, identical on all nodes
+ * @param address the address advertised to other nodes
+ * @param quorum the quorum that this node must reach to serve clients
+ * @param evictionTimeout the time after which an unreachable node is evicted; 0 = never
+ * @param discoveryTimeout the time after which the node serves standalone if no seed responds
  * @param forceBootstrap whether a cluster may be initialized although seeds are unreachable
  */
 public record ClusterSettings(

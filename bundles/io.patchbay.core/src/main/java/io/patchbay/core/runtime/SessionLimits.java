@@ -3,21 +3,21 @@ package io.patchbay.core.runtime;
 import java.time.Duration;
 
 /**
- * The bounds within which the router serves a session.
+ * The limits that the router applies to sessions.
  *
- * @param helloTimeout how long a connection may take from its first byte to WELCOME
- * @param goodbyeTimeout how long the router waits for a client's GOODBYE
- * @param outboundBytes how much may always be queued for a client, besides its largest message
- * @param slowConsumerTimeout how long a client may stay over that without reading before its
- *     session ends
- * @param maxPendingCalls how many calls a caller may have open, and how many a callee
- * @param callTimeoutMillis after what time a call ends whose caller says nothing about it; 0 for
- *     never
- * @param maxCallTimeoutMillis after what time any call ends; 0 for never
- * @param maxSubscriptions how many a session may hold
- * @param maxRegistrations how many a session may hold
- * @param maxConnections how many connections the router takes
- * @param sequentialIds whether request ids must be sequential, as the specification says
+ * @param helloTimeout the handshake timeout, from the first byte to WELCOME
+ * @param goodbyeTimeout the timeout for the client's GOODBYE
+ * @param outboundBytes the guaranteed outbound queue capacity per client, excluding its largest
+ *     message
+ * @param slowConsumerTimeout the time a client may exceed that capacity without reading before its
+ *     session is closed
+ * @param maxPendingCalls the maximum number of pending calls per caller and per callee
+ * @param callTimeoutMillis the timeout for calls that do not specify one; 0 disables it
+ * @param maxCallTimeoutMillis the upper limit for the duration of any call; 0 disables it
+ * @param maxSubscriptions the maximum number of subscriptions per session
+ * @param maxRegistrations the maximum number of registrations per session
+ * @param maxConnections the maximum number of connections to the router
+ * @param sequentialIds whether request IDs must be sequential, as the specification requires
  */
 public record SessionLimits(
         Duration helloTimeout,

@@ -337,7 +337,7 @@ public final class RouterSession implements Session, FlowControlled {
         return output.pendingBytes() > context.limits().throttleBytes();
     }
 
-    /** Runs a task once the client has caught up, or the session has ended. */
+    /** Runs a task once the outbound queue is no longer congested or the session has ended. */
     public void whenDrained(Runnable task) {
         slowConsumerHandler().whenDrained(task);
     }

@@ -61,7 +61,9 @@ final class SlowConsumerHandler {
     /** The bytes for whose reading time the senders may still be paused. */
     private long credit;
 
-    /** What a client that is held back must still read before its requests are read again. */
+    /**
+     * Bytes that a paused client must still read before the router resumes reading its requests.
+     */
     private long heldBytes;
 
     private long lastPending;
@@ -182,7 +184,7 @@ final class SlowConsumerHandler {
     }
 
     /**
-     * Stops reading from a client that does not read its own answers. Events and invocations do not
+     * Stops reading from a client that does not read its responses. Events and invocations do not
      * count: a client that finishes a write before it reads again would deadlock.
      */
     void pauseInput() {
@@ -205,7 +207,7 @@ final class SlowConsumerHandler {
         }
     }
 
-    /** Runs a task once the session has caught up, or has ended. */
+    /** Runs a task once the outbound queue is no longer congested or the session has ended. */
     void whenDrained(Runnable task) {
         drainTasks.add(task);
     }

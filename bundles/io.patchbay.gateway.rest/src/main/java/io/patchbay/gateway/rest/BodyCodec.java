@@ -66,11 +66,11 @@ final class BodyCodec {
     }
 
     /**
-     * What a body says. Of a type that is none of the above it is text or, if it is no text,
-     * binary.
+     * Decodes a body. An unrecognized media type yields text, or binary if the body is not valid
+     * text.
      *
-     * @param type without its parameters
-     * @throws GatewayException if it is not of its type
+     * @param type the media type, without parameters
+     * @throws GatewayException if the body is malformed for its media type
      * @throws DecodeLimitException if the decoded body exceeds the budget
      */
     @Nullable Object decode(String type, byte[] body, DecodeBudget budget) {

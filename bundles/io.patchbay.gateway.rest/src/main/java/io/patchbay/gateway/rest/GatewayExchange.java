@@ -65,8 +65,8 @@ final class GatewayExchange {
             GatewayMetrics metrics) {}
 
     /**
-     * @param bindings what the names in the path stand for, still encoded
-     * @param trace by which the answer will be found again
+     * @param bindings the values of the path variables, still percent-encoded
+     * @param trace the trace context used to correlate the response
      * @param isBodyDeferred whether the body has yet to be read from the connection
      */
     GatewayExchange(

@@ -42,7 +42,8 @@ final class ResponsePartQueue {
     private long credit;
 
     /**
-     * @param limitBytes what may be queued, besides the largest part, without using the budget
+     * @param limitBytes the bytes that may be queued without using the budget, excluding the
+     *     largest part
      */
     ResponsePartQueue(int limitBytes, BurstBudget budget) {
         this(limitBytes, budget, NEXT_INTERVAL);

@@ -3,16 +3,16 @@ package io.patchbay.http.server;
 import java.time.Duration;
 
 /**
- * What one connection may take, and what it gets.
+ * The per-connection HTTP limits and settings.
  *
- * @param headersMax headers that a request may have
- * @param requestsMax requests until it is closed; 0 = any number
- * @param streamsMax requests at the same time over HTTP/2; 0 = there is no HTTP/2
- * @param compressionMinBytes from which length on answers are compressed; 0 = none are
- * @param requestTimeout from the first byte of a request to its last; restarts while the body makes
- *     progress
- * @param responseTimeout from the last byte of a request to the route's answer
- * @param idleTimeout between requests
+ * @param headersMax the maximum number of headers per request
+ * @param requestsMax the maximum number of requests per connection; 0 = unlimited
+ * @param streamsMax the maximum number of concurrent HTTP/2 streams; 0 disables HTTP/2
+ * @param compressionMinBytes the minimum response size for compression; 0 disables compression
+ * @param requestTimeout the timeout from the first to the last byte of a request; restarts while
+ *     the body makes progress
+ * @param responseTimeout the timeout from the last byte of a request to the route's response
+ * @param idleTimeout the idle timeout between requests
  */
 record HttpLimits(
         int urlBytes,

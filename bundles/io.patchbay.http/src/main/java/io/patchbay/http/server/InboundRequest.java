@@ -42,7 +42,7 @@ final class InboundRequest {
     /** Each time this much of a body has arrived, the body timeout restarts. */
     private static final int MIN_PROGRESS_BYTES = 16 * 1024;
 
-    /** The output that a route may queue for a client that does not read a streamed response. */
+    /** Maximum bytes that a route may queue for a client that does not read a streamed response. */
     private static final int RESPONSE_BACKLOG_BYTES = 1 << 20;
 
     private final ListenerContext listenerContext;

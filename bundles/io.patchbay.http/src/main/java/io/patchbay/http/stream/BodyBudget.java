@@ -3,9 +3,9 @@ package io.patchbay.http.stream;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The memory that the request bodies of all connections of a listener share. Authenticated and
- * unauthenticated requests are limited separately, so that the latter cannot starve the former. Any
- * thread.
+ * The memory budget for request bodies, shared by all connections of a listener. Authenticated and
+ * unauthenticated requests are limited separately, so that the latter cannot starve the former.
+ * Thread-safe.
  */
 public final class BodyBudget {
     private static final int SMALL_BODY_DIVISOR = 1024;

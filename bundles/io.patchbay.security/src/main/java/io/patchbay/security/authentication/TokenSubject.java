@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * To whom a realm has given a token.
+ * The subject of a token issued by a realm.
  *
- * @param roles in which it acts if another provider vouches for it; empty for a user of the realm
- * @param authentication what the token proves about a realm user; null for other holders
+ * @param roles the roles of a subject authenticated by another provider; empty for a realm user
+ * @param authentication the facts that the token proves about a realm user; null for other subjects
  */
 public record TokenSubject(
         String authid, List<String> roles, @Nullable Authentication authentication) {

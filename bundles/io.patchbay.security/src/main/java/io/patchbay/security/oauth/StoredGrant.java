@@ -9,13 +9,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What is stored of the tokens of a user at a client: nothing by which anybody could come in.
+ * The stored token grant for a user and client. Contains no usable credentials.
  *
- * @param id what the tokens are known by
- * @param generation how often they were refreshed: the refresh token of another turn is not good
- * @param issuedAt when, in seconds since 1970
- * @param expiresAt when the last of them is not good any more
- * @param isRefreshable whether there is a refresh token
+ * @param id the grant ID that identifies the tokens
+ * @param generation the refresh count; refresh tokens of other generations are invalid
+ * @param issuedAt the issue time, in seconds since the epoch
+ * @param expiresAt the expiry time of the longest-lived token
+ * @param isRefreshable whether the grant has a refresh token
  * @param binding the account and roles of the session that authenticated the user
  * @param clientAccount the account ID of the client; empty if unknown
  */

@@ -6,7 +6,7 @@ import io.patchbay.security.realm.CredentialBinding;
 import java.util.Map;
 
 /**
- * What is stored of a ticket: nothing by which anybody could come in.
+ * The stored metadata of a ticket. Contains no usable credentials.
  *
  * @param binding the account and roles of the issuing session
  */

@@ -70,9 +70,10 @@ final class ReplicationLifecycle implements ClusterIdentity, AutoCloseable {
 
     /**
      * @param node the name of this node
-     * @param onStoreReady is given the store when it can be used, and a new one after a withdrawal
-     * @param shutdownAction is told why the router must end: the others have expelled it while in
-     *     use
+     * @param onStoreReady receives the store once it is ready, and a new instance after a
+     *     withdrawal
+     * @param shutdownAction receives the shutdown reason if the cluster evicts this node while it
+     *     is in use
      */
     ReplicationLifecycle(
             LocalStore local,

@@ -74,9 +74,9 @@ final class Replicator implements AutoCloseable {
     }
 
     /**
-     * @param isInUse whether the records of this node are in use already
+     * @param isInUse whether this node's records are already in use
      * @param beforeCommit may add changes to each step, on the replicator thread
-     * @param observer is shown the replica after each step, on its thread
+     * @param observer receives the replica after each step, on the replicator thread
      */
     Replicator(
             LocalStore store,

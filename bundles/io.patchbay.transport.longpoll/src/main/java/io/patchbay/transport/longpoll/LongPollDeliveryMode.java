@@ -9,7 +9,7 @@ import io.patchbay.http.wamp.ReceiveRequest;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A request for messages waits until there is one, and takes several if they come in batches. */
+/** A poll waits until a message is available, and returns multiple messages in batched mode. */
 record LongPollDeliveryMode(Duration idleTimeout, int successStatus) implements DeliveryMode {
     private static final int DAY_MS = 86_400_000;
     private static final String SUCCESS_STATUS_KEY = "success.status";

@@ -125,7 +125,7 @@ public final class Replica {
         return items.stream().map(item -> item.recordKey().toChange(null)).toList();
     }
 
-    /** Whether the records on the disk were ever shared, or are an incomplete copy. */
+    /** Whether the records on disk were ever replicated, or are an incomplete copy. */
     public static boolean wasReplicated(ReplicaStorage storage) {
         return ReplicaIdentity.read(storage) != null
                 || !new BootstrapSources(new WriteBatch(storage)).isEmpty();
