@@ -64,7 +64,7 @@ class WritingAConnectorTest {
             ConfigReader settings = ConfigReader.of(Map.of("loft", "home", "brids", 3L));
             try (BrokerConnection connection = connector.open("post", settings)) {
                 assertThat(connection.currentError()).isEmpty();
-                assertThat(settings.unusedKeys()).containsExactly("brids");
+                assertThat(settings.unusedKeys()).containsExactly("/brids");
             }
         }
     }
