@@ -116,7 +116,7 @@ public final class BridgeComponent
     private final Path base;
     private final BridgeSpecRepository specs;
     private final QueueReplicator replicator;
-    private final BridgeRegistry bridges;
+    private final LinkAndMappingManager bridges;
     private final BridgeProcedures procedures;
     private final SpecValidator validator;
     private volatile BridgeSettings settings;
@@ -167,7 +167,7 @@ public final class BridgeComponent
                         shardAssignment,
                         replicator);
         secrets.add(new FileSecretProvider(base.resolve("etc/secrets")));
-        this.bridges = new BridgeRegistry(context, new LinkSecretResolver(secrets));
+        this.bridges = new LinkAndMappingManager(context, new LinkSecretResolver(secrets));
         this.validator = new SpecValidator(bridges, new LinkSecretResolver(secrets), this::dryRun);
         this.procedures = new BridgeProcedures(this, task -> Thread.ofVirtual().start(task));
         reloader.poll();
@@ -468,7 +468,7 @@ public final class BridgeComponent
     }
 
     @Override
-    public BridgeRegistry bridges() {
+    public LinkAndMappingManager bridges() {
         return bridges;
     }
 
@@ -493,8 +493,8 @@ public final class BridgeComponent
         return dryRun(spec).preview(sample);
     }
 
-    private DryRun dryRun(MappingSpec spec) {
-        return new DryRun(
+    private MappingDryRun dryRun(MappingSpec spec) {
+        return new MappingDryRun(
                 spec,
                 bridges.templateContext(spec.link()),
                 specs.origin(),

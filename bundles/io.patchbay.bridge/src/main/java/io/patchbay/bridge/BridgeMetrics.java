@@ -14,7 +14,7 @@ final class BridgeMetrics {
 
     private BridgeMetrics() {}
 
-    static void collect(BridgeRegistry bridges, Sink sink) {
+    static void collect(LinkAndMappingManager bridges, Sink sink) {
         bridges.mappings().forEach(mapping -> collect(mapping, sink));
         bridges.links()
                 .forEach(

@@ -50,7 +50,7 @@ final class BridgeProcedures {
 
         BridgeSpecRepository specs();
 
-        BridgeRegistry bridges();
+        LinkAndMappingManager bridges();
 
         /** Returns the store, or throws if it is unavailable. */
         Store store();

@@ -29,7 +29,7 @@ final class MappingStatePublisher {
      *
      * @param events the event service, or {@code null} if it is unavailable
      */
-    void publishChanges(BridgeRegistry bridges, @Nullable ManagementEvents events) {
+    void publishChanges(LinkAndMappingManager bridges, @Nullable ManagementEvents events) {
         if (events == null) {
             return;
         }

@@ -22,9 +22,9 @@ import java.util.function.UnaryOperator;
  * ConfigException}.
  */
 record SpecValidator(
-        BridgeRegistry bridges,
+        LinkAndMappingManager bridges,
         UnaryOperator<Map<String, Object>> secretResolver,
-        Function<MappingSpec, DryRun> dryRun) {
+        Function<MappingSpec, MappingDryRun> dryRun) {
     void validateLink(LinkSpec link) {
         ConfigReader settings;
         try {

@@ -7,7 +7,7 @@ import io.patchbay.cluster.RecordingProtocol.RecordedChannel;
 import io.patchbay.cluster.handshake.HandshakeRejectedException;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.pki.CertificateTool;
-import io.patchbay.cluster.wire.LinkAttributes;
+import io.patchbay.cluster.wire.ControlMessage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,7 +103,7 @@ class ClusterTlsTest {
     void rejectsPlaintextPeerOnTlsListener() throws IOException {
         ClusterNodeFixture a = start(trustedBase, "a", "a");
         try (RawLinkClient plain = RawLinkClient.connect(a.address())) {
-            plain.send(LinkAttributes.of("name", "b")).awaitClosed();
+            plain.send(ControlMessage.of("name", "b")).awaitClosed();
         }
 
         awaitRejected(a, Reason.CERTIFICATE);

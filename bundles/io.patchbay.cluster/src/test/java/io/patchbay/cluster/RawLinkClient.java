@@ -3,7 +3,7 @@ package io.patchbay.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.cluster.config.HostPortFormat;
-import io.patchbay.cluster.wire.LinkAttributes;
+import io.patchbay.cluster.wire.ControlMessage;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -32,13 +32,13 @@ final class RawLinkClient implements AutoCloseable {
         return new RawLinkClient(socket);
     }
 
-    LinkAttributes receive() throws IOException {
+    ControlMessage receive() throws IOException {
         byte[] message = new byte[in.readInt()];
         in.readFully(message);
-        return LinkAttributes.decode(message, 0, message.length);
+        return ControlMessage.decode(message, 0, message.length);
     }
 
-    RawLinkClient send(LinkAttributes attributes) throws IOException {
+    RawLinkClient send(ControlMessage attributes) throws IOException {
         byte[] message = attributes.encode();
         out.writeInt(message.length);
         return send(message);

@@ -14,7 +14,7 @@ import io.patchbay.api.cluster.Node;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
 import io.patchbay.cluster.handshake.HandshakeRequest;
 import io.patchbay.cluster.handshake.RejectionReporter;
-import io.patchbay.cluster.wire.LinkAttributes;
+import io.patchbay.cluster.wire.ControlMessage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,7 +65,7 @@ class UntrustedPeerTest {
     }
 
     /** Sends the request with the correct nonce and returns the response. */
-    private LinkAttributes handshake(RawLinkClient client, HandshakeRequest request)
+    private ControlMessage handshake(RawLinkClient client, HandshakeRequest request)
             throws IOException {
         return client.send(request.toAttributes(client.receive().get("nonce"))).receive();
     }
@@ -94,7 +94,7 @@ class UntrustedPeerTest {
     @Test
     void rejectsNodeOfDifferentCluster() throws IOException {
         try (RawLinkClient client = RawLinkClient.connect(a.address())) {
-            LinkAttributes response = handshake(client, request("another", new Node("c", 1)));
+            ControlMessage response = handshake(client, request("another", new Node("c", 1)));
 
             assertThat(response.get("refused")).isEqualTo("cluster");
             assertThat(response.get("because")).contains("'another'", "'patchbay'");
@@ -105,7 +105,7 @@ class UntrustedPeerTest {
 
     @Test
     void rejectsReplayedHandshake() throws IOException {
-        LinkAttributes captured;
+        ControlMessage captured;
         try (RawLinkClient first = RawLinkClient.connect(a.address())) {
             captured =
                     request("patchbay", new Node("Z", 1))
@@ -131,7 +131,7 @@ class UntrustedPeerTest {
             attributes.put("oldest", "7");
             attributes.put("newest", "9");
 
-            assertThat(client.send(new LinkAttributes(attributes)).receive().get("refused"))
+            assertThat(client.send(new ControlMessage(attributes)).receive().get("refused"))
                     .isEqualTo("version");
         }
         awaitRejected(Reason.VERSION, 1);
@@ -140,7 +140,7 @@ class UntrustedPeerTest {
     @Test
     void rejectsPeerWithNameOfConnectedNode() throws IOException {
         try (RawLinkClient client = RawLinkClient.connect(a.address())) {
-            LinkAttributes response = handshake(client, request("patchbay", new Node("b", 666)));
+            ControlMessage response = handshake(client, request("patchbay", new Node("b", 666)));
 
             assertThat(response.get("refused")).isEqualTo("name_taken");
             assertThat(response.get("because")).contains(b.address());
@@ -158,7 +158,7 @@ class UntrustedPeerTest {
         try (RawLinkClient ahead = RawLinkClient.connect(a.address())) {
             handshake(ahead, request("patchbay", new Node("Ahead", 1)));
             long time = System.currentTimeMillis() + 600_000;
-            ahead.send(LinkAttributes.of("time", Long.toString(time)));
+            ahead.send(ControlMessage.of("time", Long.toString(time)));
 
             await().atMost(ClusterNodeFixture.TIMEOUT)
                     .until(
@@ -179,9 +179,9 @@ class UntrustedPeerTest {
             attributes.put("newest", Integer.toString(HandshakeRequest.MAX_VERSION + 1));
             attributes.put("unheard-of", "x");
 
-            assertThat(newer.send(new LinkAttributes(attributes)).receive().getLong("version"))
+            assertThat(newer.send(new ControlMessage(attributes)).receive().getLong("version"))
                     .isEqualTo(HandshakeRequest.MAX_VERSION);
-            newer.send(LinkAttributes.of("unheard-of", "x", "users", ""));
+            newer.send(ControlMessage.of("unheard-of", "x", "users", ""));
             await().atMost(ClusterNodeFixture.TIMEOUT)
                     .until(() -> a.reachableNames().contains("Newer"));
         }

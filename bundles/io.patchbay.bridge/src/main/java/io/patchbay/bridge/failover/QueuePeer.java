@@ -26,7 +26,7 @@ final class QueuePeer implements ConnectionHandler {
 
     /** Channel callbacks, invoked on the channel's event loop. */
     interface Listener {
-        void onMessage(QueuePeer peer, QueueMessage message);
+        void onMessage(QueuePeer peer, QueueReplicationMessage message);
 
         /** Signals that the channel is writable again. */
         void onDrained();
@@ -77,7 +77,7 @@ final class QueuePeer implements ConnectionHandler {
     /** Instructs the peer to stop following a queue. */
     void release(QueueId queue, boolean canDiscard) {
         replicaIds.remove(queue);
-        send(new QueueMessage.Release(queue, canDiscard));
+        send(new QueueReplicationMessage.Release(queue, canDiscard));
     }
 
     int maxMessageBytes() {
@@ -89,7 +89,7 @@ final class QueuePeer implements ConnectionHandler {
         return scheduledBytes.get() + channelPendingBytes < MAX_UNSENT_BYTES;
     }
 
-    void send(QueueMessage message) {
+    void send(QueueReplicationMessage message) {
         byte[] encoded = message.encode();
         scheduledBytes.addAndGet(encoded.length);
         connection.loop().execute(() -> send(encoded));
@@ -104,7 +104,7 @@ final class QueuePeer implements ConnectionHandler {
     @Override
     public void receive(byte[] data, int offset, int length) {
         try {
-            QueueMessage.decode(data, offset, length)
+            QueueReplicationMessage.decode(data, offset, length)
                     .ifPresent(message -> listener.onMessage(this, message));
         } catch (IllegalArgumentException e) {
             LOG.warn(

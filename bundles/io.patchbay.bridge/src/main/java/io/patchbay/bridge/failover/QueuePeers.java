@@ -73,7 +73,7 @@ final class QueuePeers {
         return connected.isEmpty();
     }
 
-    void broadcast(QueueMessage message) {
+    void broadcast(QueueReplicationMessage message) {
         connected.values().forEach(peer -> peer.send(message));
     }
 }

@@ -34,7 +34,8 @@ final class QueueReplica {
         return outbox.acknowledgedPosition() >= outbox.end();
     }
 
-    QueueMessage.Progress progress() {
-        return new QueueMessage.Progress(queue, outbox.acknowledgedPosition(), outbox.end());
+    QueueReplicationMessage.Progress progress() {
+        return new QueueReplicationMessage.Progress(
+                queue, outbox.acknowledgedPosition(), outbox.end());
     }
 }

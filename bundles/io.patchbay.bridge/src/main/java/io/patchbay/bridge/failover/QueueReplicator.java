@@ -44,7 +44,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     private final QueuePeers peers = new QueuePeers();
     private final Map<String, LocalQueue> localQueues = new ConcurrentHashMap<>();
     private final QueueReplicaStore replicas;
-    private final Follower follower;
+    private final QueueFollower follower;
     private final boolean isEnabled;
     private final AtomicBoolean isPushScheduled = new AtomicBoolean();
 
@@ -77,7 +77,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     public record ReplicationStatus(
             String follower, long unreplicatedBytes, Map<String, Long> replicaBytes) {}
 
-    private record LocalQueue(Leader leader, FailoverTarget failoverTarget) {}
+    private record LocalQueue(QueueLeader leader, FailoverTarget failoverTarget) {}
 
     /**
      * Opens the existing replicas.
@@ -96,7 +96,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         this.isEnabled = !failoverTimeout.isZero();
         this.replicas = new QueueReplicaStore(directory, loop.nanoTime());
         this.follower =
-                new Follower(
+                new QueueFollower(
                         replicas,
                         peers,
                         this::findFailoverTarget,
@@ -126,7 +126,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     public ReplicationHandle replicate(
             String mapping, DurableOutbox outbox, Path directory, FailoverTarget failoverTarget)
             throws IOException {
-        var leader = new Leader(mapping, outbox, directory.resolve("follower"), peers, loop);
+        var leader = new QueueLeader(mapping, outbox, directory.resolve("follower"), peers, loop);
         var localQueue = new LocalQueue(leader, failoverTarget);
         if (isEnabled) {
             localQueues.put(mapping, localQueue);
@@ -186,10 +186,10 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         }
     }
 
-    private QueueMessage.Mappings mappings() {
+    private QueueReplicationMessage.Mappings mappings() {
         var names = new HashSet<>(localQueues.keySet());
         names.removeAll(failedMappings);
-        return new QueueMessage.Mappings(names);
+        return new QueueReplicationMessage.Mappings(names);
     }
 
     private void schedulePush() {
@@ -235,7 +235,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
     /** Dispatches channel callbacks to the replicator loop. */
     private final class PeerListener implements QueuePeer.Listener {
         @Override
-        public void onMessage(QueuePeer peer, QueueMessage message) {
+        public void onMessage(QueuePeer peer, QueueReplicationMessage message) {
             execute(() -> handle(peer, message));
         }
 
@@ -255,14 +255,14 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
         }
     }
 
-    private void handle(QueuePeer peer, QueueMessage message) throws IOException {
+    private void handle(QueuePeer peer, QueueReplicationMessage message) throws IOException {
         switch (message) {
-            case QueueMessage.Mappings mappings -> {
+            case QueueReplicationMessage.Mappings mappings -> {
                 peer.follows(mappings.names());
                 push();
             }
-            case QueueMessage.Records records -> applyRecords(peer, records);
-            case QueueMessage.Progress progress -> {
+            case QueueReplicationMessage.Records records -> applyRecords(peer, records);
+            case QueueReplicationMessage.Progress progress -> {
                 if (progress.queue().node().equals(peers.localNodeName())) {
                     peer.addReplica(progress.queue());
                     handle(peer, progress);
@@ -270,11 +270,12 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
                     follower.onPeerProgress(peer, progress);
                 }
             }
-            case QueueMessage.Release release -> follower.release(release);
+            case QueueReplicationMessage.Release release -> follower.release(release);
         }
     }
 
-    private void handle(QueuePeer peer, QueueMessage.Progress progress) throws IOException {
+    private void handle(QueuePeer peer, QueueReplicationMessage.Progress progress)
+            throws IOException {
         LocalQueue queue = localQueues.get(progress.queue().mapping());
         if (queue != null) {
             queue.leader.onProgress(peer, progress);
@@ -286,7 +287,7 @@ public final class QueueReplicator implements ClusterProtocol, NodeRemovalListen
      * Writes records to a replica. On failure, withdraws the mapping so that the leader selects
      * another follower.
      */
-    private void applyRecords(QueuePeer peer, QueueMessage.Records records) {
+    private void applyRecords(QueuePeer peer, QueueReplicationMessage.Records records) {
         try {
             follower.applyRecords(peer, records);
         } catch (IOException e) {

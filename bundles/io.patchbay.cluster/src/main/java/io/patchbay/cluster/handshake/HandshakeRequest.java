@@ -3,7 +3,7 @@ package io.patchbay.cluster.handshake;
 import io.patchbay.api.cluster.ClusterIdentity.Claim;
 import io.patchbay.api.cluster.Node;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
-import io.patchbay.cluster.wire.LinkAttributes;
+import io.patchbay.cluster.wire.ControlMessage;
 
 /**
  * Identifies the connecting node and the purpose of the connection.
@@ -34,8 +34,8 @@ public record HandshakeRequest(
      *
      * @param nonce the nonce sent by the accepting node, which prevents replay
      */
-    public LinkAttributes toAttributes(String nonce) {
-        return LinkAttributes.of(
+    public ControlMessage toAttributes(String nonce) {
+        return ControlMessage.of(
                 "oldest",
                 Integer.toString(MIN_VERSION),
                 "newest",
@@ -59,8 +59,8 @@ public record HandshakeRequest(
     }
 
     /** Encodes this node's identity as the response to an accepted request. */
-    LinkAttributes toResponse(int version) {
-        return LinkAttributes.of(
+    ControlMessage toResponse(int version) {
+        return ControlMessage.of(
                 "version",
                 Integer.toString(version),
                 "cluster",
@@ -80,7 +80,7 @@ public record HandshakeRequest(
      *
      * @throws HandshakeRejectedException if a required attribute is missing or invalid
      */
-    static HandshakeRequest parse(LinkAttributes attributes) throws HandshakeRejectedException {
+    static HandshakeRequest parse(ControlMessage attributes) throws HandshakeRejectedException {
         String name = attributes.get("name");
         String address = attributes.get("address");
         long bootId = attributes.getLong("run");
@@ -101,7 +101,7 @@ public record HandshakeRequest(
     }
 
     /** Reads a peer's cluster identity. Versions that predate cluster IDs send none. */
-    public static Claim claimOf(LinkAttributes attributes) throws HandshakeRejectedException {
+    public static Claim claimOf(ControlMessage attributes) throws HandshakeRejectedException {
         try {
             return attributes.has("identity")
                     ? Claim.decode(attributes.get("identity"))
@@ -116,7 +116,7 @@ public record HandshakeRequest(
      *
      * @throws HandshakeRejectedException if there is none
      */
-    static int negotiateVersion(LinkAttributes attributes) throws HandshakeRejectedException {
+    static int negotiateVersion(ControlMessage attributes) throws HandshakeRejectedException {
         long peerMin = attributes.getLong("oldest");
         long peerMax = attributes.getLong("newest");
         if (peerMax < MIN_VERSION || peerMin > MAX_VERSION) {

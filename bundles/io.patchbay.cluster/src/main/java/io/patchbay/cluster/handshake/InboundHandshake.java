@@ -2,7 +2,7 @@ package io.patchbay.cluster.handshake;
 
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
-import io.patchbay.cluster.wire.LinkAttributes;
+import io.patchbay.cluster.wire.ControlMessage;
 import io.patchbay.cluster.wire.LinkConnection;
 
 import java.math.BigInteger;
@@ -39,7 +39,7 @@ public final class InboundHandshake extends LinkHandshake {
         this.acceptor = acceptor;
         this.rejections = rejections;
         connection.send(
-                LinkAttributes.of(
+                ControlMessage.of(
                         "patchbay",
                         "cluster",
                         "oldest",
@@ -51,7 +51,7 @@ public final class InboundHandshake extends LinkHandshake {
     }
 
     @Override
-    void onMessage(LinkAttributes attributes) throws HandshakeRejectedException {
+    void onMessage(ControlMessage attributes) throws HandshakeRejectedException {
         int version = HandshakeRequest.negotiateVersion(attributes);
         HandshakeRequest request = HandshakeRequest.parse(attributes);
         if (!attributes.get("nonce").equals(nonce)) {
@@ -78,7 +78,7 @@ public final class InboundHandshake extends LinkHandshake {
         rejections.report(connection().info().remote(), rejection);
         connection()
                 .send(
-                        LinkAttributes.of(
+                        ControlMessage.of(
                                 "refused",
                                 rejection.reason().label(),
                                 "name",

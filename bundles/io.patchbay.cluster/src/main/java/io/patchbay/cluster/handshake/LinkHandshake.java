@@ -4,8 +4,8 @@ import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.EventLoopExecutor.Timer;
 import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.wire.ControlMessage;
 import io.patchbay.cluster.wire.HandshakeHandler;
-import io.patchbay.cluster.wire.LinkAttributes;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.wamp.Uri;
 
@@ -35,7 +35,7 @@ public abstract class LinkHandshake implements HandshakeHandler {
     }
 
     /** Handles a handshake message from the peer. */
-    abstract void onMessage(LinkAttributes attributes) throws HandshakeRejectedException;
+    abstract void onMessage(ControlMessage attributes) throws HandshakeRejectedException;
 
     /** Handles a failed handshake. Called at most once. */
     abstract void onFailure(HandshakeRejectedException rejection);
@@ -65,7 +65,7 @@ public abstract class LinkHandshake implements HandshakeHandler {
             return;
         }
         try {
-            onMessage(LinkAttributes.decode(data, offset, length));
+            onMessage(ControlMessage.decode(data, offset, length));
         } catch (IOException e) {
             reject(new HandshakeRejectedException(Reason.MALFORMED, "malformed handshake message"));
         } catch (HandshakeRejectedException e) {

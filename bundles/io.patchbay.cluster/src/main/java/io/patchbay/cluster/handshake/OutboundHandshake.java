@@ -2,7 +2,7 @@ package io.patchbay.cluster.handshake;
 
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
-import io.patchbay.cluster.wire.LinkAttributes;
+import io.patchbay.cluster.wire.ControlMessage;
 import io.patchbay.cluster.wire.LinkConnection;
 
 import java.util.function.Consumer;
@@ -39,7 +39,7 @@ public final class OutboundHandshake extends LinkHandshake {
     }
 
     @Override
-    void onMessage(LinkAttributes attributes) throws HandshakeRejectedException {
+    void onMessage(ControlMessage attributes) throws HandshakeRejectedException {
         if (attributes.has("refused")) {
             throw new HandshakeRejectedException(
                     Reason.of(attributes.get("refused")),

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 
 /**
  * Decides whether a new cluster may be initialized: only if no node that could hold existing data
- * is unreachable, from this node or from any of its peers. Guarded by the lock of {@link Links},
- * except for {@link #claim}.
+ * is unreachable, from this node or from any of its peers. Guarded by the lock of {@link
+ * ClusterLinkManager}, except for {@link #claim}.
  */
 public final class ClusterBootstrapPolicy {
     private final Supplier<Optional<ClusterIdentity>> identity;

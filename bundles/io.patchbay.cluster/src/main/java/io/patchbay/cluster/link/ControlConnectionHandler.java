@@ -2,7 +2,7 @@ package io.patchbay.cluster.link;
 
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.cluster.handshake.HandshakeRejectedException;
-import io.patchbay.cluster.wire.LinkAttributes;
+import io.patchbay.cluster.wire.ControlMessage;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.wamp.Uri;
 
@@ -18,11 +18,11 @@ import java.io.IOException;
 final class ControlConnectionHandler implements ConnectionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ControlConnectionHandler.class);
 
-    private final Links links;
+    private final ClusterLinkManager links;
     private final Link link;
     private final LinkConnection connection;
 
-    ControlConnectionHandler(Links links, Link link, LinkConnection connection) {
+    ControlConnectionHandler(ClusterLinkManager links, Link link, LinkConnection connection) {
         this.links = links;
         this.link = link;
         this.connection = connection;
@@ -31,10 +31,10 @@ final class ControlConnectionHandler implements ConnectionHandler {
     @Override
     public void receive(byte[] data, int offset, int length) {
         try {
-            if (length > 0 && data[offset] == LinkAttributes.SWIM_MARKER) {
+            if (length > 0 && data[offset] == ControlMessage.SWIM_MARKER) {
                 links.swim().receive(data, offset + 1, length - 1);
             } else {
-                links.onControlMessage(link, LinkAttributes.decode(data, offset, length));
+                links.onControlMessage(link, ControlMessage.decode(data, offset, length));
             }
         } catch (IOException | HandshakeRejectedException e) {
             LOG.warn(

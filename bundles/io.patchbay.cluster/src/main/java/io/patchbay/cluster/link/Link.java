@@ -22,7 +22,8 @@ import java.util.TreeMap;
 
 /**
  * The connections to one other node: a control connection, which tracks reachability, and the
- * channels of the protocols that both nodes support. Guarded by the {@link Links} lock.
+ * channels of the protocols that both nodes support. Guarded by the {@link ClusterLinkManager}
+ * lock.
  */
 public final class Link {
     /** Identifies one channel of a protocol. */

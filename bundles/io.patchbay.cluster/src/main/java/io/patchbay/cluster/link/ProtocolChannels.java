@@ -20,18 +20,18 @@ import java.util.function.Supplier;
 
 /**
  * Opens and reopens the channels of each {@link ClusterProtocol} that both nodes of a link support.
- * The node whose name sorts first dials. Guarded by the {@link Links} lock, which is not held when
- * a channel is passed to its protocol.
+ * The node whose name sorts first dials. Guarded by the {@link ClusterLinkManager} lock, which is
+ * not held when a channel is passed to its protocol.
  */
 final class ProtocolChannels {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolChannels.class);
 
-    private final Links links;
+    private final ClusterLinkManager links;
     private final NodeDialer dialer;
     private final LinkSettings settings;
     private final Map<String, ClusterProtocol> protocols = new TreeMap<>();
 
-    ProtocolChannels(Links links, NodeDialer dialer, LinkSettings settings) {
+    ProtocolChannels(ClusterLinkManager links, NodeDialer dialer, LinkSettings settings) {
         this.links = links;
         this.dialer = dialer;
         this.settings = settings;

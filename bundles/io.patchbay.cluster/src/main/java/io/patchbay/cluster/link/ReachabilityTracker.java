@@ -4,7 +4,7 @@ import io.patchbay.api.cluster.Node;
 
 import java.util.Set;
 
-/** Tracks which nodes are reachable. Called with the lock of {@link Links} held. */
+/** Tracks which nodes are reachable. Called with the lock of {@link ClusterLinkManager} held. */
 public interface ReachabilityTracker {
     /** Returns whether this node is still searching for other nodes. */
     boolean isDiscovering();

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Tracks which node answered at each seed address. Guarded by the lock of {@link Links}. */
+/**
+ * Tracks which node answered at each seed address. Guarded by the lock of {@link
+ * ClusterLinkManager}.
+ */
 public final class SeedTracker {
     private final Map<String, List<String>> addressesByHost = new HashMap<>();
     private final Map<String, String> nodeByAddress = new HashMap<>();

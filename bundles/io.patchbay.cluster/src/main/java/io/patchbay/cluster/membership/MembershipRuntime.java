@@ -16,9 +16,9 @@ import io.patchbay.cluster.handshake.InboundHandshake;
 import io.patchbay.cluster.handshake.NodeDialer;
 import io.patchbay.cluster.handshake.RejectionReporter;
 import io.patchbay.cluster.link.ClusterBootstrapPolicy;
+import io.patchbay.cluster.link.ClusterLinkManager;
 import io.patchbay.cluster.link.KnownNodes;
 import io.patchbay.cluster.link.Link;
-import io.patchbay.cluster.link.Links;
 import io.patchbay.cluster.swim.Swim;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.cluster.wire.LinkInitializer;
@@ -58,7 +58,7 @@ public final class MembershipRuntime {
     private final PartitionMonitor partitionMonitor;
     private final RejectionReporter rejections = new RejectionReporter();
     private final SocketListener listener;
-    private final Links links;
+    private final ClusterLinkManager links;
     private final NodeDiscovery discovery;
     private final Consumer<String> onConflict;
     private final Supplier<Optional<ClusterIdentity>> identity;
@@ -109,7 +109,7 @@ public final class MembershipRuntime {
                         settings.quorum().nodes(),
                         identity);
         this.links =
-                new Links(
+                new ClusterLinkManager(
                         hello,
                         loops,
                         timerLoop,
@@ -143,7 +143,7 @@ public final class MembershipRuntime {
         }
     }
 
-    public Links links() {
+    public ClusterLinkManager links() {
         return links;
     }
 

@@ -4,8 +4,8 @@ import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.cluster.config.Seeds;
 import io.patchbay.cluster.handshake.HandshakeRejectedException;
 import io.patchbay.cluster.handshake.HandshakeRejectedException.Reason;
+import io.patchbay.cluster.link.ClusterLinkManager;
 import io.patchbay.cluster.link.Link;
-import io.patchbay.cluster.link.Links;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,7 @@ final class NodeDiscovery {
 
     private static final int STATUS_ROUNDS = 12;
 
-    private final Links links;
+    private final ClusterLinkManager links;
     private volatile Seeds seeds;
     private final EventLoopExecutor loop;
     private final Consumer<String> onNameConflict;
@@ -43,7 +43,10 @@ final class NodeDiscovery {
      *     with this node's name
      */
     NodeDiscovery(
-            Links links, Seeds seeds, EventLoopExecutor loop, Consumer<String> onNameConflict) {
+            ClusterLinkManager links,
+            Seeds seeds,
+            EventLoopExecutor loop,
+            Consumer<String> onNameConflict) {
         this.links = links;
         this.seeds = seeds;
         this.loop = loop;

@@ -1,6 +1,6 @@
 package io.patchbay.cluster.swim;
 
-import io.patchbay.cluster.link.Links;
+import io.patchbay.cluster.link.ClusterLinkManager;
 import io.patchbay.cluster.link.MembershipProtocol;
 import io.scalecube.cluster.Cluster;
 import io.scalecube.cluster.ClusterConfig;
@@ -37,12 +37,12 @@ public final class Swim implements MembershipProtocol {
 
     private static final int HEXADECIMAL = 16;
 
-    private final Links links;
+    private final ClusterLinkManager links;
     private @Nullable ClusterImpl protocol;
     private volatile @Nullable SwimTransport transport;
     private boolean closed;
 
-    public Swim(Links links) {
+    public Swim(ClusterLinkManager links) {
         this.links = links;
     }
 
@@ -114,7 +114,7 @@ public final class Swim implements MembershipProtocol {
                                         .messageCodec(new SwimCodec()))
                 .membership(
                         options ->
-                                options.seedMembers(Links.ANY_NODE)
+                                options.seedMembers(ClusterLinkManager.ANY_NODE)
                                         .syncInterval(SYNC_MS)
                                         .namespace("patchbay"))
                 .failureDetector(

@@ -1,6 +1,6 @@
 package io.patchbay.cluster.swim;
 
-import io.patchbay.cluster.link.Links;
+import io.patchbay.cluster.link.ClusterLinkManager;
 import io.scalecube.cluster.transport.api.Message;
 import io.scalecube.cluster.transport.api.Transport;
 
@@ -31,12 +31,12 @@ final class SwimTransport implements Transport {
                 error -> LOG.debug("Ignoring a late error from a SWIM request", error));
     }
 
-    private final Links links;
+    private final ClusterLinkManager links;
     private final SwimCodec codec;
     private final Sinks.Many<Message> received = Sinks.many().multicast().directBestEffort();
     private volatile boolean stopped;
 
-    SwimTransport(Links links, SwimCodec codec) {
+    SwimTransport(ClusterLinkManager links, SwimCodec codec) {
         this.links = links;
         this.codec = codec;
     }

@@ -29,7 +29,7 @@ public final class LinkConnection extends NettyConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkConnection.class);
     private static final byte[] EMPTY = {};
-    private static final byte[] SWIM_PREFIX = {LinkAttributes.SWIM_MARKER};
+    private static final byte[] SWIM_PREFIX = {ControlMessage.SWIM_MARKER};
 
     private final LinkSettings settings;
     private final LinkReader reader;
@@ -84,7 +84,7 @@ public final class LinkConnection extends NettyConnection {
         abort();
     }
 
-    public void send(LinkAttributes attributes) {
+    public void send(ControlMessage attributes) {
         byte[] bytes = attributes.encode();
         send(bytes, bytes.length, EMPTY, 0, 0);
     }

@@ -40,8 +40,8 @@ import java.util.stream.Stream;
  * <p>Inbound mappings (sources) may feed outbound mappings (sinks). Sources therefore stop and
  * settle before sinks stop, and sinks start before sources.
  */
-final class BridgeRegistry implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(BridgeRegistry.class);
+final class LinkAndMappingManager implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkAndMappingManager.class);
 
     private final BridgeContext context;
     private final UnaryOperator<Map<String, Object>> secretResolver;
@@ -56,7 +56,8 @@ final class BridgeRegistry implements AutoCloseable {
 
     private volatile boolean isStopping;
 
-    BridgeRegistry(BridgeContext context, UnaryOperator<Map<String, Object>> secretResolver) {
+    LinkAndMappingManager(
+            BridgeContext context, UnaryOperator<Map<String, Object>> secretResolver) {
         this.context = context;
         this.secretResolver = secretResolver;
     }

@@ -18,14 +18,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** A message of the queue replication protocol. */
-sealed interface QueueMessage {
+sealed interface QueueReplicationMessage {
     /** The space reserved for the fields of a message other than its records. */
     int MESSAGE_OVERHEAD_BYTES = 2048;
 
     int RECORD_OVERHEAD_BYTES = Long.BYTES + Integer.BYTES;
 
     /** Advertises the mappings for which the sender can act as a follower. */
-    record Mappings(Set<String> names) implements QueueMessage {}
+    record Mappings(Set<String> names) implements QueueReplicationMessage {}
 
     /**
      * Records from a leader to its follower, which replies with {@link Progress}.
@@ -38,7 +38,7 @@ sealed interface QueueMessage {
             long acknowledgedPosition,
             long startPosition,
             List<JournalRecord> records)
-            implements QueueMessage {}
+            implements QueueReplicationMessage {}
 
     /**
      * The state of the sender's replica of a queue.
@@ -47,7 +47,8 @@ sealed interface QueueMessage {
      *     over
      * @param end the position of the next record
      */
-    record Progress(QueueId queue, long acknowledgedPosition, long end) implements QueueMessage {}
+    record Progress(QueueId queue, long acknowledgedPosition, long end)
+            implements QueueReplicationMessage {}
 
     /**
      * Instructs a node to stop following a queue.
@@ -55,7 +56,7 @@ sealed interface QueueMessage {
      * @param canDiscard whether the replica can be deleted; otherwise its events must be taken over
      *     first
      */
-    record Release(QueueId queue, boolean canDiscard) implements QueueMessage {}
+    record Release(QueueId queue, boolean canDiscard) implements QueueReplicationMessage {}
 
     default byte[] encode() {
         var sink = new ByteSink();
@@ -93,7 +94,7 @@ sealed interface QueueMessage {
      *
      * @throws IllegalArgumentException if the message is malformed
      */
-    static Optional<QueueMessage> decode(byte[] data, int offset, int length) {
+    static Optional<QueueReplicationMessage> decode(byte[] data, int offset, int length) {
         var buffer = ByteBuffer.wrap(data, offset, length);
         try {
             return Optional.ofNullable(

@@ -18,8 +18,8 @@ import java.util.function.Function;
  * their events to the local queues when those nodes fail. Confined to the {@link QueueReplicator}
  * loop.
  */
-final class Follower {
-    private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+final class QueueFollower {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueFollower.class);
 
     private static final int TRANSFER_BATCH_BYTES = 1 << 20;
 
@@ -36,7 +36,7 @@ final class Follower {
      * @param failoverTargets looks up a local mapping by name
      * @param failoverTimeout how long a node must be unreachable before its queue is taken over
      */
-    Follower(
+    QueueFollower(
             QueueReplicaStore replicas,
             QueuePeers peers,
             Function<String, Optional<FailoverTarget>> failoverTargets,
@@ -71,7 +71,7 @@ final class Follower {
     }
 
     /** Applies new records and the acknowledged position from the leader. */
-    void applyRecords(QueuePeer peer, QueueMessage.Records update) throws IOException {
+    void applyRecords(QueuePeer peer, QueueReplicationMessage.Records update) throws IOException {
         QueueReplica replica = replicas.open(update.queue(), loop.nanoTime());
         OutboxReplica content = replica.outbox;
         content.acknowledge(update.acknowledgedPosition());
@@ -85,7 +85,7 @@ final class Follower {
     }
 
     /** Deletes a released replica, first taking over its events if the leader has lost them. */
-    void release(QueueMessage.Release release) throws IOException {
+    void release(QueueReplicationMessage.Release release) throws IOException {
         QueueReplica replica = replicas.find(release.queue()).orElse(null);
         if (replica != null && release.canDiscard()) {
             replicas.delete(replica);
@@ -99,7 +99,8 @@ final class Follower {
      * Compares two replicas of a third node's queue. If that node is unreachable, the follower with
      * the shorter replica deletes it. The lower node name wins a tie.
      */
-    void onPeerProgress(QueuePeer other, QueueMessage.Progress progress) throws IOException {
+    void onPeerProgress(QueuePeer other, QueueReplicationMessage.Progress progress)
+            throws IOException {
         QueueReplica local = replicas.find(progress.queue()).orElse(null);
         if (local == null || local.isTransferring) {
             return;

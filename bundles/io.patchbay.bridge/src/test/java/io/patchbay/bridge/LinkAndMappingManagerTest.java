@@ -45,7 +45,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 /** Tests adding, updating and removing mappings, with real queues and an in-memory broker. */
-class BridgeRegistryTest {
+class LinkAndMappingManagerTest {
     private static final FormatLookup NO_FORMATS = name -> Optional.empty();
     private static final String TOPIC = "com.example.orders";
 
@@ -62,7 +62,7 @@ class BridgeRegistryTest {
 
     private volatile Runnable onSinkClose = () -> {};
 
-    private BridgeRegistry bridges;
+    private LinkAndMappingManager bridges;
 
     @BeforeEach
     void open() {
@@ -78,7 +78,7 @@ class BridgeRegistryTest {
                         Map.of(),
                         new ShardAssignment(),
                         new QueueReplicator(replicas, NO_FORMATS, Duration.ofSeconds(5), diskLoop));
-        bridges = new BridgeRegistry(context, settings -> settings);
+        bridges = new LinkAndMappingManager(context, settings -> settings);
         bridges.addConnector("list", new ListConnector());
     }
 

@@ -13,7 +13,7 @@ import io.patchbay.cluster.handshake.HandshakeRequest;
 import io.patchbay.cluster.handshake.InboundHandshake;
 import io.patchbay.cluster.handshake.NodeDialer;
 import io.patchbay.cluster.link.Link.ChannelKey;
-import io.patchbay.cluster.wire.LinkAttributes;
+import io.patchbay.cluster.wire.ControlMessage;
 import io.patchbay.cluster.wire.LinkConnection;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.NettyLoop;
@@ -44,11 +44,11 @@ import java.util.function.Supplier;
  * Maintains the links to all other nodes. Of each pair, the node whose name sorts first dials. If
  * the other node connects first, its handshake is rejected and it is dialed back. Thread-safe.
  */
-public final class Links implements InboundHandshake.Acceptor {
+public final class ClusterLinkManager implements InboundHandshake.Acceptor {
     /** Placeholder seed address that matches any connected node. */
     public static final String ANY_NODE = "anybody:1";
 
-    private static final Logger LOG = LoggerFactory.getLogger(Links.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterLinkManager.class);
     private static final ChannelKey CONTROL = new ChannelKey(HandshakeRequest.CONTROL, 0);
     private static final Backoff BACKOFF =
             new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
@@ -62,7 +62,7 @@ public final class Links implements InboundHandshake.Acceptor {
     private final KnownNodes knownNodes;
     private final ClusterBootstrapPolicy bootstrap;
     private final ProtocolChannels channels;
-    private final Function<Links, MembershipProtocol> swimFactory;
+    private final Function<ClusterLinkManager, MembershipProtocol> swimFactory;
     private final Map<String, Link> links = new TreeMap<>();
     private final Map<String, CompletableFuture<LinkConnection>> pendingConnections =
             new HashMap<>();
@@ -81,7 +81,7 @@ public final class Links implements InboundHandshake.Acceptor {
     private boolean persistenceDisabled;
     private boolean closed;
 
-    public Links(
+    public ClusterLinkManager(
             HandshakeRequest self,
             EventLoops loops,
             NettyLoop timerLoop,
@@ -90,7 +90,7 @@ public final class Links implements InboundHandshake.Acceptor {
             ReachabilityTracker reachability,
             KnownNodes knownNodes,
             ClusterBootstrapPolicy bootstrap,
-            Function<Links, MembershipProtocol> swimFactory) {
+            Function<ClusterLinkManager, MembershipProtocol> swimFactory) {
         this.self = self;
         this.loops = loops;
         this.timerLoop = timerLoop;
@@ -335,7 +335,7 @@ public final class Links implements InboundHandshake.Acceptor {
     }
 
     private static void leave(LinkConnection control) {
-        control.send(LinkAttributes.of("leaving", "true"));
+        control.send(ControlMessage.of("leaving", "true"));
         control.close(CloseReason.GOING_AWAY);
     }
 
@@ -447,7 +447,7 @@ public final class Links implements InboundHandshake.Acceptor {
     }
 
     /** Handles a status or departure message. */
-    synchronized void onControlMessage(Link link, LinkAttributes attributes)
+    synchronized void onControlMessage(Link link, ControlMessage attributes)
             throws HandshakeRejectedException {
         if (attributes.has("identity") && bootstrap.isIdentityLoaded()) {
             checkIdentity(link.name(), link.address(), HandshakeRequest.claimOf(attributes));
@@ -536,7 +536,7 @@ public final class Links implements InboundHandshake.Acceptor {
 
     /** Sends the local protocols, connected nodes and current time to all connected nodes. */
     public synchronized void broadcastStatus() {
-        LinkAttributes status = status();
+        ControlMessage status = status();
         for (Link link : links.values()) {
             LinkConnection control = link.control();
             if (control != null) {
@@ -549,12 +549,12 @@ public final class Links implements InboundHandshake.Acceptor {
      * Builds the status message. It lists the connected nodes, so that a new node need not wait for
      * SWIM.
      */
-    private synchronized LinkAttributes status() {
+    private synchronized ControlMessage status() {
         var nodes =
                 links.values().stream()
                         .filter(link -> link.node() != null)
                         .map(link -> link.name() + "=" + link.address());
-        return LinkAttributes.of(
+        return ControlMessage.of(
                 "users",
                 channels.names(),
                 "identity",

@@ -28,13 +28,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * queue to one follower, with one message in flight at a time. Confined to the {@link
  * QueueReplicator} loop unless noted otherwise.
  */
-final class Leader {
+final class QueueLeader {
     private static final int BATCH_BYTES = 512 << 10;
 
     /** How long to wait at startup for the previous follower, which may be down too. */
     private static final Duration FOLLOWER_REPORT_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Logger LOG = LoggerFactory.getLogger(Leader.class);
+    private static final Logger LOG = LoggerFactory.getLogger(QueueLeader.class);
 
     private final String mapping;
     private final DurableOutbox outbox;
@@ -80,7 +80,7 @@ final class Leader {
     /** A future that completes when the queue is replicated up to a position. */
     private record Waiter(long onQueueClosed, CompletableFuture<Void> done) {}
 
-    Leader(
+    QueueLeader(
             String mapping,
             DurableOutbox outbox,
             Path followerFile,
@@ -177,7 +177,9 @@ final class Leader {
         List<JournalRecord> records =
                 isInitialProbe ? List.of() : readBatch(from, current.maxMessageBytes());
         if (!records.isEmpty() || acknowledgedPosition != sentAckPosition) {
-            current.send(new QueueMessage.Records(queueId(), acknowledgedPosition, from, records));
+            current.send(
+                    new QueueReplicationMessage.Records(
+                            queueId(), acknowledgedPosition, from, records));
             isInFlight = true;
             sentAckPosition = acknowledgedPosition;
             expectedPosition = records.isEmpty() ? from : records.getLast().end();
@@ -229,7 +231,7 @@ final class Leader {
         source.seek(from);
         int targetBatchBytes = Math.min(BATCH_BYTES, maxMessageBytes / 2);
         int maxRecordBytes =
-                maxMessageBytes - targetBatchBytes - QueueMessage.MESSAGE_OVERHEAD_BYTES;
+                maxMessageBytes - targetBatchBytes - QueueReplicationMessage.MESSAGE_OVERHEAD_BYTES;
         int size = 0;
         while (size < targetBatchBytes) {
             byte[] bytes = next(source);
@@ -241,7 +243,7 @@ final class Leader {
                 break;
             }
             records.add(JournalRecord.endingAt(source.position(), bytes));
-            size += bytes.length + QueueMessage.RECORD_OVERHEAD_BYTES;
+            size += bytes.length + QueueReplicationMessage.RECORD_OVERHEAD_BYTES;
         }
         return records;
     }
@@ -258,7 +260,7 @@ final class Leader {
      * Applies a peer's progress report, which also acknowledges events that the peer has taken
      * over.
      */
-    void onProgress(QueuePeer peer, QueueMessage.Progress progress) throws IOException {
+    void onProgress(QueuePeer peer, QueueReplicationMessage.Progress progress) throws IOException {
         if (progress.queue().journalId() != outbox.journalId()) {
             return;
         }
@@ -315,7 +317,7 @@ final class Leader {
             last.release(queueId(), true);
         } else if (last != null) {
             last.send(
-                    new QueueMessage.Records(
+                    new QueueReplicationMessage.Records(
                             queueId(), acknowledgedPosition, acknowledgedPosition, List.of()));
         }
         follower = null;

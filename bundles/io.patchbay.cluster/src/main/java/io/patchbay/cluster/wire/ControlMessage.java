@@ -13,25 +13,25 @@ import java.util.TreeMap;
  * The string map carried by handshake and control messages. Unknown keys are ignored for forward
  * compatibility.
  */
-public record LinkAttributes(Map<String, String> entries) {
+public record ControlMessage(Map<String, String> entries) {
     /** First byte of a SWIM message; never a valid attribute count. */
     public static final byte SWIM_MARKER = -1;
 
     private static final int MAX_COUNT = 32;
 
     /** Creates attributes from alternating keys and values. */
-    public static LinkAttributes of(String... pairs) {
+    public static ControlMessage of(String... pairs) {
         var entries = new TreeMap<String, String>();
         for (int i = 0; i < pairs.length; i += 2) {
             entries.put(pairs[i], pairs[i + 1]);
         }
-        return new LinkAttributes(entries);
+        return new ControlMessage(entries);
     }
 
     /**
      * @throws IOException if the data is not in the format of {@link #encode}
      */
-    public static LinkAttributes decode(byte[] data, int offset, int length) throws IOException {
+    public static ControlMessage decode(byte[] data, int offset, int length) throws IOException {
         var in = new DataInputStream(new ByteArrayInputStream(data, offset, length));
         int count = in.readUnsignedByte();
         if (count > MAX_COUNT) {
@@ -41,7 +41,7 @@ public record LinkAttributes(Map<String, String> entries) {
         for (int i = 0; i < count; i++) {
             entries.put(in.readUTF(), in.readUTF());
         }
-        return new LinkAttributes(entries);
+        return new ControlMessage(entries);
     }
 
     public byte[] encode() {

@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Previews how a mapping converts an event or record, without sending anything. */
-final class DryRun {
-    private static final Logger LOG = LoggerFactory.getLogger(DryRun.class);
+final class MappingDryRun {
+    private static final Logger LOG = LoggerFactory.getLogger(MappingDryRun.class);
 
     private final MappingSpec spec;
     private final TemplateContext templateContext;
@@ -36,7 +36,11 @@ final class DryRun {
     private final FormatLookup formats;
     private final MappingStats stats = new MappingStats();
 
-    DryRun(MappingSpec spec, TemplateContext templateContext, String origin, FormatLookup formats) {
+    MappingDryRun(
+            MappingSpec spec,
+            TemplateContext templateContext,
+            String origin,
+            FormatLookup formats) {
         this.spec = spec;
         this.templateContext = templateContext;
         this.loopDetector = new LoopDetector(() -> origin, spec.link());
