@@ -4,12 +4,12 @@ import io.patchbay.api.auth.CredentialType;
 import io.patchbay.api.auth.Principal;
 import io.patchbay.api.permission.Action;
 import io.patchbay.api.permission.SessionPermissions;
-import io.patchbay.api.realm.Disclosure;
+import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.realm.JoinDecision;
 import io.patchbay.api.realm.LoginAttempt;
 import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.realm.RealmSecurity;
-import io.patchbay.api.realm.Retention;
+import io.patchbay.api.realm.RetentionLimits;
 import io.patchbay.api.session.Identity;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.wamp.Dict;
@@ -68,9 +68,9 @@ public final class ScriptedRealmSecurity implements RealmSecurity, LoginAttempt 
         return new RealmRules(
                 UriRule.LOOSE,
                 Set.of(),
-                Disclosure.ON_REQUEST,
-                Disclosure.ON_REQUEST,
-                Retention.DEFAULT,
+                DisclosurePolicy.ON_REQUEST,
+                DisclosurePolicy.ON_REQUEST,
+                RetentionLimits.DEFAULT,
                 List.of());
     }
 

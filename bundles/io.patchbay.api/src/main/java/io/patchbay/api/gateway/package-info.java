@@ -1,6 +1,6 @@
 /**
  * The extension point for the actions of gateway API specifications; see {@link
- * io.patchbay.api.gateway.ActionType}.
+ * io.patchbay.api.gateway.GatewayActionHandler}.
  */
 @NullMarked
 @Export

@@ -18,9 +18,9 @@ import java.util.Set;
 public record RealmRules(
         UriRule uriRule,
         Set<Feature> disabledFeatures,
-        Disclosure callerDisclosure,
-        Disclosure publisherDisclosure,
-        Retention retention,
+        DisclosurePolicy callerDisclosure,
+        DisclosurePolicy publisherDisclosure,
+        RetentionLimits retention,
         List<HistoryRule> history) {
 
     public RealmRules {

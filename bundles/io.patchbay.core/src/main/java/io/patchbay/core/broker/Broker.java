@@ -1,7 +1,7 @@
 package io.patchbay.core.broker;
 
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.realm.Disclosure;
+import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.api.session.EventTaps.TapHandler;
@@ -461,7 +461,7 @@ public final class Broker {
 
     private static boolean authorizeDisclosureOrReject(
             RouterSession session, Uri topic, RequestValidator validator) {
-        return session.policy().publisherDisclosure() == Disclosure.NEVER
+        return session.policy().publisherDisclosure() == DisclosurePolicy.NEVER
                 ? validator.reject(
                         WampError.DISCLOSE_ME_DISALLOWED,
                         "option 'disclose_me' is not allowed: publisher disclosure is"
@@ -477,7 +477,7 @@ public final class Broker {
     private static Dict details(RouterSession session, Uri topic, PublishOptions options) {
         boolean isDisclosed =
                 options.disclosesMe()
-                        || session.policy().publisherDisclosure() == Disclosure.ALWAYS;
+                        || session.policy().publisherDisclosure() == DisclosurePolicy.ALWAYS;
         int trust = session.trustLevel(topic, Feature.PUBLICATION_TRUSTLEVELS);
         if (!isDisclosed && trust < 0) {
             return options.custom();

@@ -1,6 +1,6 @@
 package io.patchbay.core.broker;
 
-import io.patchbay.api.realm.Retention;
+import io.patchbay.api.realm.RetentionLimits;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.wamp.Uri;
 
@@ -49,7 +49,7 @@ final class RetainedEvents {
      * @return {@code true} if the event was retained, or is already superseded by a newer event
      *     that arrived first from another node
      */
-    boolean retain(RetainedEvent event, Retention limits) {
+    boolean retain(RetainedEvent event, RetentionLimits limits) {
         var isRetained = new boolean[1];
         topics.compute(
                 event.topic(),
@@ -102,7 +102,7 @@ final class RetainedEvents {
         return !event.isFiltered() || event.filter().lists().equals(old.filter().lists());
     }
 
-    private boolean reserve(RetainedEvent event, Retention limits) {
+    private boolean reserve(RetainedEvent event, RetentionLimits limits) {
         if (event.bytes() > limits.eventBytes()) {
             return false;
         }

@@ -2,7 +2,7 @@ package io.patchbay.core.dealer;
 
 import io.patchbay.api.access.Decision;
 import io.patchbay.api.permission.Action;
-import io.patchbay.api.realm.Disclosure;
+import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.core.registry.UriRegistry;
 import io.patchbay.core.remote.RealmPeers;
@@ -177,7 +177,7 @@ public final class Dealer {
 
     private static boolean authorizeDisclosureOrReject(
             RouterSession caller, Uri procedure, RequestValidator validator) {
-        return caller.policy().callerDisclosure() == Disclosure.NEVER
+        return caller.policy().callerDisclosure() == DisclosurePolicy.NEVER
                 ? validator.reject(
                         WampError.DISCLOSE_ME_DISALLOWED,
                         "option 'disclose_me' is not allowed: caller disclosure is"

@@ -1,6 +1,6 @@
 package io.patchbay.core.dealer;
 
-import io.patchbay.api.realm.Disclosure;
+import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.session.Identity;
 import io.patchbay.core.session.RouterSession;
 import io.patchbay.core.session.SessionDetails;
@@ -28,7 +28,7 @@ final class InvocationDetails {
         boolean isDisclosed = isDisclosed(call);
         boolean includesSessionInfo =
                 callee.disclosesSession()
-                        && call.caller.policy().callerDisclosure() != Disclosure.NEVER;
+                        && call.caller.policy().callerDisclosure() != DisclosurePolicy.NEVER;
         boolean forwardsTimeout = timeout > 0 && callee.forwardsTimeout();
         if (options == CallOptions.NONE
                 && !isPattern

@@ -1,11 +1,11 @@
 package io.patchbay.core.session;
 
-import io.patchbay.api.realm.Disclosure;
+import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.api.realm.RealmRules;
 import io.patchbay.api.realm.RealmSecurity;
-import io.patchbay.api.realm.Retention;
+import io.patchbay.api.realm.RetentionLimits;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
@@ -68,11 +68,11 @@ public final class RealmPolicy {
         return disabled.isEmpty() ? null : FeatureUse.findRequested(disabled, messageType, options);
     }
 
-    public Disclosure callerDisclosure() {
+    public DisclosurePolicy callerDisclosure() {
         return effectiveDisclosure(rules.callerDisclosure(), Feature.CALLER_IDENTIFICATION);
     }
 
-    public Disclosure publisherDisclosure() {
+    public DisclosurePolicy publisherDisclosure() {
         return effectiveDisclosure(rules.publisherDisclosure(), Feature.PUBLISHER_IDENTIFICATION);
     }
 
@@ -80,11 +80,13 @@ public final class RealmPolicy {
      * Downgrades {@code ALWAYS} if the feature is disabled. Requests for disclosure are then
      * rejected too, so no client is disclosed.
      */
-    private Disclosure effectiveDisclosure(Disclosure rule, Feature feature) {
-        return rule == Disclosure.ALWAYS && !isEnabled(feature) ? Disclosure.ON_REQUEST : rule;
+    private DisclosurePolicy effectiveDisclosure(DisclosurePolicy rule, Feature feature) {
+        return rule == DisclosurePolicy.ALWAYS && !isEnabled(feature)
+                ? DisclosurePolicy.ON_REQUEST
+                : rule;
     }
 
-    public Retention retention() {
+    public RetentionLimits retention() {
         return rules.retention();
     }
 }

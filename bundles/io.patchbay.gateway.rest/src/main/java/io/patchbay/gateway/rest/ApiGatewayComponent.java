@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.cluster.Cluster;
-import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.http.LoginEndpoints;
@@ -61,7 +61,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
                     Thread.ofPlatform().daemon().name("gateway").factory());
 
     private final Collection<Serializer> serializers = new CopyOnWriteArrayList<>();
-    private final Map<String, ActionType> actionTypes = new ConcurrentHashMap<>();
+    private final Map<String, GatewayActionHandler> actionTypes = new ConcurrentHashMap<>();
     private final Collection<LoginEndpoints> loginProviders = new CopyOnWriteArrayList<>();
     private final GatewayMetrics metrics = new GatewayMetrics();
     private final BundleContext bundle;
@@ -90,7 +90,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
         sessionPool = new SessionPool(sessions, settings.sessionTtl(), System::nanoTime);
         realmTracker = new RealmTracker(sessions);
         var forward = new ForwardAction(settings.forwardHosts(), http::send);
-        for (ActionType type :
+        for (GatewayActionHandler type :
                 List.of(
                         new WampCallAction(),
                         new WampPublishAction(),
@@ -149,12 +149,12 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    void addType(ActionType type) {
+    void addType(GatewayActionHandler type) {
         actionTypes.putIfAbsent(type.name(), type);
         scheduleRecompile();
     }
 
-    void removeType(ActionType type) {
+    void removeType(GatewayActionHandler type) {
         actionTypes.remove(type.name(), type);
         scheduleRecompile();
     }

@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.LoginEndpoints;
@@ -46,7 +46,7 @@ final class ApiRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(ApiRegistry.class);
 
     private final ApiSpecRepository repository;
-    private final Supplier<Map<String, ActionType>> actionTypes;
+    private final Supplier<Map<String, GatewayActionHandler>> actionTypes;
     private final Supplier<Collection<LoginEndpoints>> loginProviders;
     private final GatewayExchange.Services services;
     private final IntSupplier nodeCount;
@@ -62,7 +62,7 @@ final class ApiRegistry {
 
     ApiRegistry(
             ApiSpecRepository repository,
-            Supplier<Map<String, ActionType>> actionTypes,
+            Supplier<Map<String, GatewayActionHandler>> actionTypes,
             Supplier<Collection<LoginEndpoints>> loginProviders,
             GatewayExchange.Services services,
             IntSupplier nodeCount,

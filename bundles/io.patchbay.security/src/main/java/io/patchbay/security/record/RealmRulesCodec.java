@@ -1,11 +1,11 @@
 package io.patchbay.security.record;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.realm.Disclosure;
+import io.patchbay.api.realm.DisclosurePolicy;
 import io.patchbay.api.realm.Feature;
 import io.patchbay.api.realm.HistoryRule;
 import io.patchbay.api.realm.RealmRules;
-import io.patchbay.api.realm.Retention;
+import io.patchbay.api.realm.RetentionLimits;
 import io.patchbay.wamp.MatchPolicy;
 import io.patchbay.wamp.Uri;
 import io.patchbay.wamp.UriRule;
@@ -35,7 +35,9 @@ final class RealmRulesCodec {
                 features(realm.get("disabled_features", "features_off")),
                 disclosure(realm.get("caller_disclosure")),
                 disclosure(realm.get("publisher_disclosure")),
-                realm.has("retention") ? retention(realm.get("retention")) : Retention.DEFAULT,
+                realm.has("retention")
+                        ? retention(realm.get("retention"))
+                        : RetentionLimits.DEFAULT,
                 history(realm.get("history")));
     }
 
@@ -59,18 +61,18 @@ final class RealmRulesCodec {
         return features;
     }
 
-    private static Disclosure disclosure(ConfigReader reader) {
+    private static DisclosurePolicy disclosure(ConfigReader reader) {
         return switch (reader.asString("on_request")) {
-            case "on_request" -> Disclosure.ON_REQUEST;
-            case "always" -> Disclosure.ALWAYS;
-            case "never" -> Disclosure.NEVER;
+            case "on_request" -> DisclosurePolicy.ON_REQUEST;
+            case "always" -> DisclosurePolicy.ALWAYS;
+            case "never" -> DisclosurePolicy.NEVER;
             default -> throw reader.invalid("\"on_request\", \"always\" or \"never\"");
         };
     }
 
-    private static Retention retention(ConfigReader reader) {
-        Retention defaults = Retention.DEFAULT;
-        return new Retention(
+    private static RetentionLimits retention(ConfigReader reader) {
+        RetentionLimits defaults = RetentionLimits.DEFAULT;
+        return new RetentionLimits(
                 reader.get("events_max").asInt(defaults.events()),
                 (int) reader.getSize("bytes_max", defaults.bytes(), 0, Integer.MAX_VALUE),
                 (int)
@@ -113,7 +115,7 @@ final class RealmRulesCodec {
     }
 
     static void write(RealmRules rules, Map<String, Object> json) {
-        Retention retention = rules.retention();
+        RetentionLimits retention = rules.retention();
         json.put("uri_rule", lowerCase(rules.uriRule()));
         json.put(
                 "disabled_features",

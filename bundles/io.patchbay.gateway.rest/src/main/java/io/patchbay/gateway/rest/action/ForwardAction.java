@@ -2,7 +2,7 @@ package io.patchbay.gateway.rest.action;
 
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
-import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
@@ -34,7 +34,7 @@ import java.util.function.Function;
  * The {@code forward} action, which proxies a request to an upstream HTTP server. Without a
  * response template, the upstream response is streamed back to the client.
  */
-public final class ForwardAction implements ActionType {
+public final class ForwardAction implements GatewayActionHandler {
     private static final Set<Integer> RETRIABLE_STATUSES = Set.of(502, 503, 504);
     private static final int MAX_RESPONSE_BYTES = 25_000_000;
     private static final String BAD_GATEWAY = "bondy.error.bad_gateway";

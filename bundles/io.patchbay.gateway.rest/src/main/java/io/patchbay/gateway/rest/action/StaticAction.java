@@ -2,7 +2,7 @@ package io.patchbay.gateway.rest.action;
 
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
-import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.gateway.GatewayActionHandler;
 
 import java.util.Map;
 import java.util.Set;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
  * The {@code static} action, which has no side effects. The response is defined by {@code
  * response.on_result}.
  */
-public final class StaticAction implements ActionType {
+public final class StaticAction implements GatewayActionHandler {
     @Override
     public String name() {
         return "static";

@@ -2,7 +2,7 @@ package io.patchbay.gateway.rest.action;
 
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
-import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.api.session.LocalSession;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
  * The {@code wamp_call} action, which calls a procedure with the identity of the HTTP client. The
  * call uses the action's timeout and is canceled when the client disconnects.
  */
-public final class WampCallAction implements ActionType {
+public final class WampCallAction implements GatewayActionHandler {
     private static final String PROCEDURE = "procedure";
 
     @Override

@@ -2,7 +2,7 @@ package io.patchbay.gateway.rest.action;
 
 import io.patchbay.api.gateway.ActionRequest;
 import io.patchbay.api.gateway.ActionResult;
-import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.gateway.GatewayActionHandler;
 
 import java.util.List;
 import java.util.Map;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * The {@code wamp_publish} action, which publishes an event with the identity of the HTTP client.
  */
-public final class WampPublishAction implements ActionType {
+public final class WampPublishAction implements GatewayActionHandler {
     private static final String TOPIC = "topic";
 
     @Override

@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.expression.Template;
 import io.patchbay.gateway.rest.action.ForwardAction;
 import io.patchbay.gateway.rest.spec.ApiOperation.Action;
@@ -43,14 +43,14 @@ public final class ApiCompiler {
     private static final Map<String, String> ALIASES =
             Map.of("arguments", "args", "arguments_kw", "kwargs");
 
-    private final Map<String, ActionType> actionTypes;
+    private final Map<String, GatewayActionHandler> actionTypes;
     private final IntSupplier nodeCount;
 
     /**
      * @param actionTypes the action types by name
      * @param nodeCount supplies the current number of cluster nodes
      */
-    public ApiCompiler(Map<String, ActionType> actionTypes, IntSupplier nodeCount) {
+    public ApiCompiler(Map<String, GatewayActionHandler> actionTypes, IntSupplier nodeCount) {
         this.actionTypes = actionTypes;
         this.nodeCount = nodeCount;
     }
@@ -253,7 +253,7 @@ public final class ApiCompiler {
     }
 
     private Action compileAction(ConfigReader node, SpecScope scope) {
-        ActionType type = actionTypes.get(node.get("type").asString());
+        GatewayActionHandler type = actionTypes.get(node.get("type").asString());
         if (type == null) {
             throw node.invalid("type", "one of " + new TreeSet<>(actionTypes.keySet()));
         }
@@ -274,7 +274,10 @@ public final class ApiCompiler {
 
     /** Validates the fields and replaces constant durations by milliseconds. */
     private static void validateAction(
-            ActionType type, Map<String, Object> fields, ConfigReader node, SpecScope scope) {
+            GatewayActionHandler type,
+            Map<String, Object> fields,
+            ConfigReader node,
+            SpecScope scope) {
         var constants = new LinkedHashMap<String, @Nullable Object>();
         Set<String> dynamicFields = new HashSet<>();
         for (Map.Entry<String, Object> field : fields.entrySet()) {

@@ -1,6 +1,6 @@
 package io.patchbay.gateway.rest.spec;
 
-import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.expression.Template;
 
 import java.time.Duration;
@@ -54,5 +54,5 @@ public record ApiOperation(
      * @param params the action parameters, evaluated for each request
      * @param path the upstream URL path, if it depends on the request
      */
-    public record Action(ActionType type, Template params, Optional<Template> path) {}
+    public record Action(GatewayActionHandler type, Template params, Optional<Template> path) {}
 }

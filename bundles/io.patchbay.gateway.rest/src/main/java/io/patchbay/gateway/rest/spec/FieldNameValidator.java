@@ -1,7 +1,7 @@
 package io.patchbay.gateway.rest.spec;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.api.gateway.ActionType;
+import io.patchbay.api.gateway.GatewayActionHandler;
 import io.patchbay.support.spec.UnknownKeyPolicy;
 
 import java.util.HashSet;
@@ -109,7 +109,7 @@ final class FieldNameValidator {
         }
     }
 
-    void checkAction(ConfigReader action, ActionType type, Map<String, String> aliases) {
+    void checkAction(ConfigReader action, GatewayActionHandler type, Map<String, String> aliases) {
         var known = new HashSet<>(type.defaults().keySet());
         known.addAll(type.fieldsWithoutDefault());
         known.add("type");

@@ -7,6 +7,6 @@ package io.patchbay.api.realm;
  * @param bytes the maximum total size of the events
  * @param eventBytes the maximum size of one event
  */
-public record Retention(int events, int bytes, int eventBytes) {
-    public static final Retention DEFAULT = new Retention(100_000, 64 << 20, 64 << 10);
+public record RetentionLimits(int events, int bytes, int eventBytes) {
+    public static final RetentionLimits DEFAULT = new RetentionLimits(100_000, 64 << 20, 64 << 10);
 }

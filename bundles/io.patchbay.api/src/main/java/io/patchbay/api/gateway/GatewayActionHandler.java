@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A type of action in API specifications, such as {@code wamp_call}. Registered as an OSGi service;
- * must be thread-safe.
+ * Validates and performs one type of action in REST API specifications, such as {@code wamp_call}.
+ * Registered as an OSGi service; must be thread-safe.
  */
 @ConsumerType
-public interface ActionType {
+public interface GatewayActionHandler {
     /** Returns the value of {@code type} that selects this action in a specification. */
     String name();
 
