@@ -102,7 +102,7 @@ public final class Dialer {
                 remote == null ? new InetSocketAddress(0) : loops.toJdkAddress(remote),
                 tls != null,
                 TlsContext.peerCertificates(channel),
-                ChannelBindings.of(channel));
+                TlsChannelBindings.of(channel));
     }
 
     private final class ClientInitializer extends ChannelInitializer<Channel> {

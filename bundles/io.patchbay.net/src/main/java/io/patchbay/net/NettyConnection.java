@@ -50,7 +50,7 @@ public abstract class NettyConnection implements Connection {
     private final NettyLoop loop;
     private final ConnectionInfo info;
     private final int maxMessageBytes;
-    private final WriteProgress progress = new WriteProgress();
+    private final WriteProgressCounter progress = new WriteProgressCounter();
     private @Nullable ConnectionHandler handler;
     private @Nullable ByteBuf batch;
     private @Nullable Timer closeTimer;

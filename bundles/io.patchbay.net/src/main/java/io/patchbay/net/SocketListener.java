@@ -183,7 +183,7 @@ public final class SocketListener {
                 remote == null ? new InetSocketAddress(0) : loops.toJdkAddress(remote),
                 tls != null,
                 TlsContext.peerCertificates(channel),
-                ChannelBindings.of(channel));
+                TlsChannelBindings.of(channel));
     }
 
     /**

@@ -72,7 +72,7 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
     private boolean isClosed;
 
     /** A running service and its specification. */
-    private record RunningService(ServiceSpec spec, ServiceRegistrations registrations) {}
+    private record RunningService(ServiceSpec spec, ServiceProcedureRegistrar registrations) {}
 
     @Activate
     public RpcGateway(
@@ -167,7 +167,7 @@ public final class RpcGateway implements ManagementProcedures, ReadyCheck {
         }
         try {
             var registrations =
-                    new ServiceRegistrations(sessions, name, service, createInvoker(service));
+                    new ServiceProcedureRegistrar(sessions, name, service, createInvoker(service));
             running.put(name, new RunningService(service, registrations));
             errors.remove(name);
         } catch (ConfigException e) {

@@ -20,7 +20,8 @@ import java.util.Map;
  * Loads a file with one API specification or a list of them. If any is invalid, none is stored.
  * APIs removed from the file stay loaded.
  */
-record ApiFileLoader(ApiRegistry registry, ApiSpecRepository repository, ApiProcedures procedures)
+record ApiFileLoader(
+        ApiRegistry registry, ApiSpecRepository repository, ApiManagementProcedures procedures)
         implements FileReloader.Loader {
     @Override
     public void load(Path file) throws IOException, InvalidJsonException {

@@ -69,7 +69,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
     private final SessionPool sessionPool;
     private final RealmTracker realmTracker;
     private final ApiRegistry registry;
-    private final ApiProcedures procedures;
+    private final ApiManagementProcedures procedures;
     private final FileReloader apiFile;
     private final ListenerRegistration storeListener;
     private volatile @Nullable Cluster cluster;
@@ -112,7 +112,7 @@ public final class ApiGatewayComponent implements ManagementProcedures, MetricSo
                         services,
                         this::nodeCount,
                         this::setRouteEnabled);
-        procedures = new ApiProcedures(registry, repository, realmTracker);
+        procedures = new ApiManagementProcedures(registry, repository, realmTracker);
         storeListener = store.listen(this::onCommit);
         registry.refresh(false);
         apiFile =

@@ -11,16 +11,17 @@ import java.util.Map;
 
 /** A pool of idle outbound connections per server. Thread-safe. */
 final class ClientConnectionPool {
-    private final Map<Upstream, Deque<ClientConnection>> idleConnections = new HashMap<>();
+    private final Map<UpstreamServer, Deque<HttpClientConnection>> idleConnections =
+            new HashMap<>();
     private boolean isClosed;
 
     /**
      * Removes the most recently used connection, or returns null. LIFO order lets surplus
      * connections expire.
      */
-    synchronized @Nullable ClientConnection acquire(Upstream server) {
-        Deque<ClientConnection> connections = idleConnections.get(server);
-        ClientConnection last = connections == null ? null : connections.pollLast();
+    synchronized @Nullable HttpClientConnection acquire(UpstreamServer server) {
+        Deque<HttpClientConnection> connections = idleConnections.get(server);
+        HttpClientConnection last = connections == null ? null : connections.pollLast();
         if (connections != null && connections.isEmpty()) {
             idleConnections.remove(server);
         }
@@ -28,7 +29,7 @@ final class ClientConnectionPool {
     }
 
     /** Adds an idle connection. Returns false if the pool is closed. */
-    synchronized boolean add(Upstream server, ClientConnection connection) {
+    synchronized boolean add(UpstreamServer server, HttpClientConnection connection) {
         if (!isClosed) {
             idleConnections.computeIfAbsent(server, key -> new ArrayDeque<>()).addLast(connection);
         }
@@ -36,8 +37,8 @@ final class ClientConnectionPool {
     }
 
     /** Removes an idle connection. Returns false if it has already been acquired. */
-    synchronized boolean remove(Upstream server, ClientConnection connection) {
-        Deque<ClientConnection> connections = idleConnections.get(server);
+    synchronized boolean remove(UpstreamServer server, HttpClientConnection connection) {
+        Deque<HttpClientConnection> connections = idleConnections.get(server);
         if (connections == null || !connections.remove(connection)) {
             return false;
         }
@@ -49,12 +50,12 @@ final class ClientConnectionPool {
 
     /** Closes the idle connections. Connections in use are closed when their request completes. */
     void close() {
-        List<ClientConnection> connections = new ArrayList<>();
+        List<HttpClientConnection> connections = new ArrayList<>();
         synchronized (this) {
             isClosed = true;
             idleConnections.values().forEach(connections::addAll);
             idleConnections.clear();
         }
-        connections.forEach(ClientConnection::close);
+        connections.forEach(HttpClientConnection::close);
     }
 }

@@ -50,8 +50,8 @@ public final class HttpClient {
      * @throws IllegalArgumentException if the URI, method or a header is invalid
      */
     public CompletableFuture<HttpResponse> send(ClientRequest request) {
-        ClientCall call = ClientCall.of(request);
-        ClientConnection pooled = pool.acquire(call.server());
+        HttpClientCall call = HttpClientCall.of(request);
+        HttpClientConnection pooled = pool.acquire(call.server());
         if (pooled == null) {
             dial(call);
         } else {
@@ -63,18 +63,18 @@ public final class HttpClient {
     /**
      * Connects from a virtual thread, because the DNS lookup and loading the trust store may block.
      */
-    private void dial(ClientCall call) {
+    private void dial(HttpClientCall call) {
         Thread.startVirtualThread(
                 () -> {
                     try {
-                        Upstream server = call.server();
+                        UpstreamServer server = call.server();
                         SslContext context = server.isTls() ? tls() : null;
                         var host = InetAddress.getByName(server.host());
                         dialer.dial(
                                 new InetSocketAddress(host, server.port()),
                                 call.request().connectTimeout(),
                                 channel ->
-                                        new ClientConnection(channel, server, pool, this::dial)
+                                        new HttpClientConnection(channel, server, pool, this::dial)
                                                 .install(context, call),
                                 cause -> call.response().completeExceptionally(cause));
                     } catch (IOException | RuntimeException e) {

@@ -42,7 +42,7 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
     private record Hop(String from, String scheme, String host) {}
 
     /** A client and the host that it requested. */
-    record Client(ConnectionInfo connection, Authority authority) {}
+    record Client(ConnectionInfo connection, UriAuthority authority) {}
 
     boolean isTrusted(ConnectionInfo peer) {
         return !proxies.isEmpty() && proxies.contains(peer.remote());
@@ -56,7 +56,7 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
     }
 
     /** Resolves the client behind a trusted proxy by walking back to the first untrusted hop. */
-    Client resolveClient(ConnectionInfo proxy, Authority authority, HttpHeaders headers) {
+    Client resolveClient(ConnectionInfo proxy, UriAuthority authority, HttpHeaders headers) {
         List<Hop> hops = useRfc7239 ? parseForwarded(headers) : parseXForwarded(headers);
         InetSocketAddress address = null;
         Hop first = null;
@@ -72,7 +72,7 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
                 ? new Client(proxy, authority)
                 : new Client(
                         connection(proxy, address, first.scheme),
-                        Authority.parse(first.host).orElse(authority));
+                        UriAuthority.parse(first.host).orElse(authority));
     }
 
     /**
@@ -169,7 +169,7 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
         if (ipAddress != null) {
             return new InetSocketAddress(ipAddress, 0);
         }
-        Optional<Authority> parts = Authority.parse(text);
+        Optional<UriAuthority> parts = UriAuthority.parse(text);
         if (parts.isEmpty()) {
             return null;
         }

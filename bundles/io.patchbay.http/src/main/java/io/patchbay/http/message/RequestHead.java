@@ -27,7 +27,7 @@ import java.util.Optional;
  * @param authority the requested host; empty if missing, invalid or ambiguous
  */
 public record RequestHead(
-        HttpRequest head, Optional<RequestTarget> target, Optional<Authority> authority) {
+        HttpRequest head, Optional<RequestTarget> target, Optional<UriAuthority> authority) {
     private static final byte[] EMPTY = {};
 
     /** The prefix of the headers that Netty adds to HTTP/2 requests. */
@@ -48,15 +48,15 @@ public record RequestHead(
      * Determines the host (RFC 9112 section 3.2). Exactly one {@code Host} header is required,
      * though HTTP/1.0 may omit it. The authority of an absolute URI takes precedence.
      */
-    private static Optional<Authority> authority(HttpRequest head, RequestTarget target) {
+    private static Optional<UriAuthority> authority(HttpRequest head, RequestTarget target) {
         List<String> hosts = head.headers().getAll(HttpHeaderNames.HOST);
         if (hosts.isEmpty() && head.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
-            return Optional.of(Authority.NONE);
+            return Optional.of(UriAuthority.NONE);
         }
         if (hosts.size() != 1) {
             return Optional.empty();
         }
-        return Authority.parse(target.authority().isEmpty() ? hosts.get(0) : target.authority());
+        return UriAuthority.parse(target.authority().isEmpty() ? hosts.get(0) : target.authority());
     }
 
     /** Returns the error status if the request must be rejected before routing. */

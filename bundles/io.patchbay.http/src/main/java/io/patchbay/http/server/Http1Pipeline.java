@@ -22,7 +22,7 @@ final class Http1Pipeline {
      * @param overLimit whether to respond with 503 because the connection limit is exceeded
      */
     static void install(Channel channel, ListenerContext listenerContext, boolean overLimit) {
-        var connection = new HttpConnection(channel, listenerContext, overLimit);
+        var connection = new HttpServerConnection(channel, listenerContext, overLimit);
         ChannelPipeline pipeline = channel.pipeline();
         if (pipeline.get(SslHandler.class) == null) {
             pipeline.addLast(new ReadBufferCopyHandler());
@@ -35,7 +35,7 @@ final class Http1Pipeline {
 
     /** Sends a 101 response and hands the channel and all further input to the new protocol. */
     static void switchProtocols(
-            HttpConnection connection, Channel channel, HttpUpgrade.Accepted accepted) {
+            HttpServerConnection connection, Channel channel, HttpUpgrade.Accepted accepted) {
         var response =
                 new DefaultFullHttpResponse(
                         HttpVersion.HTTP_1_1, HttpResponseStatus.SWITCHING_PROTOCOLS);

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles one HTTP/2 connection (RFC 9113). Each stream is a child channel with its own {@link
- * HttpConnection} for a single request. Confined to the event loop.
+ * HttpServerConnection} for a single request. Confined to the event loop.
  */
 final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Http2ConnectionHandler.class);
@@ -161,7 +161,7 @@ final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
                     .addLast(
                             PATH_SANITIZER,
                             new Http2StreamFrameToHttpObjectCodec(true),
-                            new HttpConnection(stream, streamContext, overLimit));
+                            new HttpServerConnection(stream, streamContext, overLimit));
         }
     }
 }

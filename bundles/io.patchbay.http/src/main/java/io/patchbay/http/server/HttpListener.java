@@ -7,7 +7,7 @@ import io.patchbay.api.http.HttpRoute;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.http.spi.HttpUpgrade;
-import io.patchbay.http.stream.BodyBudget;
+import io.patchbay.http.stream.RequestBodyBudget;
 import io.patchbay.net.EventLoops;
 import io.patchbay.net.ListenerSettings;
 import io.patchbay.net.SocketListener;
@@ -171,7 +171,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
     private final String name;
     private final RouteTable routeTable = new RouteTable();
     private final HttpCounters counters = new HttpCounters();
-    private final BodyBudget budget = new BodyBudget(0);
+    private final RequestBodyBudget budget = new RequestBodyBudget(0);
     private volatile @Nullable HttpSettings settings;
     private volatile @Nullable SocketListener listener;
     private volatile @Nullable String configError;

@@ -3,7 +3,7 @@ package io.patchbay.http.server;
 import io.netty.channel.Channel;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.http.message.ForwardedHeaders;
-import io.patchbay.http.stream.BodyBudget;
+import io.patchbay.http.stream.RequestBodyBudget;
 import io.patchbay.net.EventLoops;
 
 import java.util.Map;
@@ -21,7 +21,7 @@ record ListenerContext(
         EventLoops loops,
         RouteTable routeTable,
         HttpCounters counters,
-        BodyBudget budget,
+        RequestBodyBudget budget,
         HttpLimits limits,
         ForwardedHeaders forwardedHeaders,
         Map<String, String> defaultHeaders,

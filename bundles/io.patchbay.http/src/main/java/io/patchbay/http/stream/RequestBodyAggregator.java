@@ -8,7 +8,7 @@ import java.util.Arrays;
 public final class RequestBodyAggregator {
     private static final byte[] EMPTY = {};
 
-    private final BodyBudget budget;
+    private final RequestBodyBudget budget;
     private final RequestMemoryAccount memory;
     private final long maxCapacity;
     private boolean trusted;
@@ -17,7 +17,7 @@ public final class RequestBodyAggregator {
     private int reserved;
 
     public RequestBodyAggregator(
-            BodyBudget budget, RequestMemoryAccount memory, long contentLength) {
+            RequestBodyBudget budget, RequestMemoryAccount memory, long contentLength) {
         this.memory = memory;
         this.maxCapacity = contentLength > 0 ? contentLength : Integer.MAX_VALUE;
         this.budget = budget;

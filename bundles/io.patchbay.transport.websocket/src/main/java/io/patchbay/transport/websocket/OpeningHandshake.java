@@ -97,11 +97,11 @@ final class OpeningHandshake {
         headers.put("upgrade", "websocket");
         headers.put("sec-websocket-accept", acceptKey(values("sec-websocket-key").get(0)));
         headers.put(PROTOCOL_HEADER, subprotocol.name());
-        Optional<CompressionOffer.Accepted> compression =
-                CompressionOffer.accept(values(EXTENSIONS_HEADER), settings.compression());
+        Optional<CompressionNegotiator.Accepted> compression =
+                CompressionNegotiator.accept(values(EXTENSIONS_HEADER), settings.compression());
         compression.ifPresent(accepted -> headers.put(EXTENSIONS_HEADER, accepted.header()));
         return new Negotiated(
-                subprotocol, compression.map(CompressionOffer.Accepted::settings), headers);
+                subprotocol, compression.map(CompressionNegotiator.Accepted::settings), headers);
     }
 
     private Outcome noSubprotocol() {

@@ -18,10 +18,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** An outbound request in flight, which may be retried on another connection. */
-record ClientCall(
+record HttpClientCall(
         ClientRequest request,
         HttpHeaders headers,
-        Upstream server,
+        UpstreamServer server,
         CompletableFuture<HttpResponse> response) {
     /** Methods that send {@code Content-Length} even for an empty body (RFC 9110 section 8.6). */
     private static final Set<String> METHODS_WITH_BODY = Set.of("POST", "PUT", "PATCH");
@@ -31,8 +31,8 @@ record ClientCall(
      *
      * @throws IllegalArgumentException if the URI, method or a header is invalid
      */
-    static ClientCall of(ClientRequest request) {
-        Upstream server = Upstream.of(request.uri());
+    static HttpClientCall of(ClientRequest request) {
+        UpstreamServer server = UpstreamServer.of(request.uri());
         HttpMethod.valueOf(request.method()); // throws early if the method is not a valid token
         var headers = new DefaultHttpHeaders();
         request.headers().forEach((name, values) -> headers.add(name, values));
@@ -44,7 +44,7 @@ record ClientCall(
         } else if (length < 0) {
             headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         }
-        return new ClientCall(request, headers, server, new CompletableFuture<>());
+        return new HttpClientCall(request, headers, server, new CompletableFuture<>());
     }
 
     /**

@@ -16,7 +16,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.ReferenceCountUtil;
 import io.patchbay.http.stream.Deadline;
-import io.patchbay.http.stream.InboundQueue;
+import io.patchbay.http.stream.InboundHttpQueue;
 import io.patchbay.http.stream.IncomingBody;
 import io.patchbay.http.stream.OutgoingBody;
 
@@ -39,8 +39,8 @@ import java.util.function.Consumer;
  * response, with back-pressure from the response's subscriber. Confined to the event loop unless
  * noted otherwise.
  */
-final class ClientConnection extends ChannelInboundHandlerAdapter
-        implements OutgoingBody.Callback, InboundQueue.Handler {
+final class HttpClientConnection extends ChannelInboundHandlerAdapter
+        implements OutgoingBody.Callback, InboundHttpQueue.Handler {
     /** Shorter than typical server keep-alive timeouts, such as five seconds. */
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(4);
 
@@ -48,12 +48,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     private static final byte[] EMPTY = {};
 
     private final Channel channel;
-    private final Upstream server;
+    private final UpstreamServer server;
     private final ClientConnectionPool pool;
-    private final Consumer<ClientCall> retry;
-    private final InboundQueue inboundQueue;
+    private final Consumer<HttpClientCall> retry;
+    private final InboundHttpQueue inboundQueue;
     private final Deadline deadline;
-    private @Nullable ClientCall call;
+    private @Nullable HttpClientCall call;
     private @Nullable OutgoingBody requestBody;
     private @Nullable IncomingBody responseBody;
     private boolean isRequestSent;
@@ -66,23 +66,23 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
      *
      * @param retry resends a call on a new connection if this one cannot complete it
      */
-    ClientConnection(
+    HttpClientConnection(
             Channel channel,
-            Upstream server,
+            UpstreamServer server,
             ClientConnectionPool pool,
-            Consumer<ClientCall> retry) {
+            Consumer<HttpClientCall> retry) {
         this.channel = channel;
         this.server = server;
         this.pool = pool;
         this.retry = retry;
-        this.inboundQueue = new InboundQueue(channel, this);
+        this.inboundQueue = new InboundHttpQueue(channel, this);
         this.deadline = new Deadline(channel.eventLoop(), this::onTimeout);
     }
 
     /**
      * Installs the handlers before the channel connects. The first call starts once it is active.
      */
-    void install(@Nullable SslContext tls, ClientCall firstCall) {
+    void install(@Nullable SslContext tls, HttpClientCall firstCall) {
         // A server may respond early, stop reading and close. Keep reading the response after a
         // write failure.
         channel.config().setOption(ChannelOption.AUTO_CLOSE, false);
@@ -110,7 +110,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     /**
      * Sends the next request. May be called by any thread that took this connection from the pool.
      */
-    void begin(ClientCall next) {
+    void begin(HttpClientCall next) {
         channel.eventLoop()
                 .execute(
                         () -> {
@@ -122,7 +122,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
                         });
     }
 
-    private void send(ClientCall next) {
+    private void send(HttpClientCall next) {
         call = next;
         responseBody = null;
         requestBody = null;
@@ -144,7 +144,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    private void cancel(ClientCall canceledCall) {
+    private void cancel(HttpClientCall canceledCall) {
         if (call == canceledCall) {
             channel.close();
         }
@@ -303,7 +303,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
         if (call == null || channel.isActive() || !inboundQueue.isEmpty()) {
             return;
         }
-        ClientCall pendingCall = call;
+        HttpClientCall pendingCall = call;
         boolean mayBeStale =
                 completedRequests > 0
                         && responseBody == null
@@ -319,7 +319,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     private void fail(Throwable cause) {
-        ClientCall failedCall = call;
+        HttpClientCall failedCall = call;
         call = null;
         inboundQueue.clear();
         if (requestBody != null) {

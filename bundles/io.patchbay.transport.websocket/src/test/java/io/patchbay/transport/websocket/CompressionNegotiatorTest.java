@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-class CompressionOfferTest {
+class CompressionNegotiatorTest {
     private static final String NETTY_OFFER =
             "permessage-deflate;client_max_window_bits,deflate-frame,x-webkit-deflate-frame";
 
@@ -14,7 +14,7 @@ class CompressionOfferTest {
     void declinesNettyOfferWithoutContextTakeover() {
         var withoutTakeover = new CompressionSettings(true, 0, false);
 
-        var response = CompressionOffer.accept(List.of(NETTY_OFFER), withoutTakeover);
+        var response = CompressionNegotiator.accept(List.of(NETTY_OFFER), withoutTakeover);
 
         assertThat(response).isEmpty();
     }
@@ -23,8 +23,10 @@ class CompressionOfferTest {
     void acceptsNettyOfferWithContextTakeover() {
         var withTakeover = new CompressionSettings(true, 0, true);
 
-        var response = CompressionOffer.accept(List.of(NETTY_OFFER), withTakeover);
+        var response = CompressionNegotiator.accept(List.of(NETTY_OFFER), withTakeover);
 
-        assertThat(response).map(CompressionOffer.Accepted::header).contains("permessage-deflate");
+        assertThat(response)
+                .map(CompressionNegotiator.Accepted::header)
+                .contains("permessage-deflate");
     }
 }

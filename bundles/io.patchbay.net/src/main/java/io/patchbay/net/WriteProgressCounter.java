@@ -7,7 +7,7 @@ import io.netty.channel.ChannelOutboundBuffer;
  * Counts the bytes that leave a channel's outbound buffer, including partial writes, without a
  * listener per write. Must be sampled before and after each write. Event loop only.
  */
-final class WriteProgress {
+final class WriteProgressCounter {
     private long unwritten;
     private long written;
 

@@ -24,7 +24,7 @@ import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.http.message.RequestHead;
 import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.stream.Deadline;
-import io.patchbay.http.stream.InboundQueue;
+import io.patchbay.http.stream.InboundHttpQueue;
 import io.patchbay.http.stream.OutgoingBody;
 import io.patchbay.net.ChannelMemoryAccount;
 import io.patchbay.net.ShutdownEvent;
@@ -42,9 +42,9 @@ import java.util.Set;
  * after the response has been written. This keeps pipelined responses in order and applies
  * back-pressure to a client that does not read. Confined to the event loop.
  */
-final class HttpConnection extends ChannelInboundHandlerAdapter
-        implements ResponseWriter.Callback, InboundQueue.Handler {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+final class HttpServerConnection extends ChannelInboundHandlerAdapter
+        implements ResponseWriter.Callback, InboundHttpQueue.Handler {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpServerConnection.class);
 
     /** The time that a client that is still sending has to read the final response. */
     private static final Duration LINGER = Duration.ofSeconds(1);
@@ -73,7 +73,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     private final boolean overLimit;
     private final Deadline deadline;
     private final ResponseWriter responseWriter;
-    private final InboundQueue inboundQueue;
+    private final InboundHttpQueue inboundQueue;
     private final ChannelMemoryAccount memory;
     private long lingerEndNanos;
     private @Nullable ConnectionInfo info;
@@ -88,13 +88,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
      *
      * @param overLimit whether to respond with 503 because the connection limit is exceeded
      */
-    HttpConnection(Channel channel, ListenerContext listenerContext, boolean overLimit) {
+    HttpServerConnection(Channel channel, ListenerContext listenerContext, boolean overLimit) {
         this.channel = channel;
         this.listenerContext = listenerContext;
         this.overLimit = overLimit;
         this.deadline = new Deadline(channel.eventLoop(), this::onTimeout);
         this.responseWriter = new ResponseWriter(channel, listenerContext, deadline, this);
-        this.inboundQueue = new InboundQueue(channel, this);
+        this.inboundQueue = new InboundHttpQueue(channel, this);
         this.memory = ChannelMemoryAccount.of(channel);
     }
 

@@ -21,15 +21,15 @@ import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLSession;
 
 /** Computes the TLS channel bindings of a connection. */
-final class ChannelBindings {
-    private static final Logger LOG = LoggerFactory.getLogger(ChannelBindings.class);
+final class TlsChannelBindings {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsChannelBindings.class);
     private static final String LABEL = "EXPORTER-Channel-Binding"; // RFC 9266, section 3
     private static final int LENGTH = 32;
 
     /** The keying material exporter; empty before Java 25. */
     private static final Optional<Method> EXPORT_METHOD = findExportMethod();
 
-    private ChannelBindings() {}
+    private TlsChannelBindings() {}
 
     private static Optional<Method> findExportMethod() {
         try {

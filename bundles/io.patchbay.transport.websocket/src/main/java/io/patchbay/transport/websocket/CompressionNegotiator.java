@@ -10,7 +10,7 @@ import java.util.Set;
  * Negotiates permessage-deflate from the client's {@code sec-websocket-extensions} header (RFC 7692
  * section 7.1).
  */
-final class CompressionOffer {
+final class CompressionNegotiator {
     private static final String NAME = "permessage-deflate";
     private static final String LEGACY_EXTENSION = "x-webkit-deflate-frame";
     private static final String SERVER_NO_TAKEOVER = "server_no_context_takeover";
@@ -20,7 +20,7 @@ final class CompressionOffer {
     private static final Set<String> WINDOW_BITS =
             Set.of("8", "9", "10", "11", "12", "13", "14", "15");
 
-    private CompressionOffer() {}
+    private CompressionNegotiator() {}
 
     /** Accepts the first supported offer, if any. */
     static Optional<Accepted> accept(List<String> headers, CompressionSettings settings) {

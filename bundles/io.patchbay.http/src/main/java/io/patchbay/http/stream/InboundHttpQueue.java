@@ -12,7 +12,7 @@ import java.util.Queue;
  * A queue of inbound HTTP objects that applies back-pressure. Auto-read is off while objects are
  * queued, and on otherwise so that a disconnect is detected. Confined to the event loop.
  */
-public final class InboundQueue {
+public final class InboundHttpQueue {
     /** The consumer of the queued objects. */
     public interface Handler {
         boolean canHandle(HttpObject next);
@@ -27,7 +27,7 @@ public final class InboundQueue {
     private boolean isDraining;
     private long chargedBytes;
 
-    public InboundQueue(Channel channel, Handler handler) {
+    public InboundHttpQueue(Channel channel, Handler handler) {
         this.channel = channel;
         this.handler = handler;
     }

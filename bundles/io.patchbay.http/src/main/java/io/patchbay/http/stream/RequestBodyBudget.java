@@ -7,14 +7,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * unauthenticated requests are limited separately, so that the latter cannot starve the former.
  * Thread-safe.
  */
-public final class BodyBudget {
+public final class RequestBodyBudget {
     private static final int SMALL_BODY_DIVISOR = 1024;
 
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong usedUnauthenticated = new AtomicLong();
     private volatile long limit;
 
-    public BodyBudget(long limit) {
+    public RequestBodyBudget(long limit) {
         this.limit = limit;
     }
 

@@ -28,8 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Implements the {@code bondy.http_gateway.api.*} management procedures. */
-final class ApiProcedures {
-    private static final Logger LOG = LoggerFactory.getLogger(ApiProcedures.class);
+final class ApiManagementProcedures {
+    private static final Logger LOG = LoggerFactory.getLogger(ApiManagementProcedures.class);
     private static final String PREFIX = "http_gateway.api.";
     private static final String ID = "id";
     private static final String SPEC = "spec";
@@ -41,7 +41,8 @@ final class ApiProcedures {
     private final ApiSpecRepository repository;
     private final RealmTracker realmTracker;
 
-    ApiProcedures(ApiRegistry registry, ApiSpecRepository repository, RealmTracker realmTracker) {
+    ApiManagementProcedures(
+            ApiRegistry registry, ApiSpecRepository repository, RealmTracker realmTracker) {
         this.registry = registry;
         this.repository = repository;
         this.realmTracker = realmTracker;

@@ -9,8 +9,8 @@ import java.util.Optional;
  * @param host the lowercase host; an IPv6 address includes its brackets
  * @param port the port, or 0 if absent
  */
-record Authority(String host, int port) {
-    static final Authority NONE = new Authority("", 0);
+record UriAuthority(String host, int port) {
+    static final UriAuthority NONE = new UriAuthority("", 0);
 
     private static final int MAX_PORT = 65_535;
     private static final int MAX_HOST = 255;
@@ -19,13 +19,13 @@ record Authority(String host, int port) {
      * Parses an authority, returning empty if it is invalid. Only plain hosts are accepted, because
      * other parsers could interpret anything else differently.
      */
-    static Optional<Authority> parse(String text) {
+    static Optional<UriAuthority> parse(String text) {
         int colon = text.startsWith("[") ? text.indexOf(':', text.indexOf(']')) : text.indexOf(':');
         String host = colon < 0 ? text : text.substring(0, colon);
         int port =
                 colon < 0 || colon == text.length() - 1 ? 0 : parsePort(text.substring(colon + 1));
         return port >= 0 && isValidHost(host)
-                ? Optional.of(new Authority(host.toLowerCase(Locale.ROOT), port))
+                ? Optional.of(new UriAuthority(host.toLowerCase(Locale.ROOT), port))
                 : Optional.empty();
     }
 

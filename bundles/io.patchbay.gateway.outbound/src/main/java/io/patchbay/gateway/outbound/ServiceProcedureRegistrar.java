@@ -17,8 +17,8 @@ import java.util.Map;
 /**
  * Registers the procedures of one service in their realms whenever those realms exist. Thread-safe.
  */
-final class ServiceRegistrations implements LocalSessions.RealmListener, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistrations.class);
+final class ServiceProcedureRegistrar implements LocalSessions.RealmListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceProcedureRegistrar.class);
     private static final Identity GATEWAY_IDENTITY =
             new Identity("rpc-gateway", Identity.TRUSTED, "local", "patchbay", Dict.EMPTY);
 
@@ -31,7 +31,7 @@ final class ServiceRegistrations implements LocalSessions.RealmListener, AutoClo
     private boolean isClosed;
 
     @SuppressWarnings("this-escape") // the listener is called immediately for existing realms
-    ServiceRegistrations(
+    ServiceProcedureRegistrar(
             LocalSessions sessions, String name, ServiceSpec service, HttpServiceInvoker invoker) {
         this.sessions = sessions;
         this.name = name;
