@@ -68,7 +68,7 @@ public final class MetricsRoute implements HttpRoute {
     private void scrape(CompletableFuture<HttpResponse> result) {
         try {
             var response =
-                    HttpResponse.of(200, Scrape.CONTENT_TYPE, collect().encode())
+                    HttpResponse.of(200, PrometheusMetricSink.CONTENT_TYPE, collect().encode())
                             .withHeader("cache-control", "no-store");
             inFlight.set(null);
             result.complete(response);
@@ -78,13 +78,14 @@ public final class MetricsRoute implements HttpRoute {
         }
     }
 
-    private Scrape collect() {
-        var scrape = new Scrape();
+    private PrometheusMetricSink collect() {
+        var scrape = new PrometheusMetricSink();
         sources.forEach((source, failureLogged) -> collect(source, failureLogged, scrape));
         return scrape;
     }
 
-    private static void collect(MetricSource source, AtomicBoolean failureLogged, Scrape scrape) {
+    private static void collect(
+            MetricSource source, AtomicBoolean failureLogged, PrometheusMetricSink scrape) {
         try {
             source.collect(scrape);
         } catch (RuntimeException | LinkageError e) {

@@ -25,7 +25,7 @@ class DocumentationTest {
                 "io.patchbay.core.Router$Config",
                 "io.patchbay.security.SecurityComponent$Config",
                 "io.patchbay.auth.jwt.JwtIssuer$Config",
-                "io.patchbay.identity.endpoints.LoginMount$Config",
+                "io.patchbay.identity.endpoints.LoginEndpointsComponent$Config",
                 "io.patchbay.net.EventLoops$Config",
                 "io.patchbay.transport.rawsocket.RawSocketTransport$Config",
                 "io.patchbay.transport.websocket.WebSocketTransport$Config",

@@ -62,7 +62,7 @@ public final class JwtAuth implements AuthMethod {
         if (trusted.isEmpty() || token.length() > MAX_TOKEN_LENGTH) {
             return Optional.empty();
         }
-        return SubjectResolver.unverifiedIssuer(token)
+        return JwtSubjectResolver.unverifiedIssuer(token)
                 .flatMap(
                         name ->
                                 trusted.stream()

@@ -103,8 +103,8 @@ public final class JwtIssuer implements ReadyCheck {
                     new ArrayBlockingQueue<>(QUEUE_CAPACITY),
                     Thread.ofPlatform().name("patchbay-jwt").daemon().factory());
     private final BoundedHttpClient http = new BoundedHttpClient(Duration.ofSeconds(10));
-    private volatile @Nullable IssuerSettings settings;
-    private volatile @Nullable SubjectResolver resolver;
+    private volatile @Nullable JwtIssuerSettings settings;
+    private volatile @Nullable JwtSubjectResolver resolver;
     private volatile String configError = "";
 
     /** Creates the issuer. No realm trusts it until its configuration is valid. */
@@ -118,8 +118,8 @@ public final class JwtIssuer implements ReadyCheck {
     @Modified
     synchronized void modified(Map<String, Object> properties) {
         try {
-            IssuerSettings next =
-                    IssuerSettings.of(ComponentConfig.read(PID, Config.class, properties));
+            JwtIssuerSettings next =
+                    JwtIssuerSettings.of(ComponentConfig.read(PID, Config.class, properties));
             if (!next.equals(settings)) {
                 settings = next;
                 resolver = null;
@@ -143,12 +143,12 @@ public final class JwtIssuer implements ReadyCheck {
     }
 
     boolean isTrustedBy(Uri realm) {
-        IssuerSettings current = settings;
+        JwtIssuerSettings current = settings;
         return current != null && current.realms().contains(realm.toString());
     }
 
     boolean isNamed(String issuer) {
-        IssuerSettings current = settings;
+        JwtIssuerSettings current = settings;
         return current != null && current.issuer().equals(issuer);
     }
 
@@ -166,14 +166,14 @@ public final class JwtIssuer implements ReadyCheck {
     }
 
     /** Returns the resolver, which is created lazily because the JWT library is large. */
-    private synchronized SubjectResolver resolver() {
-        SubjectResolver cached = resolver;
-        IssuerSettings current = settings;
+    private synchronized JwtSubjectResolver resolver() {
+        JwtSubjectResolver cached = resolver;
+        JwtIssuerSettings current = settings;
         if (cached == null) {
             if (current == null) {
                 throw new WampException(WampError.UNAVAILABLE, Payload.EMPTY);
             }
-            cached = new SubjectResolver(http, current);
+            cached = new JwtSubjectResolver(http, current);
             resolver = cached;
         }
         return cached;

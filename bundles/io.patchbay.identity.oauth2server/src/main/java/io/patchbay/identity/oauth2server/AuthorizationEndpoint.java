@@ -8,7 +8,7 @@ import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.WampException;
-import io.patchbay.identity.oauth2server.EndpointSupport.Fields;
+import io.patchbay.identity.oauth2server.OAuthHttpMessages.Fields;
 import io.patchbay.wamp.Uri;
 
 import org.slf4j.Logger;
@@ -39,7 +39,7 @@ record AuthorizationEndpoint(Uri realm, AccessTokens tokens, PasswordAuthenticat
         }
         try {
             Fields fields =
-                    isPost ? EndpointSupport.parseForm(request) : Fields.of(request.query());
+                    isPost ? OAuthHttpMessages.parseForm(request) : Fields.of(request.query());
             String redirectUri = validateRedirectUri(fields);
             try {
                 AuthorizationRequest authorization = parseRequest(fields, redirectUri);

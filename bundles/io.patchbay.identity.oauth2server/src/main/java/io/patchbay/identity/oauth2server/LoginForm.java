@@ -1,7 +1,7 @@
 package io.patchbay.identity.oauth2server;
 
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.identity.oauth2server.EndpointSupport.Fields;
+import io.patchbay.identity.oauth2server.OAuthHttpMessages.Fields;
 
 import java.util.List;
 

@@ -54,7 +54,7 @@ final class OAuthException extends RuntimeException {
 
     HttpResponse response() {
         HttpResponse response =
-                EndpointSupport.noStoreJson(
+                OAuthHttpMessages.noStoreJson(
                         status,
                         Json.write(Map.of("error", error, "error_description", description)));
         return status == 401

@@ -7,7 +7,7 @@ import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.session.Identity;
-import io.patchbay.identity.oauth2server.EndpointSupport.Fields;
+import io.patchbay.identity.oauth2server.OAuthHttpMessages.Fields;
 import io.patchbay.json.Json;
 import io.patchbay.wamp.Uri;
 
@@ -22,7 +22,7 @@ record TokenEndpoints(Uri realm, AccessTokens tokens, PasswordAuthenticator auth
 
     /** Returns the token endpoint (RFC 6749, section 3.2). */
     HttpHandler token() {
-        return EndpointSupport.postOnly(
+        return OAuthHttpMessages.postOnly(
                 request ->
                         authenticator
                                 .authenticateClient(realm, request)
@@ -30,7 +30,7 @@ record TokenEndpoints(Uri realm, AccessTokens tokens, PasswordAuthenticator auth
                                         client ->
                                                 issueTokens(
                                                         client,
-                                                        EndpointSupport.parseForm(request),
+                                                        OAuthHttpMessages.parseForm(request),
                                                         request))
                                 .thenApply(TokenEndpoints::toResponse));
     }
@@ -79,12 +79,12 @@ record TokenEndpoints(Uri realm, AccessTokens tokens, PasswordAuthenticator auth
         body.put("expires_in", response.lifetimeS());
         body.put("scope", response.scope());
         response.refreshToken().ifPresent(token -> body.put("refresh_token", token));
-        return EndpointSupport.noStoreJson(200, Json.write(body));
+        return OAuthHttpMessages.noStoreJson(200, Json.write(body));
     }
 
     /** Returns the revocation endpoint (RFC 7009). Revoking an invalid token succeeds. */
     HttpHandler revoke() {
-        return EndpointSupport.postOnly(
+        return OAuthHttpMessages.postOnly(
                 request ->
                         authenticator
                                 .authenticateClient(realm, request)
@@ -97,7 +97,7 @@ record TokenEndpoints(Uri realm, AccessTokens tokens, PasswordAuthenticator auth
 
     /** Returns the introspection endpoint (RFC 7662). */
     HttpHandler introspect() {
-        return EndpointSupport.postOnly(
+        return OAuthHttpMessages.postOnly(
                 request ->
                         authenticator
                                 .authenticateClient(realm, request)
@@ -107,11 +107,11 @@ record TokenEndpoints(Uri realm, AccessTokens tokens, PasswordAuthenticator auth
                                                 introspection.orElse(Map.of("active", false)))
                                 .thenApply(
                                         body ->
-                                                EndpointSupport.noStoreJson(
+                                                OAuthHttpMessages.noStoreJson(
                                                         200, Json.write(body))));
     }
 
     private static String tokenOf(HttpRequest request) {
-        return EndpointSupport.parseForm(request).require(TOKEN);
+        return OAuthHttpMessages.parseForm(request).require(TOKEN);
     }
 }

@@ -23,6 +23,6 @@ public final class PingRoute implements HttpRoute {
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         return CompletableFuture.completedStage(
-                ReadOnlyCheck.rejection(request).orElseGet(() -> HttpResponse.of(204)));
+                HttpMethodCheck.rejection(request).orElseGet(() -> HttpResponse.of(204)));
     }
 }

@@ -85,7 +85,7 @@ public final class ReadyRoute implements HttpRoute {
     @Override
     public CompletionStage<HttpResponse> handle(HttpRequest request) {
         return CompletableFuture.supplyAsync(
-                () -> ReadOnlyCheck.rejection(request).orElseGet(this::readinessResponse),
+                () -> HttpMethodCheck.rejection(request).orElseGet(this::readinessResponse),
                 Thread::startVirtualThread);
     }
 

@@ -27,7 +27,7 @@ final class DynamicPrincipal implements Principal {
     private final AuthenticatorCall authenticator;
     private final String method;
     private final Map<String, Object> details;
-    private final DummyPrincipal dummy;
+    private final UnknownUserPrincipal dummy;
     private volatile Optional<DynamicAuthResult> authResult = Optional.empty();
 
     /** A call to the method's dynamic authenticator with the client's details. */
@@ -40,7 +40,7 @@ final class DynamicPrincipal implements Principal {
             AuthenticatorCall authenticator,
             String method,
             Map<String, Object> details,
-            DummyPrincipal dummy) {
+            UnknownUserPrincipal dummy) {
         this.authenticator = authenticator;
         this.method = method;
         this.details = details;

@@ -63,7 +63,7 @@ final class RealmLoginAttempt implements LoginAttempt {
 
     private Principal resolvePrincipal() {
         if (authid == null) {
-            return new UnnamedPrincipal(tokenAuthenticator);
+            return new PrincipalWithoutAuthid(tokenAuthenticator);
         }
         PasswordOptions options = policy.passwordOptions();
         return account.<Principal>map(
@@ -83,9 +83,9 @@ final class RealmLoginAttempt implements LoginAttempt {
                 sso == null ? security.uri() : sso, userAccount.credentialOwner(), password);
     }
 
-    private DummyPrincipal dummyPrincipal(PasswordOptions options) {
+    private UnknownUserPrincipal dummyPrincipal(PasswordOptions options) {
         String name = PrincipalNames.normalize(String.valueOf(authid));
-        return new DummyPrincipal(
+        return new UnknownUserPrincipal(
                 service.hashExecutor(),
                 name,
                 service.dummyRecords.record(security.uri().toString(), name, options),

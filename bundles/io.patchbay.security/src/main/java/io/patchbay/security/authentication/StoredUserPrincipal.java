@@ -22,7 +22,7 @@ final class StoredUserPrincipal implements Principal {
     private final PasswordHashExecutor hashExecutor;
     private final Account account;
     private final TokenAuthenticator tokenAuthenticator;
-    private final DummyPrincipal dummy;
+    private final UnknownUserPrincipal dummy;
     private final Consumer<String> onPasswordVerified;
     private final Optional<PasswordRecord> password;
 
@@ -33,7 +33,7 @@ final class StoredUserPrincipal implements Principal {
             PasswordHashExecutor hashExecutor,
             Account account,
             TokenAuthenticator tokenAuthenticator,
-            DummyPrincipal dummy,
+            UnknownUserPrincipal dummy,
             Consumer<String> onPasswordVerified) {
         this.onPasswordVerified = onPasswordVerified;
         this.hashExecutor = hashExecutor;

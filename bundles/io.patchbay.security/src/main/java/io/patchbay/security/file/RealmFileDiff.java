@@ -10,9 +10,9 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordJsonCodec;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.security.record.SourceRecord;
-import io.patchbay.security.record.UserChanges;
 import io.patchbay.security.record.UserDefinition;
 import io.patchbay.security.record.UserLookup;
+import io.patchbay.security.record.UserRecordBuilder;
 import io.patchbay.support.crypto.Hashes;
 import io.patchbay.wamp.Uri;
 
@@ -38,8 +38,8 @@ final class RealmFileDiff {
     private static final int MAX_LOGGED_RECORDS = 10;
 
     private final SecurityRepository repository;
-    private final UserChanges userChanges;
-    private final UserChanges userDeclarations;
+    private final UserRecordBuilder userChanges;
+    private final UserRecordBuilder userDeclarations;
 
     /** The records as declared in the file, independent of the store. */
     private final Map<RecordId, byte[]> declarations = new HashMap<>();
@@ -65,8 +65,8 @@ final class RealmFileDiff {
                             ? hash
                             : hasher.hashBlocking(username, password, realm, previous);
                 };
-        this.userChanges = new UserChanges(repository, caching);
-        this.userDeclarations = new UserChanges(UserLookup.NO_USERS, caching);
+        this.userChanges = new UserRecordBuilder(repository, caching);
+        this.userDeclarations = new UserRecordBuilder(UserLookup.NO_USERS, caching);
     }
 
     /**

@@ -74,7 +74,7 @@ public final class RealmFileWatcher {
         if (!isJoining) {
             markBaseline(); // even if the file is invalid, so that its correction is applied
         }
-        var lookup = new NonFileRecords(repository, repository.fileRecordIds());
+        var lookup = new RecordsOutsideRealmFile(repository, repository.fileRecordIds());
         List<RealmDefinition> trees = new RealmFile(file).read(lookup);
         apply(RealmFileDiff.of(repository, hasher, trees, isJoining));
         markBaseline();

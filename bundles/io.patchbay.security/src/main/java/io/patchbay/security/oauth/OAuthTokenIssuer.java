@@ -9,9 +9,9 @@ import io.patchbay.security.key.SigningKey;
 import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.realm.Account;
-import io.patchbay.security.realm.CredentialBinding;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.security.realm.TokenAccountBinding;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
@@ -75,7 +75,8 @@ public final class OAuthTokenIssuer implements AccessTokens {
                 || storedRealmSecurity.exactAccount(username).isPresent()) {
             return;
         }
-        List<StoredGrant> obsolete = findStored(repository, storedRealmSecurity.uri(), username);
+        List<StoredOAuthGrant> obsolete =
+                findStored(repository, storedRealmSecurity.uri(), username);
         if (!obsolete.isEmpty()) {
             executor.execute(
                     (transaction, events) ->
@@ -122,12 +123,12 @@ public final class OAuthTokenIssuer implements AccessTokens {
             Uri realm,
             Grant grant,
             long lifetimeS,
-            BiFunction<Account, StoredGrant, CompletionStage<Optional<T>>> next) {
+            BiFunction<Account, StoredOAuthGrant, CompletionStage<Optional<T>>> next) {
         Optional<Account> account =
                 directory
                         .find(realm)
                         .flatMap(storedRealmSecurity -> storedRealmSecurity.account(grant.user()));
-        Optional<CredentialBinding> binding =
+        Optional<TokenAccountBinding> binding =
                 directory
                         .find(realm)
                         .flatMap(storedRealmSecurity -> storedRealmSecurity.bind(grant.user(), 0));
@@ -136,7 +137,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
         }
         long now = now();
         var stored =
-                new StoredGrant(
+                new StoredOAuthGrant(
                         UUID.randomUUID().toString(),
                         account.get().username(),
                         grant.client(),
@@ -156,8 +157,8 @@ public final class OAuthTokenIssuer implements AccessTokens {
     }
 
     /** Removes the user's expired grants, and the oldest ones above the per-user limit. */
-    private void evictGrants(RecordTransaction transaction, Uri realm, StoredGrant added) {
-        List<StoredGrant> others = findStored(transaction, realm, added.username());
+    private void evictGrants(RecordTransaction transaction, Uri realm, StoredOAuthGrant added) {
+        List<StoredOAuthGrant> others = findStored(transaction, realm, added.username());
         others.removeIf(other -> other.id().equals(added.id()));
         others.sort(Comparator.comparingLong(other -> -other.issuedAt()));
         for (int i = 0; i < others.size(); i++) {
@@ -167,18 +168,18 @@ public final class OAuthTokenIssuer implements AccessTokens {
         }
     }
 
-    private static List<StoredGrant> findStored(RecordView view, Uri realm, String username) {
-        var stored = new ArrayList<StoredGrant>();
+    private static List<StoredOAuthGrant> findStored(RecordView view, Uri realm, String username) {
+        var stored = new ArrayList<StoredOAuthGrant>();
         view.forEach(
                 RecordId.TOKENS,
                 RecordId.userPrefix(realm, username),
                 (id, value) ->
-                        RecordView.read(id, value, StoredGrant::read).ifPresent(stored::add));
+                        RecordView.read(id, value, StoredOAuthGrant::read).ifPresent(stored::add));
         return stored;
     }
 
     private CompletionStage<Optional<TokenResponse>> issueTokens(
-            Uri realm, Account account, StoredGrant stored) {
+            Uri realm, Account account, StoredOAuthGrant stored) {
         List<String> limit = stored.binding().roleLimit(realm);
         List<String> groups =
                 directory
@@ -204,7 +205,11 @@ public final class OAuthTokenIssuer implements AccessTokens {
     }
 
     private String signAccessToken(
-            Uri realm, Account account, List<String> groups, StoredGrant stored, SigningKey key) {
+            Uri realm,
+            Account account,
+            List<String> groups,
+            StoredOAuthGrant stored,
+            SigningKey key) {
         Map<String, Object> claims = commonClaims(realm, stored, key);
         claims.put("vsn", VERSION);
         claims.put("exp", now() + settings.accessLifetimeS());
@@ -214,7 +219,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
         return Jws.sign(key, claims);
     }
 
-    private String signRefreshToken(Uri realm, StoredGrant stored, SigningKey key) {
+    private String signRefreshToken(Uri realm, StoredOAuthGrant stored, SigningKey key) {
         Map<String, Object> claims = commonClaims(realm, stored, key);
         claims.put("generation", stored.generation());
         claims.put("exp", stored.expiresAt());
@@ -224,7 +229,8 @@ public final class OAuthTokenIssuer implements AccessTokens {
     /**
      * Signs an authorization code. Like a refresh token, it is single-use and bound to its client.
      */
-    private String signCode(Uri realm, StoredGrant stored, CodeBinding binding, SigningKey key) {
+    private String signCode(
+            Uri realm, StoredOAuthGrant stored, CodeBinding binding, SigningKey key) {
         Map<String, Object> claims = commonClaims(realm, stored, key);
         claims.put("generation", stored.generation());
         claims.put("exp", stored.expiresAt());
@@ -232,7 +238,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
         return Jws.sign(key, claims);
     }
 
-    private Map<String, Object> commonClaims(Uri realm, StoredGrant stored, SigningKey key) {
+    private Map<String, Object> commonClaims(Uri realm, StoredOAuthGrant stored, SigningKey key) {
         var claims = new LinkedHashMap<String, Object>();
         claims.put("id", stored.id());
         claims.put("iat", now());
@@ -262,12 +268,12 @@ public final class OAuthTokenIssuer implements AccessTokens {
         }
     }
 
-    private static Optional<StoredGrant> findStored(
+    private static Optional<StoredOAuthGrant> findStored(
             RecordView view, Uri realm, TokenClaims claims) {
         RecordId id =
                 RecordId.oauthGrant(realm, claims.username(), claims.client(), claims.device());
         return view.bytes(id)
-                .flatMap(value -> RecordView.read(id, value, StoredGrant::read))
+                .flatMap(value -> RecordView.read(id, value, StoredOAuthGrant::read))
                 .filter(stored -> stored.id().equals(claims.id()));
     }
 
@@ -282,7 +288,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
                 .flatMap(stored -> verifyAccessToken(realm, stored));
     }
 
-    private Optional<TokenSubject> verifyAccessToken(Uri realm, StoredGrant stored) {
+    private Optional<TokenSubject> verifyAccessToken(Uri realm, StoredOAuthGrant stored) {
         return account(realm, stored)
                 .map(
                         found ->
@@ -292,14 +298,14 @@ public final class OAuthTokenIssuer implements AccessTokens {
                 .map(verified -> TokenSubject.ofUser(stored.username(), verified));
     }
 
-    private Optional<Account> account(Uri realm, StoredGrant stored) {
+    private Optional<Account> account(Uri realm, StoredOAuthGrant stored) {
         return directory
                 .find(realm)
                 .flatMap(storedRealmSecurity -> storedRealmSecurity.exactAccount(stored.username()))
                 .filter(found -> found.isEnabled() && stored.binding().matches(realm, found));
     }
 
-    private boolean hasSameCredentials(Uri realm, StoredGrant stored) {
+    private boolean hasSameCredentials(Uri realm, StoredOAuthGrant stored) {
         return account(realm, stored).isPresent();
     }
 
@@ -311,7 +317,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
                 .orElse("");
     }
 
-    private boolean hasSameClient(Uri realm, StoredGrant stored) {
+    private boolean hasSameClient(Uri realm, StoredOAuthGrant stored) {
         return stored.clientAccount().isEmpty()
                 || stored.clientAccount().equals(clientAccount(realm, stored.client()));
     }
@@ -353,7 +359,8 @@ public final class OAuthTokenIssuer implements AccessTokens {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
     }
 
-    private CompletionStage<Optional<TokenResponse>> reissueTokens(Uri realm, StoredGrant stored) {
+    private CompletionStage<Optional<TokenResponse>> reissueTokens(
+            Uri realm, StoredOAuthGrant stored) {
         return account(realm, stored)
                 .map(account -> issueTokens(realm, account, stored))
                 .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
@@ -367,13 +374,13 @@ public final class OAuthTokenIssuer implements AccessTokens {
     /**
      * Advances the grant's generation. Reuse of an old token indicates theft and revokes the grant.
      */
-    private Optional<StoredGrant> rotateGrant(
+    private Optional<StoredOAuthGrant> rotateGrant(
             RecordTransaction transaction, Uri realm, TokenClaims claims) {
-        Optional<StoredGrant> stored = findStored(transaction, realm, claims);
+        Optional<StoredOAuthGrant> stored = findStored(transaction, realm, claims);
         if (stored.isEmpty()) {
             return Optional.empty();
         }
-        StoredGrant previous = stored.get();
+        StoredOAuthGrant previous = stored.get();
         if (previous.generation() != claims.generation().orElseThrow()
                 || !hasSameCredentials(realm, previous)
                 || !hasSameClient(realm, previous)) {
@@ -381,7 +388,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
             return Optional.empty();
         }
         var next =
-                new StoredGrant(
+                new StoredOAuthGrant(
                         previous.id(),
                         previous.username(),
                         previous.client(),
@@ -428,7 +435,7 @@ public final class OAuthTokenIssuer implements AccessTokens {
                                                         stored.generation()
                                                                 == claims.generation()
                                                                         .orElseThrow()))
-                .map(StoredGrant::view);
+                .map(StoredOAuthGrant::view);
     }
 
     @Override

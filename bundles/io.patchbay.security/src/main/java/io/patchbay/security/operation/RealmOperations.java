@@ -13,8 +13,8 @@ import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.SourceRecord;
-import io.patchbay.security.record.UserChanges;
 import io.patchbay.security.record.UserDefinition;
+import io.patchbay.security.record.UserRecordBuilder;
 import io.patchbay.wamp.Uri;
 
 import java.util.ArrayList;
@@ -115,7 +115,8 @@ public final class RealmOperations {
             UserOperations.checkNewSsoLink(transaction, uri, user);
             Uri sso = user.user().ssoRealmUri();
             Map<String, Object> password = hashes.getOrDefault(user.user().username(), Map.of());
-            new UserChanges(transaction, (username, clearText, targetRealm, previous) -> password)
+            new UserRecordBuilder(
+                            transaction, (username, clearText, targetRealm, previous) -> password)
                     .build(
                             realm,
                             user,

@@ -10,9 +10,9 @@ import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
 import io.patchbay.security.record.RoleNameFormat;
 import io.patchbay.security.record.SourceRecord;
-import io.patchbay.security.record.UserChanges;
 import io.patchbay.security.record.UserDefinition;
 import io.patchbay.security.record.UserRecord;
+import io.patchbay.security.record.UserRecordBuilder;
 import io.patchbay.wamp.Uri;
 
 import org.jspecify.annotations.Nullable;
@@ -489,7 +489,7 @@ public final class UserOperations {
         Uri sso = user.user().ssoRealmUri();
         String name = user.user().username();
         Map<RecordId, byte[]> records =
-                new UserChanges(
+                new UserRecordBuilder(
                                 transaction,
                                 (username, password, targetRealm, previous) -> passwordHash,
                                 UUID.randomUUID().toString(),

@@ -37,7 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class EffectiveRealmPolicy {
     private static final int MAX_CACHED_ROLE_SETS = 1000;
 
-    private final RealmState state;
+    private final RealmSnapshot state;
     private final InheritableSettings settings;
     private final GroupMembershipGraph groups;
     private final Map<String, List<CompiledGrant>> grants = new HashMap<>();
@@ -46,7 +46,7 @@ public final class EffectiveRealmPolicy {
     private volatile @Nullable KeyRing keys;
     private volatile boolean current = true;
 
-    EffectiveRealmPolicy(RealmState state, @Nullable RealmState prototype) {
+    EffectiveRealmPolicy(RealmSnapshot state, @Nullable RealmSnapshot prototype) {
         this.state = state;
         InheritableSettings defaults = InheritableSettings.defaults(state.realm().uri());
         this.settings =
@@ -67,7 +67,7 @@ public final class EffectiveRealmPolicy {
         sources.sort(Comparator.comparingInt(source -> -source.cidr().prefixLength()));
     }
 
-    private void inherit(RealmState prototype, Map<String, GroupRecord> allGroups) {
+    private void inherit(RealmSnapshot prototype, Map<String, GroupRecord> allGroups) {
         allGroups.putAll(prototype.groups());
         prototype.sources().stream()
                 .filter(source -> source.username().equals(PrincipalNames.ALL))
@@ -101,10 +101,10 @@ public final class EffectiveRealmPolicy {
     EffectiveRealmPolicy closed() {
         RealmRecord closed = state.realm().closed();
         return new EffectiveRealmPolicy(
-                RealmState.of(closed, List.of(), List.of(), List.of()), null);
+                RealmSnapshot.of(closed, List.of(), List.of(), List.of()), null);
     }
 
-    public RealmState state() {
+    public RealmSnapshot state() {
         return state;
     }
 

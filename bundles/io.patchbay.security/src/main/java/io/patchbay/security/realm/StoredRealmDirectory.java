@@ -37,8 +37,8 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
     private final LoginAttemptFactory loginFactory;
     private final DynamicAuthorizer authorizer;
     private final ListenerRegistration storeRegistration;
-    private final Map<Uri, RealmContents> contents = new HashMap<>();
-    private final Map<Uri, RealmState> states = new HashMap<>();
+    private final Map<Uri, RealmRecordCache> contents = new HashMap<>();
+    private final Map<Uri, RealmSnapshot> states = new HashMap<>();
     private final Map<Uri, StoredRealmSecurity> realms = new ConcurrentHashMap<>();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final List<UserListener> userListeners = new CopyOnWriteArrayList<>();
@@ -83,8 +83,8 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
         }
     }
 
-    private RealmContents contents(Uri realm) {
-        return contents.computeIfAbsent(realm, key -> new RealmContents());
+    private RealmRecordCache contents(Uri realm) {
+        return contents.computeIfAbsent(realm, key -> new RealmRecordCache());
     }
 
     @Override
@@ -146,8 +146,8 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
     }
 
     private void rebuildState(Uri realm) {
-        RealmContents realmContents = contents(realm);
-        RealmState state = realmContents.state();
+        RealmRecordCache realmContents = contents(realm);
+        RealmSnapshot state = realmContents.state();
         if (state == null) {
             states.remove(realm);
         } else {
@@ -162,9 +162,9 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
     }
 
     private void reconcile(Uri realm) {
-        RealmState state = states.get(realm);
+        RealmSnapshot state = states.get(realm);
         Uri prototypeUri = state == null ? null : state.realm().prototypeUri();
-        RealmState prototype = prototypeUri == null ? null : states.get(prototypeUri);
+        RealmSnapshot prototype = prototypeUri == null ? null : states.get(prototypeUri);
         if (state == null || (prototypeUri != null && prototype == null)) {
             close(realm);
         } else {
@@ -180,7 +180,7 @@ public final class StoredRealmDirectory implements RealmDirectory, AutoCloseable
         }
     }
 
-    private void openOrUpdate(RealmState state, @Nullable RealmState prototype) {
+    private void openOrUpdate(RealmSnapshot state, @Nullable RealmSnapshot prototype) {
         StoredRealmSecurity existing = realms.get(state.realm().uri());
         if (existing == null) {
             StoredRealmSecurity created =

@@ -32,13 +32,13 @@ public final class StoredRealmSecurity implements RealmSecurity {
     private final UserLookup users;
     private final LoginAttemptFactory loginFactory;
     private final DynamicAuthorizer authorizer;
-    private final UserEpochs epochs = new UserEpochs();
-    private final UserEpochs revocationEpochs = new UserEpochs();
+    private final UserChangeCounters epochs = new UserChangeCounters();
+    private final UserChangeCounters revocationEpochs = new UserChangeCounters();
     private volatile EffectiveRealmPolicy currentPolicy;
 
     StoredRealmSecurity(
-            RealmState state,
-            @Nullable RealmState prototype,
+            RealmSnapshot state,
+            @Nullable RealmSnapshot prototype,
             UserLookup users,
             LoginAttemptFactory loginFactory,
             DynamicAuthorizer authorizer) {
@@ -50,7 +50,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
     }
 
     /** Replaces the policy and invalidates the previous one. Must not be called concurrently. */
-    void update(RealmState state, @Nullable RealmState prototype) {
+    void update(RealmSnapshot state, @Nullable RealmSnapshot prototype) {
         EffectiveRealmPolicy previous = currentPolicy;
         currentPolicy = new EffectiveRealmPolicy(state, prototype);
         previous.invalidate();
@@ -80,7 +80,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
 
     /** Returns a counter that changes whenever the user's sessions are about to be killed. */
     public int revocationEpoch(String username) {
-        return revocationEpochs.get(UserEpochs.stripe(username));
+        return revocationEpochs.get(UserChangeCounters.stripe(username));
     }
 
     @Override
@@ -160,7 +160,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
      *
      * @param session the session ID, or 0 if there is no open session
      */
-    public Optional<CredentialBinding> bind(Identity identity, long session) {
+    public Optional<TokenAccountBinding> bind(Identity identity, long session) {
         Authentication verified = identity.authentication();
         Account account = account(identity).orElse(null);
         if (verified == null || account == null) {
@@ -173,12 +173,12 @@ public final class StoredRealmSecurity implements RealmSecurity {
             return Optional.empty();
         }
         var issuer =
-                new CredentialBinding.Issuer(
+                new TokenAccountBinding.Issuer(
                         uri,
                         account.id(),
                         currentRoles(currentPolicy, identity, account),
                         !identity.roles().isEmpty());
-        return Optional.of(new CredentialBinding(credentials, issuer));
+        return Optional.of(new TokenAccountBinding(credentials, issuer));
     }
 
     private static @Nullable List<String> roleLimit(Identity identity) {
@@ -286,7 +286,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
      */
     private SessionPermissions userSessionPermissions(
             EffectiveRealmPolicy policy, Identity identity) {
-        int stripe = UserEpochs.stripe(identity.authid());
+        int stripe = UserChangeCounters.stripe(identity.authid());
         int epoch = epochs.get(stripe);
         boolean isReplaced =
                 account(identity.authid()).filter(found -> isReplaced(identity, found)).isPresent();
@@ -347,7 +347,7 @@ public final class StoredRealmSecurity implements RealmSecurity {
     private record UserPermissions(
             EffectiveRealmPolicy policy,
             CompiledPermissions permissions,
-            UserEpochs epochs,
+            UserChangeCounters epochs,
             int stripe,
             int epoch,
             boolean isAccountReplaced)

@@ -1,7 +1,7 @@
 package io.patchbay.security.ticket;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.security.realm.CredentialBinding;
+import io.patchbay.security.realm.TokenAccountBinding;
 
 import java.util.Map;
 
@@ -10,10 +10,10 @@ import java.util.Map;
  *
  * @param binding the account and roles of the issuing session
  */
-record StoredTicket(Ticket ticket, CredentialBinding binding) {
+record StoredTicket(Ticket ticket, TokenAccountBinding binding) {
 
     static StoredTicket read(ConfigReader json) {
-        return new StoredTicket(Ticket.read(json), CredentialBinding.read(json));
+        return new StoredTicket(Ticket.read(json), TokenAccountBinding.read(json));
     }
 
     Map<String, Object> toJson() {

@@ -12,9 +12,9 @@ import io.patchbay.security.operation.OperationExecutor;
 import io.patchbay.security.operation.OperationRejectedException;
 import io.patchbay.security.operation.SigningKeyProvider;
 import io.patchbay.security.realm.Account;
-import io.patchbay.security.realm.CredentialBinding;
 import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.realm.StoredRealmSecurity;
+import io.patchbay.security.realm.TokenAccountBinding;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.security.record.RecordTransaction;
 import io.patchbay.security.record.RecordView;
@@ -162,7 +162,7 @@ public final class TicketIssuer implements AutoCloseable {
      */
     public CompletionStage<IssuedTicket> issue(
             Uri realm, Identity user, long session, TicketScope scope, long lifetimeS) {
-        CredentialBinding binding =
+        TokenAccountBinding binding =
                 directory
                         .find(realm)
                         .flatMap(security -> security.bind(user, session))
@@ -251,13 +251,13 @@ public final class TicketIssuer implements AutoCloseable {
                                                     realm, null, UUID.randomUUID().toString()),
                                             key.kid(),
                                             List.copyOf(roles));
-                            return store(ticket, CredentialBinding.FEDERATED_USER)
+                            return store(ticket, TokenAccountBinding.FEDERATED_USER)
                                     .thenApply(stored -> Jws.sign(key, ticket.claims()))
                                     .thenApply(token -> new IssuedTicket(ticket, token));
                         });
     }
 
-    private CompletionStage<Void> store(Ticket ticket, CredentialBinding binding) {
+    private CompletionStage<Void> store(Ticket ticket, TokenAccountBinding binding) {
         return executor.execute(
                 (transaction, events) -> {
                     transaction.put(ticket.recordId(), new StoredTicket(ticket, binding).toJson());
@@ -337,7 +337,7 @@ public final class TicketIssuer implements AutoCloseable {
                     ? Optional.of(new TokenSubject(ticket.authid(), ticket.roles(), null))
                     : Optional.empty();
         }
-        CredentialBinding binding = stored.get().binding();
+        TokenAccountBinding binding = stored.get().binding();
         return directory
                 .find(realm)
                 .flatMap(security -> security.exactAccount(ticket.authid()))

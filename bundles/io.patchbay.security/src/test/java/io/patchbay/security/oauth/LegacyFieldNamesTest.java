@@ -3,7 +3,7 @@ package io.patchbay.security.oauth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.security.realm.CredentialBinding;
+import io.patchbay.security.realm.TokenAccountBinding;
 import io.patchbay.security.record.RealmRecord;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +19,7 @@ class LegacyFieldNamesTest {
     @ValueSource(strings = {"generation", "turn"})
     void readsGrantGeneration(String field) throws Exception {
         var grant =
-                new StoredGrant(
+                new StoredOAuthGrant(
                         "id",
                         "joe",
                         "app",
@@ -28,12 +28,12 @@ class LegacyFieldNamesTest {
                         1,
                         2,
                         true,
-                        new CredentialBinding("digest", null),
+                        new TokenAccountBinding("digest", null),
                         "app");
         var json = new HashMap<>(grant.toJson());
         json.put(field, json.remove("generation"));
 
-        assertThat(StoredGrant.read(ConfigReader.of("grant", json))).isEqualTo(grant);
+        assertThat(StoredOAuthGrant.read(ConfigReader.of("grant", json))).isEqualTo(grant);
     }
 
     @ParameterizedTest

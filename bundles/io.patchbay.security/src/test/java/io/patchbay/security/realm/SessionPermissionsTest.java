@@ -240,7 +240,7 @@ class SessionPermissionsTest {
     }
 
     private static StoredRealmSecurity security(RealmModel model, Client client) {
-        @Nullable RealmState prototype =
+        @Nullable RealmSnapshot prototype =
                 model.hasPrototype
                         ? state(
                                 PROTOTYPE,
@@ -250,7 +250,7 @@ class SessionPermissionsTest {
                                 rules(model, true))
                         : null;
         Uri prototypeUri = model.hasPrototype ? PROTOTYPE : null;
-        RealmState state =
+        RealmSnapshot state =
                 state(
                         REALM,
                         prototypeUri,
@@ -268,7 +268,7 @@ class SessionPermissionsTest {
                         System::nanoTime));
     }
 
-    private static RealmState state(
+    private static RealmSnapshot state(
             Uri uri,
             @Nullable Uri prototypeUri,
             boolean isSecured,
@@ -288,7 +288,7 @@ class SessionPermissionsTest {
                         Map.of(),
                         new DynamicAuthConfig(Map.of(), null),
                         new RealmRecord.Keys(List.of(), List.of()));
-        return RealmState.of(realm, groups, List.of(), GrantRecord.mergeByKey(grants));
+        return RealmSnapshot.of(realm, groups, List.of(), GrantRecord.mergeByKey(grants));
     }
 
     private static RealmRules rules() {

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Form parsing and response handling shared by the OAuth 2 endpoints. */
-final class EndpointSupport {
-    private static final Logger LOG = LoggerFactory.getLogger(EndpointSupport.class);
+final class OAuthHttpMessages {
+    private static final Logger LOG = LoggerFactory.getLogger(OAuthHttpMessages.class);
 
-    private EndpointSupport() {}
+    private OAuthHttpMessages() {}
 
     /** Creates a JSON response that must not be cached. */
     static HttpResponse noStoreJson(int status, byte[] json) {
@@ -33,7 +33,7 @@ final class EndpointSupport {
                         HttpResponse.of(405).withHeader("allow", "POST"));
             }
             try {
-                return handler.handle(request).exceptionally(EndpointSupport::errorResponse);
+                return handler.handle(request).exceptionally(OAuthHttpMessages::errorResponse);
             } catch (OAuthException e) {
                 return CompletableFuture.completedStage(e.response());
             }

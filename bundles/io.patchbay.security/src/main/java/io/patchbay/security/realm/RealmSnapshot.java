@@ -18,18 +18,18 @@ import java.util.stream.Collectors;
  * @param groups the groups by name
  * @param grants the grants, each with its own store key
  */
-record RealmState(
+record RealmSnapshot(
         RealmRecord realm,
         Map<String, GroupRecord> groups,
         Set<SourceRecord> sources,
         Set<GrantRecord> grants) {
 
-    static RealmState of(
+    static RealmSnapshot of(
             RealmRecord realm,
             Collection<GroupRecord> groups,
             Collection<SourceRecord> sources,
             Collection<GrantRecord> grants) {
-        return new RealmState(
+        return new RealmSnapshot(
                 realm,
                 groups.stream()
                         .collect(

@@ -40,7 +40,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-class OidcLoginTest {
+class OidcLoginEndpointsTest {
     private static final String DISCOVERY = "/.well-known/openid-configuration";
 
     private final Map<String, Object> documents = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ class OidcLoginTest {
     private final Map<String, Object> claims = new HashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final PendingLogin pending = PendingLogin.begin("work", "/");
-    private final OidcLogin login = new OidcLogin(new TestLogins());
+    private final OidcLoginEndpoints login = new OidcLoginEndpoints(new TestLogins());
     private final Map<String, HttpHandler> endpoints = login.endpoints(Uri.of("realm1"), Map.of());
     private HttpServer server;
     private String issuer;

@@ -37,16 +37,16 @@ import java.util.Optional;
  * factory configuration. The endpoints are served while a bundle provides that type. Thread-safe.
  */
 @Component(
-        name = LoginMount.PID,
-        configurationPid = LoginMount.PID,
+        name = LoginEndpointsComponent.PID,
+        configurationPid = LoginEndpointsComponent.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         immediate = true,
         service = ReadyCheck.class)
-@Designate(ocd = LoginMount.Config.class, factory = true)
-public final class LoginMount implements ReadyCheck {
+@Designate(ocd = LoginEndpointsComponent.Config.class, factory = true)
+public final class LoginEndpointsComponent implements ReadyCheck {
     static final String PID = "io.patchbay.identity.endpoints";
 
-    private static final Logger LOG = LoggerFactory.getLogger(LoginMount.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LoginEndpointsComponent.class);
 
     @ObjectClassDefinition(name = "Login endpoints of a realm")
     @interface Config {
@@ -97,7 +97,7 @@ public final class LoginMount implements ReadyCheck {
     }
 
     @Activate
-    public LoginMount(BundleContext bundle, Map<String, Object> properties) {
+    public LoginEndpointsComponent(BundleContext bundle, Map<String, Object> properties) {
         this.bundle = bundle;
         modified(properties);
     }

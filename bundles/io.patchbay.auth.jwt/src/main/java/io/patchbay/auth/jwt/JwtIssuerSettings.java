@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * @param jwksCacheTtlS the time to live of the JWKS cache, in seconds
  * @param jwksRateLimitS the rate limit interval for JWKS fetches, in seconds
  */
-record IssuerSettings(
+record JwtIssuerSettings(
         String issuer,
         String jwksUrl,
         boolean insecure,
@@ -45,8 +45,8 @@ record IssuerSettings(
      *
      * @throws io.patchbay.api.config.ConfigException if a value is invalid
      */
-    static IssuerSettings of(ConfigReader settings) {
-        return new IssuerSettings(
+    static JwtIssuerSettings of(ConfigReader settings) {
+        return new JwtIssuerSettings(
                 requiredString(settings, "issuer", "the value of the iss claim"),
                 url(settings),
                 settings.getBoolean("jwks.insecure"),

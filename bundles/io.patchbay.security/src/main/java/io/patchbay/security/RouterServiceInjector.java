@@ -22,13 +22,13 @@ import java.util.Collection;
 @Component(
         immediate = true,
         service = {})
-public final class RouterBinding implements RealmDirectory.Listener {
+public final class RouterServiceInjector implements RealmDirectory.Listener {
     private final AuthProcedureClient procedureClient;
     private final SessionCloser closer;
     private final ListenerRegistration registration;
 
     @Activate
-    public RouterBinding(
+    public RouterServiceInjector(
             @Reference SecurityComponent security,
             @Reference LocalSessions localSessions,
             @Reference SessionTerminator terminator) {

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Set;
 
 /** The parsed store records of one realm, excluding users. Not thread-safe. */
-final class RealmContents {
-    private static final Logger LOG = LoggerFactory.getLogger(RealmContents.class);
+final class RealmRecordCache {
+    private static final Logger LOG = LoggerFactory.getLogger(RealmRecordCache.class);
 
     private final Map<RecordId, GroupRecord> groups = new HashMap<>();
     private final Map<RecordId, SourceRecord> sources = new HashMap<>();
@@ -85,9 +85,9 @@ final class RealmContents {
     /**
      * Returns a snapshot, or {@code null} if the realm does not exist or has unreadable records.
      */
-    @Nullable RealmState state() {
+    @Nullable RealmSnapshot state() {
         return realm == null || !unreadable.isEmpty()
                 ? null
-                : RealmState.of(realm, groups.values(), sources.values(), grants.values());
+                : RealmSnapshot.of(realm, groups.values(), sources.values(), grants.values());
     }
 }

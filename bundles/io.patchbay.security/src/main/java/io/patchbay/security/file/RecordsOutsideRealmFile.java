@@ -18,7 +18,7 @@ import java.util.TreeMap;
  *
  * @param fileRecordIds the records declared by the previously loaded file
  */
-record NonFileRecords(SecurityRepository repository, Set<RecordId> fileRecordIds)
+record RecordsOutsideRealmFile(SecurityRepository repository, Set<RecordId> fileRecordIds)
         implements RecordLookup {
     @Override
     public Optional<RealmRecord> realm(Uri uri) {

@@ -14,13 +14,13 @@ import java.util.Optional;
  * Builds the records to store for a user: the user, its aliases and, with SSO, the user in the SSO
  * realm.
  */
-public final class UserChanges {
+public final class UserRecordBuilder {
     private final UserLookup users;
     private final BlockingPasswordHasher hasher;
     private final String newId;
     private final long session;
 
-    public UserChanges(UserLookup users, BlockingPasswordHasher hasher) {
+    public UserRecordBuilder(UserLookup users, BlockingPasswordHasher hasher) {
         this(users, hasher, "", 0);
     }
 
@@ -28,7 +28,7 @@ public final class UserChanges {
      * @param newId the account ID for a user that does not exist yet
      * @param session the ID of the session that requests the change, or 0
      */
-    public UserChanges(
+    public UserRecordBuilder(
             UserLookup users, BlockingPasswordHasher hasher, String newId, long session) {
         this.newId = newId;
         this.session = session;

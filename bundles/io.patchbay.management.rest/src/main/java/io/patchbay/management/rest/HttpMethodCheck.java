@@ -6,8 +6,8 @@ import io.patchbay.api.http.HttpResponse;
 import java.util.Optional;
 
 /** Restricts a route to GET and HEAD requests. */
-final class ReadOnlyCheck {
-    private ReadOnlyCheck() {}
+final class HttpMethodCheck {
+    private HttpMethodCheck() {}
 
     /** Returns a 405 response if the method is not allowed, otherwise empty. */
     static Optional<HttpResponse> rejection(HttpRequest request) {

@@ -1,7 +1,7 @@
 package io.patchbay.security.oauth;
 
 import io.patchbay.api.config.ConfigReader;
-import io.patchbay.security.realm.CredentialBinding;
+import io.patchbay.security.realm.TokenAccountBinding;
 import io.patchbay.security.record.RecordId;
 import io.patchbay.wamp.Uri;
 
@@ -19,7 +19,7 @@ import java.util.Map;
  * @param binding the account and roles of the session that authenticated the user
  * @param clientAccount the account ID of the client; empty if unknown
  */
-record StoredGrant(
+record StoredOAuthGrant(
         String id,
         String username,
         String client,
@@ -28,11 +28,11 @@ record StoredGrant(
         long issuedAt,
         long expiresAt,
         boolean isRefreshable,
-        CredentialBinding binding,
+        TokenAccountBinding binding,
         String clientAccount) {
 
-    static StoredGrant read(ConfigReader json) {
-        return new StoredGrant(
+    static StoredOAuthGrant read(ConfigReader json) {
+        return new StoredOAuthGrant(
                 json.get("id").asString(),
                 json.get("username").asString(),
                 json.get("client").asString(),
@@ -41,7 +41,7 @@ record StoredGrant(
                 json.get("issued_at").asLong(),
                 json.get("expires_at").asLong(),
                 json.get("refreshable").asBoolean(false),
-                CredentialBinding.read(json),
+                TokenAccountBinding.read(json),
                 json.has("client_account") ? json.get("client_account").asString() : "");
     }
 

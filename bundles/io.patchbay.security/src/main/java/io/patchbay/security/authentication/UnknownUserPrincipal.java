@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param password a dummy record that includes a WAMP-CRA key
  */
-record DummyPrincipal(
+record UnknownUserPrincipal(
         PasswordHashExecutor hashExecutor,
         String username,
         PasswordRecord password,

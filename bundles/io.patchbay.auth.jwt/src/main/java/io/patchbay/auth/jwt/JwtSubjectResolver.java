@@ -30,15 +30,15 @@ import java.util.Optional;
  * Verifies the tokens of one issuer and maps their claims to a subject. Thread-safe; blocks while
  * fetching keys.
  */
-final class SubjectResolver {
-    private static final Logger LOG = LoggerFactory.getLogger(SubjectResolver.class);
+final class JwtSubjectResolver {
+    private static final Logger LOG = LoggerFactory.getLogger(JwtSubjectResolver.class);
     private static final int MAX_AUTHID_LENGTH = 254;
     private static final int MAX_ROLES = 100;
 
-    private final IssuerSettings settings;
+    private final JwtIssuerSettings settings;
     private final JwtVerifier verifier;
 
-    SubjectResolver(BoundedHttpClient http, IssuerSettings settings) {
+    JwtSubjectResolver(BoundedHttpClient http, JwtIssuerSettings settings) {
         this.settings = settings;
         var options =
                 new IssuerClient.Options(

@@ -18,13 +18,13 @@ import java.util.Map;
 
 /** Provides the login endpoints for APIs with the {@code oidc} security scheme. Thread-safe. */
 @Component
-public final class OidcLogin implements LoginEndpoints {
+public final class OidcLoginEndpoints implements LoginEndpoints {
     private final FederatedLogins logins;
     private final OidcClient client = new OidcClient();
     private final SecretReferences secrets = new SecretReferences();
 
     @Activate
-    public OidcLogin(@Reference FederatedLogins logins) {
+    public OidcLoginEndpoints(@Reference FederatedLogins logins) {
         this.logins = logins;
     }
 

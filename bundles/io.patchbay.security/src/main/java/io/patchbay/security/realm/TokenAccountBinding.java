@@ -15,9 +15,9 @@ import java.util.Map;
  * @param credentials the version of the account's credentials
  * @param issuer null for guest tickets and for records stored by earlier versions
  */
-public record CredentialBinding(String credentials, @Nullable Issuer issuer) {
+public record TokenAccountBinding(String credentials, @Nullable Issuer issuer) {
     /** The binding of a ticket whose holder is not a realm user. */
-    public static final CredentialBinding FEDERATED_USER = new CredentialBinding("", null);
+    public static final TokenAccountBinding FEDERATED_USER = new TokenAccountBinding("", null);
 
     /**
      * The issuing session.
@@ -29,8 +29,8 @@ public record CredentialBinding(String credentials, @Nullable Issuer issuer) {
      */
     public record Issuer(Uri realm, String account, List<String> roles, boolean isRestricted) {}
 
-    public static CredentialBinding read(ConfigReader json) {
-        return new CredentialBinding(
+    public static TokenAccountBinding read(ConfigReader json) {
+        return new TokenAccountBinding(
                 json.get("credentials").asString(),
                 json.has("issuer") ? readIssuer(json.get("issuer")) : null);
     }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * Collects and encodes the samples of one scrape. A sample that is invalid in Prometheus is
  * rejected with {@link IllegalArgumentException}; earlier samples are retained. Not thread-safe.
  */
-final class Scrape implements MetricSource.Sink {
+final class PrometheusMetricSink implements MetricSource.Sink {
     static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
 
     private static final String TOTAL_SUFFIX = "_total";

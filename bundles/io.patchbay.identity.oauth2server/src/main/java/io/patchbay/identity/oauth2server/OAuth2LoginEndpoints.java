@@ -15,7 +15,7 @@ import java.util.Map;
 
 /** Provides the login endpoints for APIs with the {@code oauth2} security scheme. Thread-safe. */
 @Component
-public final class OAuth2Login implements LoginEndpoints {
+public final class OAuth2LoginEndpoints implements LoginEndpoints {
     private static final String TOKEN_PATH = "token_path";
     private static final String REVOKE_PATH = "revoke_token_path";
 
@@ -23,7 +23,7 @@ public final class OAuth2Login implements LoginEndpoints {
     private final PasswordAuthenticator authenticator;
 
     @Activate
-    public OAuth2Login(@Reference AccessTokens tokens, @Reference LocalSessions sessions) {
+    public OAuth2LoginEndpoints(@Reference AccessTokens tokens, @Reference LocalSessions sessions) {
         this.tokens = tokens;
         this.authenticator = new PasswordAuthenticator(sessions, tokens);
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  * The principal of a client whose HELLO has no authid. It has no credentials, but accepts a valid
  * token for any subject.
  */
-record UnnamedPrincipal(TokenAuthenticator tokenAuthenticator) implements Principal {
+record PrincipalWithoutAuthid(TokenAuthenticator tokenAuthenticator) implements Principal {
     @Override
     public String username() {
         return "";

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
  * Striped counters that detect changes to users in constant memory. Users in the same stripe share
  * a counter, so false positives are possible. Thread-safe.
  */
-final class UserEpochs {
+final class UserChangeCounters {
     private static final int STRIPES = 1024;
 
     private final AtomicIntegerArray epochs = new AtomicIntegerArray(STRIPES);
