@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -158,15 +157,20 @@ public record GrantRecord(
         return uri;
     }
 
+    /** Parses the match policy. The pattern for all URIs is valid only as a prefix. */
     static MatchPolicy match(ConfigReader reader, Uri uri) {
-        String match = reader.asString(inferMatchPolicy(uri));
-        return switch (match) {
-            case "exact", "prefix", "wildcard" ->
-                    uri.toString().isEmpty()
-                            ? MatchPolicy.PREFIX
-                            : MatchPolicy.valueOf(match.toUpperCase(Locale.ROOT));
-            default -> throw reader.invalid("\"exact\", \"prefix\" or \"wildcard\"");
-        };
+        MatchPolicy match =
+                switch (reader.asString(inferMatchPolicy(uri))) {
+                    case "exact" -> MatchPolicy.EXACT;
+                    case "prefix" -> MatchPolicy.PREFIX;
+                    case "wildcard" -> MatchPolicy.WILDCARD;
+                    default -> throw reader.invalid("\"exact\", \"prefix\" or \"wildcard\"");
+                };
+        if (uri.toString().isEmpty() && match != MatchPolicy.PREFIX) {
+            throw reader.invalid(
+                    "\"prefix\" or no value (a uri of \"\", \"*\" or \"any\" matches every URI)");
+        }
+        return match;
     }
 
     private static String inferMatchPolicy(Uri uri) {

@@ -15,6 +15,7 @@ import io.patchbay.security.dynamic.AuthProcedureClient;
 import io.patchbay.security.dynamic.DynamicAuthorizer;
 import io.patchbay.security.realm.LoginAttemptFactory;
 import io.patchbay.security.realm.StoredRealmDirectory;
+import io.patchbay.security.record.GrantRecord;
 import io.patchbay.security.record.RealmDefinition;
 import io.patchbay.security.record.RealmReader;
 import io.patchbay.security.record.RecordLookup;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 import java.nio.file.Files;
@@ -68,6 +70,14 @@ class RealmFileTest {
                         + "| /0/grants/0/match is \"prefix\", expected no value",
                 "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': ['wamp.subscibe'], 'uri': 'x'}]}]"
                         + "| the closest is \"wamp.subscribe\"",
+                "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': [], 'uri': '*', 'match': 'exact'}]}]"
+                        + "| /0/grants/0/match is \"exact\", expected \"prefix\" or no value",
+                "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': [], 'uri': 'any', 'match': 'exact'}]}]"
+                        + "| /0/grants/0/match is \"exact\", expected \"prefix\" or no value",
+                "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': [], 'resources': [{'uri': '', 'match': 'wildcard'}]}]}]"
+                        + "| /0/grants/0/resources/0/match is \"wildcard\", expected \"prefix\"",
+                "[{'uri': 'a', 'trust_levels': [{'uri': '*', 'match': 'exact', 'level': 1}]}]"
+                        + "| /0/trust_levels/0/match is \"exact\", expected \"prefix\"",
                 "[{'uri': 'a', 'retention': {'event_max': 1}}]"
                         + "| /0/retention/event_max is an unknown key",
                 "[{'uri': 'a', 'history': [{'uri': 'x', 'durable': true}]}]"
@@ -240,6 +250,20 @@ class RealmFileTest {
         assertThat(realms()).containsExactly("initial realm1");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"'uri': '*'", "'uri': ''", "'uri': 'any'", "'uri': '*', 'match': 'prefix'"})
+    void storesGrantOnEveryUriAsEmptyPrefix(String resource) throws Exception {
+        String json = "[{'uri': 'a', 'grants': [{'roles': 'all', 'permissions': [], %s}]}]";
+        Path file = tempDir.resolve("realms.json");
+        Files.writeString(file, json.formatted(resource).replace('\'', '"'));
+
+        GrantRecord grant =
+                new RealmFile(file).read(RecordLookup.EMPTY).getFirst().grants().getFirst();
+
+        assertThat(grant.toJson()).containsEntry("uri", "").containsEntry("match", "prefix");
+    }
+
     @Test
     void isNotReadyUntilFileIsValid() throws Exception {
         Path file = Files.writeString(tempDir.resolve("realms.json"), "[,]");
@@ -404,7 +428,7 @@ class RealmFileTest {
                 {"usernames": ["anonymous", "DEV1"], "authmethod": "trust", "cidr": "::1/128"}],
               "grants": [{"permissions": ["wamp.call", "bondy.issue"], "roles": ["ops"],
                 "resources": [{"uri": "bondy.", "match": "prefix"}, {"uri": "a..b"}]},
-                {"permissions": ["wamp.call"], "roles": "user/dev1", "uri": "*", "match": "exact"},
+                {"permissions": ["wamp.call"], "roles": "user/dev1", "uri": "*"},
                 {"permissions": ["wamp.call"], "roles": ["group/inherited"], "effect": "deny",
                   "uri": "com.example.one"}]},
              {"uri": "com.example.sso", "is_sso_realm": true},
