@@ -11,13 +11,7 @@
   <artifactId>io.patchbay.testkit</artifactId>
 
   <name>Patchbay :: Test kit</name>
-  <description>Contract tests and test doubles for bundles; not shipped</description>
-
-  <properties>
-    <!-- The main sources of this module are test code. -->
-    <maven.test.skip>false</maven.test.skip>
-    <maven.main.skip>${maven.test.skip}</maven.main.skip>
-  </properties>
+  <description>Contract tests and test doubles for plug-ins; shipped in the SDK</description>
 
   <dependencies>
     <dependency><groupId>io.patchbay</groupId><artifactId>io.patchbay.wamp</artifactId></dependency>

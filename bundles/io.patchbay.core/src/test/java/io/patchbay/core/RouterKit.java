@@ -42,9 +42,9 @@ import io.patchbay.security.realm.StoredRealmDirectory;
 import io.patchbay.security.record.SecurityRepository;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
+import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.InMemoryConnection;
 import io.patchbay.testkit.ManualLoop;
-import io.patchbay.testkit.MemoryChannel;
 import io.patchbay.testkit.MemoryStore;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
@@ -137,7 +137,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     private final RoutingProtocol routingProtocol = new RoutingProtocol(this, realms, peerNodes);
     private final Node node;
     private final List<RouterKit> otherNodes;
-    private List<MemoryChannel> channels = List.of();
+    private List<InMemoryChannel> channels = List.of();
     private int nextNodeIndex;
 
     /** Sets the number of nodes for fixtures created afterwards. */
@@ -227,7 +227,7 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
         var opened = new ArrayList<>(channels);
         for (int i = 0; i < routingProtocol.channels(); i++) {
             opened.add(
-                    MemoryChannel.open(
+                    InMemoryChannel.open(
                             loops.get(i % loops.size()),
                             routingProtocol,
                             node,
@@ -240,13 +240,13 @@ public final class RouterKit implements ConnectionAcceptor, RouterHost, AutoClos
     }
 
     /** Returns the channels opened by this node. */
-    public List<MemoryChannel> channels() {
+    public List<InMemoryChannel> channels() {
         return channels;
     }
 
     /** Disconnects the channels opened by this node. */
     public void unlink() {
-        channels.forEach(MemoryChannel::disconnect);
+        channels.forEach(InMemoryChannel::disconnect);
         channels = List.of();
         settle();
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.patchbay.serializer.cbor.CborSerializer;
 import io.patchbay.serializer.json.JsonSerializer;
 import io.patchbay.serializer.msgpack.MsgPackSerializer;
+import io.patchbay.testkit.DiagnosticNotation;
 import io.patchbay.testkit.SampleValues;
-import io.patchbay.testkit.WireText;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -40,9 +40,9 @@ class TranscodingTest {
                 for (Format to : FORMATS) {
                     Payload received = roundTrip(roundTrip(payload, from), to);
 
-                    assertThat(WireText.of(received.args()))
+                    assertThat(DiagnosticNotation.of(received.args()))
                             .as("%s to %s", from.name(), to.name())
-                            .isEqualTo(WireText.of(payload.args()));
+                            .isEqualTo(DiagnosticNotation.of(payload.args()));
                     assertThat(received.kwargs()).isEqualTo(payload.kwargs());
                 }
             }

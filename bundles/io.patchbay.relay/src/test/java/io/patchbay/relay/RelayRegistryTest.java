@@ -15,7 +15,7 @@ import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
 import io.patchbay.testkit.ManualLoop;
-import io.patchbay.testkit.OpaqueSerializer;
+import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.Test;
 
@@ -58,7 +58,7 @@ class RelayRegistryTest {
             relays =
                     new RelayRegistry(
                             new RealmLink.Context(
-                                    null, this, () -> OpaqueSerializer.JSON, "", Runnable::run));
+                                    null, this, () -> StubSerializer.JSON, "", Runnable::run));
             relays.setCluster(this);
             reachableNodes.add(self);
         }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.store.Change;
 import io.patchbay.api.store.Store;
-import io.patchbay.testkit.StoreContract;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -21,7 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 import java.util.Map;
 
-/** Contract tests for authentication methods that send a challenge. */
+/**
+ * Contract tests for authentication methods that send one challenge and accept users of the realm.
+ * The method's test class extends this class and plays the client in {@link #respond}.
+ */
 public abstract class AuthMethodContract {
     /** The session ID in all authentication requests. */
     protected static final long SESSION = 4711;
@@ -40,6 +43,11 @@ public abstract class AuthMethodContract {
         return user().withCredentials(List.of());
     }
 
+    /** Returns a user that has credentials, but not those that {@link #respond} proves. */
+    protected TestPrincipal userWithOtherCredentials() {
+        return TestPrincipal.named("joe").withCredentials(method().requiredCredentials());
+    }
+
     /** Returns the {@code HELLO.Details} of a client that claims to be that user. */
     protected Dict hello() {
         return Dict.of("authid", "joe");
@@ -51,10 +59,12 @@ public abstract class AuthMethodContract {
     /** The contents of an AUTHENTICATE message. */
     public record AuthResponse(String signature, Dict extra) {}
 
+    /** Begins an exchange on a loopback connection with the details of {@link #hello}. */
     protected final AuthExchange begin(Principal principal) {
         return begin(principal, hello());
     }
 
+    /** Begins an exchange on a loopback connection with the given HELLO details. */
     protected final AuthExchange begin(Principal principal, Dict details) {
         return method().begin(
                         new AuthRequest(
@@ -95,6 +105,7 @@ public abstract class AuthMethodContract {
         return ((AuthOutcome.Challenge) outcome).extra();
     }
 
+    /** Responds to the challenge and waits for the outcome. */
     protected static AuthOutcome outcome(AuthExchange exchange, AuthResponse response) {
         return exchange.authenticate(response.signature(), response.extra())
                 .toCompletableFuture()
@@ -117,9 +128,7 @@ public abstract class AuthMethodContract {
 
     @Test
     void rejectsResponseForOtherCredentials() {
-        TestPrincipal otherUser =
-                TestPrincipal.named("joe").withCredentials(method().requiredCredentials());
-        AuthExchange exchange = begin(otherUser);
+        AuthExchange exchange = begin(userWithOtherCredentials());
 
         AuthOutcome outcome = outcome(exchange, respond(challenge(exchange)));
 

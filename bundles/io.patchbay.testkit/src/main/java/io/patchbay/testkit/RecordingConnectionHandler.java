@@ -24,7 +24,7 @@ import java.util.function.Function;
 /**
  * A connection handler for transport tests. It records all callbacks and asserts that they run on
  * the connection's event loop. Like the router, it closes the connection on shutdown. Methods that
- * wait fail after ten seconds. Thread-safe.
+ * wait fail after 50 seconds. Thread-safe.
  */
 public final class RecordingConnectionHandler implements ConnectionHandler {
     private static final Duration TIMEOUT = Duration.ofSeconds(50);
@@ -79,7 +79,7 @@ public final class RecordingConnectionHandler implements ConnectionHandler {
     }
 
     /** Returns the number of {@link #drained} calls. */
-    public int drainCount() {
+    int drainCount() {
         return drains.get();
     }
 

@@ -3,9 +3,27 @@ package io.patchbay.testkit;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
+import io.patchbay.wamp.Uri;
+
+import java.util.List;
+import java.util.Map;
 
 /** Factories for test messages. */
 final class SampleMessages {
+    private static final Uri URI = Uri.of("com.example.sample");
+    private static final Payload PAYLOAD =
+            Payload.of(List.of("é", -1L, 2.5, List.of(true)), Map.of("key", Map.of()));
+
+    /** Messages without a payload, with positional arguments, and with both kinds of argument. */
+    static final List<Message> ALL =
+            List.of(
+                    new Message.Goodbye(Dict.of("message", "bye"), URI),
+                    new Message.Subscribe(1, Dict.of("match", "prefix"), URI),
+                    new Message.Subscribed(1, 1L << 53),
+                    new Message.Call(2, Dict.of("timeout", 100L), URI, Payload.of("text", 1L)),
+                    new Message.Error(Message.CALL, 2, Dict.EMPTY, URI, PAYLOAD),
+                    event(PAYLOAD));
+
     private SampleMessages() {}
 
     static Message event(Payload payload) {

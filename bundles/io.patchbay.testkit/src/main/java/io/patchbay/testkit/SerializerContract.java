@@ -2,11 +2,12 @@ package io.patchbay.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicContainer.dynamicContainer;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.patchbay.api.serializer.Serializer;
-import io.patchbay.testkit.WireVectors.Vector;
+import io.patchbay.testkit.TestVectors.Vector;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.codec.CodecCache;
@@ -39,6 +40,24 @@ import java.util.stream.Stream;
 /**
  * Contract tests for every {@link Serializer}. A serializer's test class extends this class and
  * adds format-specific tests.
+ *
+ * <h2>Test vectors</h2>
+ *
+ * <p>Test vectors specify the bytes of each message type. They are read from the resources {@code
+ * vectors/hello.txt}, {@code vectors/call.txt} and so on; the test kit's jar has the files for
+ * JSON, MessagePack and CBOR. Another serializer supplies files with the same names in its test
+ * resources, or overrides {@link #hasVectors}. A case consists of its name on one line, followed by
+ * indented lines:
+ *
+ * <ul>
+ *   <li>{@code reads:} and the expected message in {@link DiagnosticNotation}, or {@code refused:}
+ *       and a substring of the expected protocol violation.
+ *   <li>For each serializer, {@code name:} and the encoded message, as text or as hexadecimal
+ *       digits after {@code 0x}.
+ *   <li>Optionally {@code name<:} and a decode-only alternative encoding.
+ * </ul>
+ *
+ * <p>Lines that start with {@code #} are comments.
  */
 @Timeout(120)
 public abstract class SerializerContract {
@@ -47,6 +66,7 @@ public abstract class SerializerContract {
 
     private final Serializer serializer;
 
+    /** Creates the tests for the given serializer. */
     protected SerializerContract(Serializer serializer) {
         this.serializer = serializer;
     }
@@ -65,14 +85,23 @@ public abstract class SerializerContract {
         assertThat(reader.read(new DecodeBudget(1_000_000, bytes -> true))).isEqualTo(value);
     }
 
+    /**
+     * Returns whether the serializer has test vectors for every message type. If not, the tests use
+     * sample messages that the serializer encodes itself, which cannot reveal an incompatibility
+     * with other implementations.
+     */
+    protected boolean hasVectors() {
+        return true;
+    }
+
     @TestFactory
     Stream<DynamicNode> vectors() {
-        return WireVectors.FILES.stream()
+        return TestVectors.FILES.stream()
                 .map(file -> dynamicContainer(file, vectors(file).stream().map(this::test)));
     }
 
     private List<Vector> vectors(String file) {
-        return WireVectors.of(file, serializer.name());
+        return TestVectors.of(file, serializer.name());
     }
 
     private DynamicNode test(Vector vector) {
@@ -96,7 +125,7 @@ public abstract class SerializerContract {
     private void assertVectorDecodes(Vector vector) {
         Message message = decode(vector.bytes());
 
-        assertThat(WireText.of(message)).isEqualTo(vector.expected());
+        assertThat(DiagnosticNotation.of(message)).isEqualTo(vector.expected());
         if (vector.isCanonical()) {
             assertThat(encode(message)).isEqualTo(vector.bytes());
             assertThat(encode(SampleMessages.withValues(message))).isEqualTo(vector.bytes());
@@ -141,8 +170,17 @@ public abstract class SerializerContract {
     }
 
     @Test
+    void roundTripsMessages() {
+        for (Message message : SampleMessages.ALL) {
+            assertThat(DiagnosticNotation.of(decode(encode(message))))
+                    .isEqualTo(DiagnosticNotation.of(message));
+        }
+    }
+
+    @Test
     void hasVectorsForEveryMessage() {
-        assertThat(WireVectors.FILES)
+        assumeTrue(hasVectors(), "the serializer has no test vectors");
+        assertThat(TestVectors.FILES)
                 .allSatisfy(
                         file ->
                                 assertThat(vectors(file))
@@ -161,21 +199,24 @@ public abstract class SerializerContract {
     @Test
     void roundTripsValues() {
         for (Object value : SampleValues.all(RANDOM_VALUES)) {
-            assertThat(WireText.of(read(write(value)))).isEqualTo(WireText.of(value));
+            assertThat(DiagnosticNotation.of(read(write(value))))
+                    .isEqualTo(DiagnosticNotation.of(value));
         }
     }
 
     @Test
     void copyPreservesValues() {
         for (Object value : SampleValues.all(RANDOM_VALUES)) {
-            assertThat(WireText.of(read(copy(write(value))))).isEqualTo(WireText.of(value));
+            assertThat(DiagnosticNotation.of(read(copy(write(value)))))
+                    .isEqualTo(DiagnosticNotation.of(value));
         }
     }
 
     @Test
     void writesContainersOfUnknownSize() {
         for (Object value : SampleValues.all(RANDOM_VALUES)) {
-            assertThat(WireText.of(read(writeWithoutSizes(value)))).isEqualTo(WireText.of(value));
+            assertThat(DiagnosticNotation.of(read(writeWithoutSizes(value))))
+                    .isEqualTo(DiagnosticNotation.of(value));
         }
     }
 
@@ -231,8 +272,8 @@ public abstract class SerializerContract {
     void enforcesMaxDepth() {
         byte[] deepest = write(nested(ValueReader.MAX_DEPTH));
 
-        assertThat(WireText.of(read(deepest)))
-                .isEqualTo(WireText.of(nested(ValueReader.MAX_DEPTH)));
+        assertThat(DiagnosticNotation.of(read(deepest)))
+                .isEqualTo(DiagnosticNotation.of(nested(ValueReader.MAX_DEPTH)));
         skip(deepest, 0, deepest.length);
         assertThatThrownBy(() -> write(nested(ValueReader.MAX_DEPTH + 1)))
                 .isInstanceOf(IllegalStateException.class);
@@ -244,9 +285,9 @@ public abstract class SerializerContract {
 
         Payload payload = ((Message.WithPayload) decodeList(bytes)).payload();
 
-        assertThat(WireText.of(payload.args()))
-                .isEqualTo(WireText.of(nested(ValueReader.MAX_DEPTH - 1)));
-        assertThat(transcoded(payload)).isEqualTo(WireText.of(payload.args()));
+        assertThat(DiagnosticNotation.of(payload.args()))
+                .isEqualTo(DiagnosticNotation.of(nested(ValueReader.MAX_DEPTH - 1)));
+        assertThat(transcoded(payload)).isEqualTo(DiagnosticNotation.of(payload.args()));
     }
 
     @Test
@@ -258,7 +299,8 @@ public abstract class SerializerContract {
             ValueReader reader = serializer.newReader();
 
             reader.reset(larger, 20, bytes.length);
-            assertThat(WireText.of(reader.read())).isEqualTo(WireText.of(read(bytes)));
+            assertThat(DiagnosticNotation.of(reader.read()))
+                    .isEqualTo(DiagnosticNotation.of(read(bytes)));
             reader.end();
             skip(larger, 20, bytes.length);
         }
@@ -345,9 +387,10 @@ public abstract class SerializerContract {
             return false;
         }
         byte[] encoded = encode(message);
-        assertThat(WireText.of(decode(encoded))).isEqualTo(WireText.of(message));
+        assertThat(DiagnosticNotation.of(decode(encoded)))
+                .isEqualTo(DiagnosticNotation.of(message));
         if (message instanceof Message.WithPayload carrier) {
-            String args = WireText.of(carrier.payload().args());
+            String args = DiagnosticNotation.of(carrier.payload().args());
             assertThat(transcoded(carrier.payload())).isEqualTo(args);
         }
         return true;
@@ -480,7 +523,10 @@ public abstract class SerializerContract {
     }
 
     private List<byte[]> messages() {
-        return WireVectors.FILES.stream()
+        if (!hasVectors()) {
+            return SampleMessages.ALL.stream().map(this::encode).toList();
+        }
+        return TestVectors.FILES.stream()
                 .flatMap(file -> vectors(file).stream())
                 .filter(vector -> !vector.isRejected())
                 .map(Vector::bytes)
@@ -584,7 +630,7 @@ public abstract class SerializerContract {
         payload.writeTo(writer, serializer.newReader());
         writer.endList();
         var list = (List<?>) read(bytes(writer));
-        return WireText.of(list == null || list.isEmpty() ? List.of() : list.getFirst());
+        return DiagnosticNotation.of(list == null || list.isEmpty() ? List.of() : list.getFirst());
     }
 
     private static byte[] bytes(ValueWriter writer) {

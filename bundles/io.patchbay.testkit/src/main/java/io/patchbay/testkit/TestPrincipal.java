@@ -43,15 +43,18 @@ public record TestPrincipal(
                 Map.of());
     }
 
+    /** Returns a copy that has exactly the given credential types. */
     public TestPrincipal withCredentials(CredentialType... credentials) {
         return withCredentials(List.of(credentials));
     }
 
+    /** Returns a copy that has exactly the given credential types. */
     public TestPrincipal withCredentials(Collection<CredentialType> credentials) {
         return new TestPrincipal(
                 username, Set.copyOf(credentials), password, cra, scram, authorizedKeys, tokens);
     }
 
+    /** Returns a copy whose only credential is the password. */
     public TestPrincipal withPassword(String password) {
         return new TestPrincipal(
                 username,
@@ -63,11 +66,13 @@ public record TestPrincipal(
                 tokens);
     }
 
+    /** Returns a copy whose only credential is the WAMP-CRA key. */
     public TestPrincipal with(CraKey cra) {
         return new TestPrincipal(
                 username, Set.of(CredentialType.CRA), password, cra, scram, authorizedKeys, tokens);
     }
 
+    /** Returns a copy whose only credential is the WAMP-SCRAM key. */
     public TestPrincipal with(ScramKey scram) {
         return new TestPrincipal(
                 username,
@@ -79,6 +84,7 @@ public record TestPrincipal(
                 tokens);
     }
 
+    /** Returns a copy whose only credentials are the Ed25519 public keys. */
     public TestPrincipal withKeys(byte[]... keys) {
         return new TestPrincipal(
                 username, Set.of(CredentialType.KEY), password, cra, scram, List.of(keys), tokens);

@@ -31,9 +31,8 @@ public abstract class TransportContract {
 
     private static final int LARGE_MESSAGE_BYTES = 300_000;
 
-    protected final RecordingRouter router =
-            new RecordingRouter(
-                    OpaqueSerializer.JSON, OpaqueSerializer.MSGPACK, OpaqueSerializer.CBOR);
+    protected final RecordingAcceptor router =
+            new RecordingAcceptor(StubSerializer.JSON, StubSerializer.MSGPACK, StubSerializer.CBOR);
     private Transport transport;
 
     /** The client side of an established connection. */

@@ -7,8 +7,8 @@ import io.patchbay.bridge.queue.DurableOutbox;
 import io.patchbay.bridge.queue.FormatLookup;
 import io.patchbay.bridge.queue.Outbox;
 import io.patchbay.bridge.queue.QueuedEvent;
+import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.ManualLoop;
-import io.patchbay.testkit.MemoryChannel;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Payload;
 
@@ -37,7 +37,7 @@ final class SimulatedCluster {
     private final Path directory;
     private final Iterator<ManualLoop> loops = ManualLoop.group(100).iterator();
     private final Map<String, Member> members = new LinkedHashMap<>();
-    private final Map<Set<String>, MemoryChannel> channels = new HashMap<>();
+    private final Map<Set<String>, InMemoryChannel> channels = new HashMap<>();
     private final ManualLoop clock = loops.next();
     private long bootCount;
 
@@ -208,7 +208,7 @@ final class SimulatedCluster {
             Member second = members.get(nodeB);
             channels.put(
                     endpoints(nodeA, nodeB),
-                    MemoryChannel.open(
+                    InMemoryChannel.open(
                             first.loop,
                             first.replicator,
                             first.self,

@@ -3,7 +3,7 @@ package io.patchbay.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.core.RouterKit;
-import io.patchbay.testkit.MemoryChannel;
+import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -135,7 +135,7 @@ class ChannelFailureTest {
         }
 
         private void cutRandomChannel() {
-            List<MemoryChannel> channels = nodes.get(random.nextInt(2)).channels();
+            List<InMemoryChannel> channels = nodes.get(random.nextInt(2)).channels();
             if (!channels.isEmpty()) {
                 channels.get(random.nextInt(channels.size())).disconnect();
             }

@@ -6,8 +6,8 @@ import io.patchbay.api.cluster.Node;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.dealer.Registration;
 import io.patchbay.core.realm.Realm;
+import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.ManualLoop;
-import io.patchbay.testkit.MemoryChannel;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
@@ -276,8 +276,8 @@ class ClusterTest {
     void allowsRegisteringProcedureOfDisconnectedPeer() {
         TestClient callee = nodes.client(1);
         callee.register(PROCEDURE);
-        nodes.get(1).channels().forEach(MemoryChannel::disconnect);
-        nodes.get(0).channels().forEach(MemoryChannel::disconnect);
+        nodes.get(1).channels().forEach(InMemoryChannel::disconnect);
+        nodes.get(0).channels().forEach(InMemoryChannel::disconnect);
 
         nodes.client(0).register(PROCEDURE);
     }
@@ -440,7 +440,7 @@ class ClusterTest {
         TestClient callee = nodes.client(1);
         long registration = callee.register(PROCEDURE, ROUNDROBIN);
         TestClient caller = nodes.client(0);
-        MemoryChannel controlChannel = nodes.get(0).channels().get(0);
+        InMemoryChannel controlChannel = nodes.get(0).channels().get(0);
         controlChannel.freeze();
         callee.send(new Message.Unregister(callee.nextRequest(), registration));
         callee.next(Message.Unregistered.class);
@@ -504,7 +504,7 @@ class ClusterTest {
         TestClient caller = nodes.client(0);
         caller.call(PROCEDURE);
         nodes.settle();
-        List<WeakReference<MemoryChannel>> channels =
+        List<WeakReference<InMemoryChannel>> channels =
                 nodes.get(0).channels().stream().map(WeakReference::new).toList();
 
         nodes.disconnectAll();

@@ -1,8 +1,8 @@
 package io.patchbay.core.cluster;
 
 import io.patchbay.core.RouterKit;
+import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.ManualLoop;
-import io.patchbay.testkit.MemoryChannel;
 import io.patchbay.testkit.TestClient;
 
 import java.util.ArrayList;
@@ -41,9 +41,9 @@ final class InMemoryCluster implements AutoCloseable {
             kits.get(i)
                     .channels()
                     .subList(first, first + channelsPerPeer)
-                    .forEach(MemoryChannel::disconnect);
+                    .forEach(InMemoryChannel::disconnect);
         }
-        kits.get(index).channels().forEach(MemoryChannel::disconnect);
+        kits.get(index).channels().forEach(InMemoryChannel::disconnect);
         settle();
     }
 

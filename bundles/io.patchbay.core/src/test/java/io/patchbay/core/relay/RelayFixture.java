@@ -10,8 +10,8 @@ import io.patchbay.core.RouterKit;
 import io.patchbay.relay.link.RealmLink;
 import io.patchbay.relay.spec.RelaySpec;
 import io.patchbay.relay.spec.RelaySpecReader;
+import io.patchbay.testkit.InMemoryChannel;
 import io.patchbay.testkit.ManualLoop;
-import io.patchbay.testkit.MemoryChannel;
 import io.patchbay.testkit.TestClient;
 
 import java.io.IOException;
@@ -65,7 +65,7 @@ final class RelayFixture implements AutoCloseable {
         private final RouterKit from;
         private final EventLoopExecutor remoteLoop;
         private final BiFunction<Connection, Serializer, ConnectionHandler> to;
-        private MemoryChannel channel;
+        private InMemoryChannel channel;
         private boolean isDown;
         private Runnable onConnect = () -> {};
 
@@ -95,7 +95,7 @@ final class RelayFixture implements AutoCloseable {
                 loop.execute(() -> failed.accept(new IOException("connection refused")));
             } else {
                 channel =
-                        MemoryChannel.open(
+                        InMemoryChannel.open(
                                 loop,
                                 opened,
                                 remoteLoop,

@@ -3,8 +3,8 @@ package io.patchbay.serializer.bert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.testkit.DiagnosticNotation;
 import io.patchbay.testkit.SerializerContract;
-import io.patchbay.testkit.WireText;
 import io.patchbay.wamp.format.MalformedDocumentException;
 
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,7 @@ class ErlSerializerTest extends SerializerContract {
     void readsAlternativeEncodings(String document, String value) {
         TermReader reader = term(document);
 
-        assertThat(WireText.of(reader.read())).isEqualTo(value);
+        assertThat(DiagnosticNotation.of(reader.read())).isEqualTo(value);
         reader.end();
     }
 

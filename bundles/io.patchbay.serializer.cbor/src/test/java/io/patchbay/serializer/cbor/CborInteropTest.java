@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 
+import io.patchbay.testkit.DiagnosticNotation;
 import io.patchbay.testkit.SampleValues;
-import io.patchbay.testkit.WireText;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -25,8 +25,8 @@ class CborInteropTest {
         writer.write(value);
         byte[] bytes = Arrays.copyOf(writer.buffer(), writer.length());
 
-        assertThat(WireText.of(jackson.readValue(bytes, Object.class)))
-                .isEqualTo(WireText.of(value));
+        assertThat(DiagnosticNotation.of(jackson.readValue(bytes, Object.class)))
+                .isEqualTo(DiagnosticNotation.of(value));
     }
 
     @Property
@@ -36,7 +36,7 @@ class CborInteropTest {
         var reader = new CborReader();
         reader.reset(bytes, 0, bytes.length);
 
-        assertThat(WireText.of(reader.read())).isEqualTo(WireText.of(value));
+        assertThat(DiagnosticNotation.of(reader.read())).isEqualTo(DiagnosticNotation.of(value));
         reader.end();
     }
 }

@@ -3,7 +3,7 @@ package io.patchbay.serializer.cbor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.testkit.WireText;
+import io.patchbay.testkit.DiagnosticNotation;
 import io.patchbay.wamp.format.InternTable;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.ValueKind;
@@ -97,7 +97,7 @@ class CborReaderTest {
                 "bf6346756ef563416d7421ff | {\"Fun\": true, \"Amt\": -2}",
             })
     void readsRfcExample(String hex, String expected) {
-        assertThat(WireText.of(read(hex))).isEqualTo(expected);
+        assertThat(DiagnosticNotation.of(read(hex))).isEqualTo(expected);
         skip(hex);
     }
 
@@ -278,7 +278,7 @@ class CborReaderTest {
                 "bf01f6ff | 1",
             })
     void convertsScalarKeyToString(String hex, String key) {
-        assertThat(WireText.of(read(hex))).isEqualTo("{\"" + key + "\": null}");
+        assertThat(DiagnosticNotation.of(read(hex))).isEqualTo("{\"" + key + "\": null}");
         skip(hex);
         assertThatThrownBy(
                         () -> {
@@ -297,7 +297,7 @@ class CborReaderTest {
         reader.skipDict();
 
         reader.end();
-        assertThat(WireText.of(read(hex))).isEqualTo("{\"k\": null}");
+        assertThat(DiagnosticNotation.of(read(hex))).isEqualTo("{\"k\": null}");
     }
 
     @ParameterizedTest

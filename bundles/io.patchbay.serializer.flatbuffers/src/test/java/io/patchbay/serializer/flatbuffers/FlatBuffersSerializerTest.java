@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.flatbuffers.FlatBufferBuilder;
 
 import io.patchbay.serializer.cbor.CborSerializer;
+import io.patchbay.testkit.DiagnosticNotation;
 import io.patchbay.testkit.SerializerContract;
-import io.patchbay.testkit.WireText;
 import io.patchbay.wamp.Dict;
 import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
@@ -53,7 +53,7 @@ class FlatBuffersSerializerTest extends SerializerContract {
 
         Message message = decode(message(builder, Message.SUBSCRIBE));
 
-        assertThat(WireText.of(message))
+        assertThat(DiagnosticNotation.of(message))
                 .isEqualTo("Subscribe 7 {\"match\": \"wildcard\"} \"com.example.tøpic\"");
     }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import io.patchbay.testkit.DiagnosticNotation;
 import io.patchbay.testkit.SampleValues;
-import io.patchbay.testkit.WireText;
 import io.patchbay.wamp.format.MalformedDocumentException;
 
 import net.jqwik.api.Arbitraries;
@@ -36,7 +36,7 @@ class JsonInteropTest {
 
         Object read = jackson.readValue(written(value), Object.class);
 
-        assertThat(WireText.of(read)).isEqualTo(WireText.of(asJson(value)));
+        assertThat(DiagnosticNotation.of(read)).isEqualTo(DiagnosticNotation.of(asJson(value)));
     }
 
     @Property
@@ -45,7 +45,7 @@ class JsonInteropTest {
 
         Object read = read(jackson.writeValueAsBytes(asJson(value)));
 
-        assertThat(WireText.of(read)).isEqualTo(WireText.of(value));
+        assertThat(DiagnosticNotation.of(read)).isEqualTo(DiagnosticNotation.of(value));
     }
 
     @Property

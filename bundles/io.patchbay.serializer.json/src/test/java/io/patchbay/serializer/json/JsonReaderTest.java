@@ -3,7 +3,7 @@ package io.patchbay.serializer.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.testkit.WireText;
+import io.patchbay.testkit.DiagnosticNotation;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.ValueKind;
 import io.patchbay.wamp.format.ValueReader;
@@ -165,7 +165,7 @@ class JsonReaderTest {
                 "\"\\ud83d\\uDE00\" | \"\\ud83d\\ude00\"",
             })
     void readsValidDocument(String document, String expected) {
-        assertThat(WireText.of(read(document))).isEqualTo(expected);
+        assertThat(DiagnosticNotation.of(read(document))).isEqualTo(expected);
         skip(document.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -281,7 +281,7 @@ class JsonReaderTest {
             reset(document);
 
             assertThat(reader.peek()).isEqualTo(ValueKind.BINARY);
-            assertThat(WireText.of(reader.readBinary())).isEqualTo(expected);
+            assertThat(DiagnosticNotation.of(reader.readBinary())).isEqualTo(expected);
             reader.end();
         }
 
@@ -300,7 +300,8 @@ class JsonReaderTest {
 
         @Test
         void doesNotDecodeKeysAsBinary() {
-            assertThat(WireText.of(read("{\"\\u0000AA==\":1}"))).isEqualTo("{\"\\u0000AA==\": 1}");
+            assertThat(DiagnosticNotation.of(read("{\"\\u0000AA==\":1}")))
+                    .isEqualTo("{\"\\u0000AA==\": 1}");
         }
 
         @Test

@@ -2,8 +2,8 @@ package io.patchbay.serializer.msgpack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.patchbay.testkit.DiagnosticNotation;
 import io.patchbay.testkit.SampleValues;
-import io.patchbay.testkit.WireText;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -31,7 +31,8 @@ class MsgPackInteropTest {
 
         try (MessageUnpacker unpacker =
                 MessagePack.newDefaultUnpacker(writer.buffer(), 0, writer.length())) {
-            assertThat(WireText.of(toJava(unpacker.unpackValue()))).isEqualTo(WireText.of(value));
+            assertThat(DiagnosticNotation.of(toJava(unpacker.unpackValue())))
+                    .isEqualTo(DiagnosticNotation.of(value));
             assertThat(unpacker.hasNext()).isFalse();
         }
     }
@@ -46,7 +47,7 @@ class MsgPackInteropTest {
         var reader = new MsgPackReader();
         reader.reset(out.toByteArray(), 0, out.size());
 
-        assertThat(WireText.of(reader.read())).isEqualTo(WireText.of(value));
+        assertThat(DiagnosticNotation.of(reader.read())).isEqualTo(DiagnosticNotation.of(value));
         reader.end();
     }
 

@@ -3,7 +3,7 @@ package io.patchbay.serializer.msgpack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.patchbay.testkit.WireText;
+import io.patchbay.testkit.DiagnosticNotation;
 import io.patchbay.wamp.format.MalformedDocumentException;
 import io.patchbay.wamp.format.ValueKind;
 import io.patchbay.wamp.format.ValueReader;
@@ -72,14 +72,15 @@ class MsgPackReaderTest {
                 "df00000001a16101 | {\"a\": 1}",
             })
     void readsValidDocument(String hex, String expected) {
-        assertThat(WireText.of(read(hex))).isEqualTo(expected);
+        assertThat(DiagnosticNotation.of(read(hex))).isEqualTo(expected);
         skip(hex);
     }
 
     @Test
     void readsJavaScriptUndefinedAsNull() {
-        assertThat(WireText.of(read("d40000"))).isEqualTo("null");
-        assertThat(WireText.of(read("81a56d61746368d40000"))).isEqualTo("{\"match\": null}");
+        assertThat(DiagnosticNotation.of(read("d40000"))).isEqualTo("null");
+        assertThat(DiagnosticNotation.of(read("81a56d61746368d40000")))
+                .isEqualTo("{\"match\": null}");
         skip("d40000");
     }
 
@@ -98,7 +99,7 @@ class MsgPackReaderTest {
         "c900000002010203, 0203"
     })
     void readsExtensionAsBinaryWithoutType(String hex, String content) {
-        assertThat(WireText.of(read(hex))).isEqualTo("h'" + content + "'");
+        assertThat(DiagnosticNotation.of(read(hex))).isEqualTo("h'" + content + "'");
         skip(hex);
     }
 
@@ -117,7 +118,7 @@ class MsgPackReaderTest {
                 "81d40100c0 | AA==",
             })
     void convertsScalarKeyToString(String hex, String key) {
-        assertThat(WireText.of(read(hex))).isEqualTo("{\"" + key + "\": null}");
+        assertThat(DiagnosticNotation.of(read(hex))).isEqualTo("{\"" + key + "\": null}");
         skip(hex);
         assertThatThrownBy(
                         () -> {

@@ -3,8 +3,8 @@ package io.patchbay.serializer.ubjson;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.patchbay.testkit.DiagnosticNotation;
 import io.patchbay.testkit.SerializerContract;
-import io.patchbay.testkit.WireText;
 import io.patchbay.wamp.format.MalformedDocumentException;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +43,7 @@ class UbjsonSerializerTest extends SerializerContract {
     void readsAlternativeEncodings(String document, String value) {
         UbjsonReader reader = ubjson(HexFormat.of().parseHex(document));
 
-        assertThat(WireText.of(reader.read())).isEqualTo(value);
+        assertThat(DiagnosticNotation.of(reader.read())).isEqualTo(value);
         reader.end();
     }
 

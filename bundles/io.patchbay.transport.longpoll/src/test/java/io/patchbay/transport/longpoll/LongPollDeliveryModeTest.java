@@ -10,11 +10,11 @@ import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.TargetUri;
 import io.patchbay.testkit.HttpTransportClient;
-import io.patchbay.testkit.OpaqueSerializer;
 import io.patchbay.testkit.RawHttpConnection;
 import io.patchbay.testkit.RawHttpConnection.Response;
+import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
-import io.patchbay.testkit.RecordingRouter;
+import io.patchbay.testkit.StubSerializer;
 import io.patchbay.testkit.TestClient;
 
 import org.junit.jupiter.api.AfterEach;
@@ -40,8 +40,8 @@ class LongPollDeliveryModeTest {
     private static final String TICKET = "bondy_ticket_com.shop=t1";
     private static final String CSRF = "bondy_csrf_com.shop=c1";
 
-    private final RecordingRouter router =
-            new RecordingRouter(OpaqueSerializer.JSON, OpaqueSerializer.MSGPACK);
+    private final RecordingAcceptor router =
+            new RecordingAcceptor(StubSerializer.JSON, StubSerializer.MSGPACK);
     private LongPollTestServer server = new LongPollTestServer(router);
 
     @AfterEach

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.testkit.OpaqueSerializer;
+import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
-import io.patchbay.testkit.RecordingRouter;
+import io.patchbay.testkit.StubSerializer;
 import io.patchbay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 class MultiplexedTest {
     private static final int SESSIONS = 20;
 
-    private final RecordingRouter router = new RecordingRouter(OpaqueSerializer.JSON);
+    private final RecordingAcceptor router = new RecordingAcceptor(StubSerializer.JSON);
 
     @Test
     void isolatesSessionsOnSharedHttp2Connection(@TempDir Path directory) throws Exception {

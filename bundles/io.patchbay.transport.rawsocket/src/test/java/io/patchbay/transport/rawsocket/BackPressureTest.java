@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.Connection;
-import io.patchbay.testkit.OpaqueSerializer;
+import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
-import io.patchbay.testkit.RecordingRouter;
+import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ class BackPressureTest {
     private static final int PING = 1 << 24;
     private static final int PONG = 2 << 24;
 
-    private final RecordingRouter router = new RecordingRouter(OpaqueSerializer.MSGPACK);
+    private final RecordingAcceptor router = new RecordingAcceptor(StubSerializer.MSGPACK);
     private RawSocketTestServer server = new RawSocketTestServer(router);
 
     @AfterEach

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
-import io.patchbay.testkit.OpaqueSerializer;
-import io.patchbay.testkit.RecordingRouter;
+import io.patchbay.testkit.RecordingAcceptor;
+import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 @Timeout(60)
 class CountersTest {
-    private final RecordingRouter router = new RecordingRouter(OpaqueSerializer.MSGPACK);
+    private final RecordingAcceptor router = new RecordingAcceptor(StubSerializer.MSGPACK);
     private final RawSocketTestServer server =
             new RawSocketTestServer(router, "connections.max", "2");
 

@@ -3,9 +3,9 @@ package io.patchbay.transport.rawsocket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.patchbay.api.transport.Connection;
-import io.patchbay.testkit.OpaqueSerializer;
+import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
-import io.patchbay.testkit.RecordingRouter;
+import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class FramingTest {
     private static final int EXACTLY_16_MIB = 1 << 27;
     private static final int MIB = 1 << 20;
 
-    private final RecordingRouter router = new RecordingRouter(OpaqueSerializer.MSGPACK);
+    private final RecordingAcceptor router = new RecordingAcceptor(StubSerializer.MSGPACK);
     private RawSocketTestServer server = new RawSocketTestServer(router);
 
     @AfterEach

@@ -9,9 +9,9 @@ import ch.qos.logback.core.read.ListAppender;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.patchbay.api.transport.CloseReason;
-import io.patchbay.testkit.OpaqueSerializer;
+import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
-import io.patchbay.testkit.RecordingRouter;
+import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +45,7 @@ class MutationTest {
 
     @Test
     void survivesMutatedInputWithoutHangsErrorsOrLeaks() throws IOException {
-        var router = new RecordingRouter(OpaqueSerializer.MSGPACK);
+        var router = new RecordingAcceptor(StubSerializer.MSGPACK);
         router.onMessage(MutationTest::react);
         try (var server =
                 new RawSocketTestServer(

@@ -6,9 +6,9 @@ import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectOptions;
 import io.patchbay.api.transport.EventLoopExecutor;
 import io.patchbay.net.EventLoops;
-import io.patchbay.testkit.OpaqueSerializer;
+import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
-import io.patchbay.testkit.RecordingRouter;
+import io.patchbay.testkit.StubSerializer;
 import io.patchbay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.AfterAll;
@@ -34,8 +34,8 @@ class RawSocketClientTest {
     private static TestCertificate server;
     private static TestCertificate otherCa;
 
-    private final RecordingRouter router = new RecordingRouter(OpaqueSerializer.JSON);
-    private final RecordingRouter clientRouter = new RecordingRouter(OpaqueSerializer.JSON);
+    private final RecordingAcceptor router = new RecordingAcceptor(StubSerializer.JSON);
+    private final RecordingAcceptor clientRouter = new RecordingAcceptor(StubSerializer.JSON);
     private final RawSocketClient client = new RawSocketClient(loops);
 
     @BeforeAll
@@ -72,7 +72,7 @@ class RawSocketClientTest {
                         List.of("TLSv1.3")));
     }
 
-    private static RawSocketTestServer startTlsServer(RecordingRouter router) {
+    private static RawSocketTestServer startTlsServer(RecordingAcceptor router) {
         return new RawSocketTestServer(
                 router,
                 "tls.certificate.file",
@@ -82,7 +82,7 @@ class RawSocketClientTest {
     }
 
     /** Connects and returns the error message, or an empty string on success. */
-    private String connect(ConnectOptions destination, OpaqueSerializer serializer) {
+    private String connect(ConnectOptions destination, StubSerializer serializer) {
         var outcome = new CompletableFuture<String>();
         EventLoopExecutor loop = client.loop();
         client.connect(
@@ -117,7 +117,7 @@ class RawSocketClientTest {
     @Test
     void exchangesMessagesUntilClosed() {
         try (var listener = new RawSocketTestServer(router)) {
-            assertThat(connect(destination(listener, Optional.empty()), OpaqueSerializer.JSON))
+            assertThat(connect(destination(listener, Optional.empty()), StubSerializer.JSON))
                     .isEmpty();
             assertExchangesMessages();
         }
@@ -126,7 +126,7 @@ class RawSocketClientTest {
     @Test
     void exchangesMessagesWithTrustedTlsServer() {
         try (RawSocketTestServer listener = startTlsServer(router)) {
-            assertThat(connect(destination(listener, trusting(server)), OpaqueSerializer.JSON))
+            assertThat(connect(destination(listener, trusting(server)), StubSerializer.JSON))
                     .isEmpty();
             assertExchangesMessages();
         }
@@ -135,7 +135,7 @@ class RawSocketClientTest {
     @Test
     void rejectsUntrustedServerCertificate() {
         try (RawSocketTestServer listener = startTlsServer(router)) {
-            assertThat(connect(destination(listener, trusting(otherCa)), OpaqueSerializer.JSON))
+            assertThat(connect(destination(listener, trusting(otherCa)), StubSerializer.JSON))
                     .contains("certification path");
             assertThat(router.queuedHandlers()).isZero();
         }
@@ -146,9 +146,9 @@ class RawSocketClientTest {
         ConnectOptions target;
         try (var listener = new RawSocketTestServer(router)) {
             target = destination(listener, Optional.empty());
-            assertThat(connect(target, OpaqueSerializer.CBOR)).contains("rejected with code 1");
+            assertThat(connect(target, StubSerializer.CBOR)).contains("rejected with code 1");
         }
-        assertThat(connect(target, OpaqueSerializer.JSON))
+        assertThat(connect(target, StubSerializer.JSON))
                 .contains("ConnectException: Connection refused");
     }
 }

@@ -2,9 +2,9 @@ package io.patchbay.transport.rawsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.testkit.OpaqueSerializer;
+import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
-import io.patchbay.testkit.RecordingRouter;
+import io.patchbay.testkit.StubSerializer;
 import io.patchbay.wamp.WampError;
 
 import org.junit.jupiter.api.AfterEach;
@@ -20,7 +20,7 @@ import java.net.ServerSocket;
 
 @Timeout(60)
 class ReconfigurationTest {
-    private final RecordingRouter router = new RecordingRouter(OpaqueSerializer.MSGPACK);
+    private final RecordingAcceptor router = new RecordingAcceptor(StubSerializer.MSGPACK);
     private final RawSocketTestServer server = new RawSocketTestServer(router);
     private RawClient client;
     private RecordingConnectionHandler peer;

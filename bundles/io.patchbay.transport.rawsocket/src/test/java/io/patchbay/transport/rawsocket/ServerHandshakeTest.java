@@ -2,9 +2,9 @@ package io.patchbay.transport.rawsocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.testkit.OpaqueSerializer;
+import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
-import io.patchbay.testkit.RecordingRouter;
+import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,9 +16,8 @@ import java.io.IOException;
 
 @Timeout(60)
 class ServerHandshakeTest {
-    private final RecordingRouter router =
-            new RecordingRouter(
-                    OpaqueSerializer.JSON, OpaqueSerializer.MSGPACK, OpaqueSerializer.CBOR);
+    private final RecordingAcceptor router =
+            new RecordingAcceptor(StubSerializer.JSON, StubSerializer.MSGPACK, StubSerializer.CBOR);
 
     @ParameterizedTest
     @CsvSource({"0, json, 1, 512", "7, msgpack, 2, 65536", "15, cbor, 3, 16777216"})

@@ -6,11 +6,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.testkit.HttpTransportClient;
-import io.patchbay.testkit.OpaqueSerializer;
 import io.patchbay.testkit.RawHttpConnection;
 import io.patchbay.testkit.RawHttpConnection.Response;
+import io.patchbay.testkit.RecordingAcceptor;
 import io.patchbay.testkit.RecordingConnectionHandler;
-import io.patchbay.testkit.RecordingRouter;
+import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,8 +23,8 @@ import java.io.IOException;
 /** Tests the wire format and resumption of the event stream. */
 @Timeout(60)
 class EventStreamTest {
-    private final RecordingRouter router =
-            new RecordingRouter(OpaqueSerializer.JSON, OpaqueSerializer.MSGPACK);
+    private final RecordingAcceptor router =
+            new RecordingAcceptor(StubSerializer.JSON, StubSerializer.MSGPACK);
     private SseTestServer server = new SseTestServer(router);
 
     @AfterEach

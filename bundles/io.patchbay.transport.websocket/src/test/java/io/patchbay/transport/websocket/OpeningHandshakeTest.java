@@ -2,8 +2,8 @@ package io.patchbay.transport.websocket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.patchbay.testkit.OpaqueSerializer;
-import io.patchbay.testkit.RecordingRouter;
+import io.patchbay.testkit.RecordingAcceptor;
+import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -18,9 +18,8 @@ import java.util.Map;
 
 @Timeout(60)
 class OpeningHandshakeTest {
-    private final RecordingRouter router =
-            new RecordingRouter(
-                    OpaqueSerializer.JSON, OpaqueSerializer.MSGPACK, OpaqueSerializer.CBOR);
+    private final RecordingAcceptor router =
+            new RecordingAcceptor(StubSerializer.JSON, StubSerializer.MSGPACK, StubSerializer.CBOR);
     private WebSocketTestServer server = new WebSocketTestServer(router);
 
     @AfterEach
@@ -44,7 +43,7 @@ class OpeningHandshakeTest {
                     .contains("sec-websocket-protocol: wamp.2.json\r\n")
                     .doesNotContain("extensions", "content-length", "transfer-encoding");
             var peer = router.nextHandler();
-            assertThat(peer.serializer()).isEqualTo(OpaqueSerializer.JSON);
+            assertThat(peer.serializer()).isEqualTo(StubSerializer.JSON);
             assertThat(peer.connection().info().transport()).isEqualTo("websocket");
             assertThat(peer.connection().info().listener()).isEqualTo("http-public");
             assertThat(peer.connection().info().address()).isPresent();

@@ -1,8 +1,8 @@
 package io.patchbay.transport.websocket;
 
 import io.netty.util.ResourceLeakDetector;
-import io.patchbay.testkit.OpaqueSerializer;
-import io.patchbay.testkit.RecordingRouter;
+import io.patchbay.testkit.RecordingAcceptor;
+import io.patchbay.testkit.StubSerializer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
@@ -16,9 +16,8 @@ abstract class WsTest {
         ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
     }
 
-    final RecordingRouter router =
-            new RecordingRouter(
-                    OpaqueSerializer.JSON, OpaqueSerializer.MSGPACK, OpaqueSerializer.CBOR);
+    final RecordingAcceptor router =
+            new RecordingAcceptor(StubSerializer.JSON, StubSerializer.MSGPACK, StubSerializer.CBOR);
     private WebSocketTestServer server = new WebSocketTestServer(router);
 
     @AfterEach

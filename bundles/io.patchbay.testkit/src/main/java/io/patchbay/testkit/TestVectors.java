@@ -14,28 +14,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Loads serializer test vectors from the resources {@code vectors/*.txt}, one file per message
- * type. A serializer that the test kit does not cover supplies files with the same names in its own
- * test resources.
- *
- * <p>A case consists of its name on one line, followed by indented lines:
- *
- * <ul>
- *   <li>{@code reads:} and the expected message in {@link WireText} format, or {@code refused:} and
- *       a substring of the expected protocol violation.
- *   <li>For each serializer, {@code name:} and the encoded message, as text or as hexadecimal
- *       digits after {@code 0x}.
- *   <li>Optionally {@code name<:} and a decode-only alternative encoding.
- * </ul>
- *
- * <p>Lines that start with {@code #} are comments.
- */
-public final class WireVectors {
+/** Loads the serializer test vectors, whose format {@link SerializerContract} describes. */
+final class TestVectors {
     /**
      * The file names in message type order. The last file covers input that is not a WAMP message.
      */
-    public static final List<String> FILES =
+    static final List<String> FILES =
             List.of(
                     "hello",
                     "welcome",
@@ -64,7 +48,7 @@ public final class WireVectors {
                     "yield",
                     "no_message");
 
-    private WireVectors() {}
+    private TestVectors() {}
 
     /**
      * A test case for one serializer.
@@ -74,7 +58,7 @@ public final class WireVectors {
      * @param isCanonical whether encoding the message must produce exactly these bytes
      */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    public record Vector(
+    record Vector(
             String name, boolean isRejected, String expected, byte[] bytes, boolean isCanonical) {
         @Override
         public String toString() {
@@ -83,7 +67,7 @@ public final class WireVectors {
     }
 
     /** Returns the vectors that a file defines for a serializer. */
-    public static List<Vector> of(String file, String serializer) {
+    static List<Vector> of(String file, String serializer) {
         List<Vector> vectors = new ArrayList<>();
         for (URL url : resources("vectors/" + file + ".txt")) {
             for (Case testCase : parse(url)) {
@@ -151,7 +135,7 @@ public final class WireVectors {
 
     private static List<URL> resources(String path) {
         try {
-            return Collections.list(WireVectors.class.getClassLoader().getResources(path));
+            return Collections.list(TestVectors.class.getClassLoader().getResources(path));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -21,25 +21,25 @@ import java.util.function.Function;
  * One end of an in-process connection, such as a channel between two nodes. As on a real
  * connection, a message buffer is valid only until the handler returns.
  */
-public final class MemoryChannel implements Connection {
+public final class InMemoryChannel implements Connection {
     private static final int MAX_MESSAGE_BYTES = 1 << 24;
     private static final byte POISON = (byte) 0xee;
 
     private final EventLoopExecutor loop;
     private final Queue<byte[]> inbound = new ArrayDeque<>();
-    private @Nullable MemoryChannel opposite;
+    private @Nullable InMemoryChannel opposite;
     private @Nullable ConnectionHandler handler;
     private boolean reading = true;
     private boolean frozen;
     private boolean closed;
     private final AtomicLong pending = new AtomicLong();
 
-    private MemoryChannel(EventLoopExecutor loop) {
+    private InMemoryChannel(EventLoopExecutor loop) {
         this.loop = loop;
     }
 
     /** Opens a channel between two nodes and returns the first node's end. */
-    public static MemoryChannel open(
+    public static InMemoryChannel open(
             EventLoopExecutor loop,
             ClusterProtocol protocol,
             Node node,
@@ -55,13 +55,13 @@ public final class MemoryChannel implements Connection {
     }
 
     /** Connects two handlers and returns the first handler's end. */
-    public static MemoryChannel open(
+    public static InMemoryChannel open(
             EventLoopExecutor loop,
             Function<Connection, ConnectionHandler> handlerFactory,
             EventLoopExecutor otherLoop,
             Function<Connection, ConnectionHandler> otherHandlerFactory) {
-        var end = new MemoryChannel(loop);
-        var otherEnd = new MemoryChannel(otherLoop);
+        var end = new InMemoryChannel(loop);
+        var otherEnd = new InMemoryChannel(otherLoop);
         end.opposite = otherEnd;
         otherEnd.opposite = end;
         loop.execute(() -> end.begin(handlerFactory));
@@ -90,7 +90,7 @@ public final class MemoryChannel implements Connection {
     }
 
     /** Returns the opposite end. */
-    public MemoryChannel other() {
+    public InMemoryChannel other() {
         return Objects.requireNonNull(opposite);
     }
 
@@ -155,7 +155,7 @@ public final class MemoryChannel implements Connection {
         byte[] message = Arrays.copyOf(head, headLength + tailLength);
         System.arraycopy(tail, tailOffset, message, headLength, tailLength);
         pending.addAndGet(message.length);
-        MemoryChannel other = other();
+        InMemoryChannel other = other();
         other.loop.execute(
                 () -> {
                     other.inbound.add(message);

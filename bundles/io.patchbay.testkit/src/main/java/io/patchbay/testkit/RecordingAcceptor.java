@@ -19,7 +19,7 @@ import java.util.function.BiConsumer;
  * A connection acceptor that attaches a {@link RecordingConnectionHandler} to every connection.
  * Thread-safe.
  */
-public final class RecordingRouter implements ConnectionAcceptor {
+public final class RecordingAcceptor implements ConnectionAcceptor {
     private static final int TIMEOUT_S = 10;
 
     private final List<Serializer> serializers;
@@ -29,7 +29,7 @@ public final class RecordingRouter implements ConnectionAcceptor {
     private volatile boolean full;
     private volatile boolean autoAuthenticate = true;
 
-    public RecordingRouter(Serializer... serializers) {
+    public RecordingAcceptor(Serializer... serializers) {
         this.serializers = List.of(serializers);
     }
 

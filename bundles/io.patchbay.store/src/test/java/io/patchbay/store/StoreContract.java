@@ -1,4 +1,4 @@
-package io.patchbay.testkit;
+package io.patchbay.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** Contract tests for every {@link Store}. */
-public abstract class StoreContract {
+abstract class StoreContract {
     @TempDir Path directory;
 
     private Store store;

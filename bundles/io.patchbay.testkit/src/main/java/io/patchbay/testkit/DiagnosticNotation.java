@@ -17,8 +17,8 @@ import java.util.StringJoiner;
  * Formats messages and values as readable text for comparison in tests, for example {@code Call 7
  * {"timeout": 100} "com.example.add" [2, h'00ff']}.
  */
-public final class WireText {
-    private WireText() {}
+public final class DiagnosticNotation {
+    private DiagnosticNotation() {}
 
     /** Formats a message as its type name followed by its elements and decoded payload. */
     public static String of(Message message) {
