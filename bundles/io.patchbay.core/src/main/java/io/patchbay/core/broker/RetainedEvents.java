@@ -53,8 +53,9 @@ final class RetainedEvents {
         var isRetained = new boolean[1];
         topics.compute(
                 event.topic(),
-                (topic, before) -> {
-                    if (before != null && isSuperseded(event, before)) {
+                (topic, current) -> {
+                    List<RetainedEvent> before = current == null ? List.of() : current;
+                    if (isSuperseded(event, before)) {
                         isRetained[0] = true;
                         return before;
                     }
@@ -69,9 +70,17 @@ final class RetainedEvents {
         return isRetained[0];
     }
 
+    /** Returns whether newer events replace the event or leave no room for it. */
     private static boolean isSuperseded(RetainedEvent event, List<RetainedEvent> existing) {
-        return existing.stream()
-                .anyMatch(other -> !event.isLaterThan(other) && supersedes(other, event));
+        int newerFiltered = 0;
+        for (RetainedEvent other : existing) {
+            if (!event.isLaterThan(other)
+                    && (supersedes(other, event)
+                            || (event.isFiltered() && ++newerFiltered == MAX_FILTERED_PER_TOPIC))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the topic's retained events, newest first. */
@@ -80,19 +89,15 @@ final class RetainedEvents {
     }
 
     /** Releases superseded and surplus events and returns the rest, newest first. */
-    private List<RetainedEvent> remaining(
-            @Nullable List<RetainedEvent> before, RetainedEvent event) {
+    private List<RetainedEvent> remaining(List<RetainedEvent> before, RetainedEvent event) {
         var remaining = new ArrayList<RetainedEvent>();
-        if (before != null) {
-            int filtered = 1;
-            for (RetainedEvent old : before) {
-                if (supersedes(event, old)) {
-                    release(old);
-                } else if (old.isFiltered() && ++filtered > MAX_FILTERED_PER_TOPIC) {
-                    release(old);
-                } else {
-                    remaining.add(old);
-                }
+        int filtered = event.isFiltered() ? 1 : 0;
+        for (RetainedEvent old : before) {
+            boolean isReplaced = event.isLaterThan(old) && supersedes(event, old);
+            if (isReplaced || (old.isFiltered() && ++filtered > MAX_FILTERED_PER_TOPIC)) {
+                release(old);
+            } else {
+                remaining.add(old);
             }
         }
         return remaining;
