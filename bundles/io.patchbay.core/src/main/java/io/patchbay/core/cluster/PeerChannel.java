@@ -65,7 +65,7 @@ final class PeerChannel implements ConnectionHandler {
         this.reader = new ChannelReader(this, protocol, peerNode, symbols);
         this.writer = new ChannelWriter(connection, loopState, symbols);
         this.flow = new ChannelFlowControl(connection, protocol.context());
-        this.pendingRequests = new PendingNodeRequests(writer);
+        this.pendingRequests = new PendingNodeRequests(writer, loopState.loop());
     }
 
     int index() {

@@ -42,8 +42,8 @@ public interface RemoteRealm {
      * Sends a query that the peer router handles itself.
      *
      * @param request the query, with a detached payload
-     * @param callback receives the response, or {@code null} if the peer is unreachable; may run on
-     *     any thread
+     * @param callback receives the response, or {@code null} if the peer is unreachable or does not
+     *     respond in time; may run on any thread
      */
     void query(RouterSession caller, Call request, Consumer<@Nullable Message> callback);
 

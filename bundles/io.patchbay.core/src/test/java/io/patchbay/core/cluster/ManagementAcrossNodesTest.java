@@ -10,8 +10,10 @@ import io.patchbay.api.session.LocalSession;
 import io.patchbay.api.session.WampException;
 import io.patchbay.core.RouterKit;
 import io.patchbay.core.meta.RoutingProcedures;
+import io.patchbay.core.realm.Realm;
 import io.patchbay.testkit.TestClient;
 import io.patchbay.wamp.Dict;
+import io.patchbay.wamp.Message;
 import io.patchbay.wamp.Payload;
 import io.patchbay.wamp.Uri;
 
@@ -127,5 +129,22 @@ class ManagementAcrossNodesTest {
         assertThat(result.join().kwargs()).isEqualTo(Map.of("x_unanswered", List.of("n2", "n3")));
         assertThat(dict(result.join().args().get(0)).get("subscribers")).isEqualTo(1L);
         assertThat(nodes.get(0).counters().queryTimeouts.sum()).isEqualTo(2);
+    }
+
+    @Test
+    void discardsQueryThatThePeerNeverAnswers() {
+        nodes.settle();
+        nodes.get(0).channels().forEach(channel -> channel.other().freeze());
+        Realm realm = nodes.get(0).realm();
+        var query = new Message.Call(1, Dict.EMPTY, Uri.of("wamp.session.count"), Payload.EMPTY);
+        var response = new CompletableFuture<Message>();
+        realm.remoteRealms()[0].query(realm.session(operator.id()), query, response::complete);
+        nodes.settle();
+
+        nodes.get(0).advance(Duration.ofSeconds(29));
+        assertThat(response).isNotDone();
+        nodes.get(0).advance(Duration.ofSeconds(1));
+
+        assertThat(response).isCompletedWithValue(null);
     }
 }
