@@ -9,8 +9,11 @@ import java.util.Optional;
 
 /** A recursive-descent parser for one string that contains expression tags. */
 final class ExpressionParser {
-    /** The maximum nesting depth of tags in operator arguments. */
+    /** The maximum nesting depth of tags and lists in operator arguments. */
     private static final int MAX_DEPTH = 16;
+
+    /** The maximum number of operators in one string. Each adds a level to the syntax tree. */
+    private static final int MAX_OPERATORS = 256;
 
     private static final String OPEN = "{{";
     private static final String CLOSE = "}}";
@@ -21,6 +24,7 @@ final class ExpressionParser {
     private final PathResolver resolver;
     private int position;
     private int depth;
+    private int operators;
 
     /** Resolves a dotted path to a node. */
     @FunctionalInterface
@@ -80,9 +84,7 @@ final class ExpressionParser {
     }
 
     private ExpressionNode tag() throws CompileException {
-        if (++depth > MAX_DEPTH) {
-            throw syntaxError("tags are nested more than " + MAX_DEPTH + " levels deep");
-        }
+        descend();
         expect(OPEN);
         ExpressionNode value = source();
         while (accept(PIPE)) {
@@ -91,6 +93,12 @@ final class ExpressionParser {
         expect(CLOSE);
         depth--;
         return value;
+    }
+
+    private void descend() throws CompileException {
+        if (++depth > MAX_DEPTH) {
+            throw syntaxError("tags and lists are nested more than " + MAX_DEPTH + " levels deep");
+        }
     }
 
     private ExpressionNode source() throws CompileException {
@@ -109,6 +117,9 @@ final class ExpressionParser {
 
     private ExpressionNode operatorCall(ExpressionNode source) throws CompileException {
         skipSpace();
+        if (++operators > MAX_OPERATORS) {
+            throw syntaxError("the string has more than " + MAX_OPERATORS + " operators");
+        }
         int start = position;
         String name = word("an operator");
         Optional<Operator> found = BuiltInOperators.named(name);
@@ -156,7 +167,9 @@ final class ExpressionParser {
             return quoted();
         }
         if (accept("[")) {
+            descend();
             List<ExpressionNode> items = list("]");
+            depth--;
             return foldConstants(new ExpressionNode.ListLiteral(items), items);
         }
         return new Constant(word("an argument"), 1);

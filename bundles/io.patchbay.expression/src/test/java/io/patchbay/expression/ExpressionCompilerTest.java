@@ -123,6 +123,24 @@ class ExpressionCompilerTest {
     }
 
     @Test
+    void rejectsDeeplyNestedListArguments() {
+        String expression = "{{request.body |> with(" + "[".repeat(100_000) + ")}}";
+
+        assertThatThrownBy(() -> compiler.compile(expression, ""))
+                .isInstanceOf(InvalidExpressionException.class)
+                .hasMessageEndingWith("nested more than 16 levels deep");
+    }
+
+    @Test
+    void rejectsPipelineThatIsTooLongToEvaluate() {
+        String expression = "{{request.body" + " |> string".repeat(100_000) + "}}";
+
+        assertThatThrownBy(() -> compiler.compile(expression, "").evaluate(CONTEXT))
+                .isInstanceOf(InvalidExpressionException.class)
+                .hasMessageEndingWith("more than 256 operators");
+    }
+
+    @Test
     void foldsConstantExpressions() throws Exception {
         Template template = compiler.compile("{{variables.headers |> put(a, b)}}", "");
 
