@@ -6,11 +6,10 @@ import io.netty.channel.ChannelFutureListener;
 import io.patchbay.wamp.Uri;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks the open channels of a listener or transport so that they can be shut down together.
@@ -21,8 +20,8 @@ public final class ChannelTracker {
 
     private final Set<Channel> open = ConcurrentHashMap.newKeySet();
     private final ChannelFutureListener onClose = this::onChannelClosed;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition empty = lock.newCondition();
+
+    private final CountDownLatch allClosed = new CountDownLatch(1);
     private volatile boolean isShutDown;
 
     /**
@@ -33,7 +32,7 @@ public final class ChannelTracker {
         open.add(channel);
         channel.closeFuture().addListener(onClose);
         if (isShutDown) {
-            closeNow(channel);
+            NettyChannels.closeNow(channel);
         }
     }
 
@@ -52,50 +51,24 @@ public final class ChannelTracker {
             channel.eventLoop().execute(() -> channel.pipeline().fireUserEventTriggered(event));
         }
         if (!awaitEmpty(gracePeriod)) {
-            open.forEach(ChannelTracker::closeNow);
+            open.forEach(NettyChannels::closeNow);
             awaitEmpty(FORCED_CLOSE_TIMEOUT);
         }
     }
 
-    /**
-     * Returns the operating system's error message without the system call name and error number
-     * that native transports prepend.
-     */
-    static String systemErrorMessage(Throwable cause) {
-        String message = Optional.ofNullable(cause.getMessage()).orElse(cause.toString());
-        int prefixEnd = message.lastIndexOf("): ");
-        return prefixEnd < 0 ? message : message.substring(prefixEnd + 3);
-    }
-
-    /** Closes a channel immediately, bypassing its outbound handlers. */
-    static void closeNow(Channel channel) {
-        channel.eventLoop().execute(() -> channel.unsafe().close(channel.unsafe().voidPromise()));
-    }
-
     private boolean awaitEmpty(Duration timeout) {
-        long remainingNanos = timeout.toNanos();
-        lock.lock();
         try {
-            while (!open.isEmpty() && remainingNanos > 0) {
-                remainingNanos = empty.awaitNanos(remainingNanos);
-            }
+            return open.isEmpty() || allClosed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } finally {
-            lock.unlock();
+            return open.isEmpty();
         }
-        return open.isEmpty();
     }
 
     private void onChannelClosed(ChannelFuture future) {
         open.remove(future.channel());
         if (isShutDown && open.isEmpty()) {
-            lock.lock();
-            try {
-                empty.signalAll();
-            } finally {
-                lock.unlock();
-            }
+            allClosed.countDown();
         }
     }
 }

@@ -3,16 +3,13 @@ package io.patchbay.net;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
 import io.patchbay.api.transport.ConnectionInfo;
 
 import org.jspecify.annotations.Nullable;
 
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -49,7 +46,7 @@ public final class Dialer {
             Duration timeout,
             Consumer<Channel> initializer,
             Consumer<Throwable> onFailure) {
-        dial(loops.workers(), address, timeout, initializer, onFailure);
+        dial(loops.next(), address, timeout, initializer, onFailure);
     }
 
     /** Connects to an address, registering the channel with the given event loop. */
@@ -59,23 +56,16 @@ public final class Dialer {
             Duration timeout,
             Consumer<Channel> initializer,
             Consumer<Throwable> onFailure) {
-        dial(loop.eventLoop(), address, timeout, initializer, onFailure);
-    }
-
-    private void dial(
-            EventLoopGroup group,
-            InetSocketAddress address,
-            Duration timeout,
-            Consumer<Channel> initializer,
-            Consumer<Throwable> onFailure) {
         ChannelFuture connectFuture =
                 new Bootstrap()
-                        .group(group)
-                        .channel(loops.socketChannel())
+                        .group(loop.eventLoop())
+                        .channel(loops.transport().socketChannel())
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.SO_KEEPALIVE, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
-                        .handler(new ClientInitializer(initializer))
+                        .handler(
+                                NettyChannels.initializer(
+                                        channel -> initialize(channel, initializer)))
                         .connect(address);
         connectFuture.addListener(
                 future -> {
@@ -87,7 +77,7 @@ public final class Dialer {
 
     private static Throwable withReadableMessage(Throwable cause) {
         return cause instanceof ConnectException
-                ? new ConnectException(ChannelTracker.systemErrorMessage(cause)).initCause(cause)
+                ? new ConnectException(NettyChannels.systemErrorMessage(cause)).initCause(cause)
                 : cause;
     }
 
@@ -95,30 +85,14 @@ public final class Dialer {
      * Returns the connection info of a channel. Call only after the TLS handshake has completed.
      */
     public ConnectionInfo connectionInfo(Channel channel, String transport) {
-        SocketAddress remote = channel.remoteAddress();
-        return new ConnectionInfo(
-                transport,
-                name,
-                remote == null ? new InetSocketAddress(0) : loops.toJdkAddress(remote),
-                tls != null,
-                TlsContext.peerCertificates(channel),
-                TlsChannelBindings.of(channel));
+        return loops.connectionInfo(channel, transport, name);
     }
 
-    private final class ClientInitializer extends ChannelInitializer<Channel> {
-        private final Consumer<Channel> initializer;
-
-        ClientInitializer(Consumer<Channel> initializer) {
-            this.initializer = initializer;
+    private void initialize(Channel channel, Consumer<Channel> initializer) {
+        loops.transport().exposeWriteProgress().accept(channel);
+        if (tls != null) {
+            tls.install(channel);
         }
-
-        @Override
-        protected void initChannel(Channel channel) {
-            loops.exposeWriteProgress(channel);
-            if (tls != null) {
-                tls.install(channel);
-            }
-            initializer.accept(channel);
-        }
+        initializer.accept(channel);
     }
 }

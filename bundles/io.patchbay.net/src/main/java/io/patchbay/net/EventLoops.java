@@ -4,8 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.ServerChannel;
-import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
@@ -14,6 +13,7 @@ import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.metrics.MetricSource;
+import io.patchbay.api.transport.ConnectionInfo;
 
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -26,11 +26,11 @@ import org.osgi.service.metatype.annotations.Option;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.nio.file.Path;
 import java.util.IdentityHashMap;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -47,8 +47,7 @@ public final class EventLoops implements MetricSource {
     public static final String PID = "io.patchbay.net";
 
     private static final Logger LOG = LoggerFactory.getLogger(EventLoops.class);
-    private static final String LOOPS = "io.threads";
-    private static final String NATIVE = "io.transport";
+
     private static final String UNAUTHENTICATED_LIMIT = "unauthenticated.limit.bytes";
     private static final long MIN_UNAUTHENTICATED_LIMIT = 1 << 20;
     private static final int DEFAULT_MEMORY_DIVISOR = 6;
@@ -75,10 +74,19 @@ public final class EventLoops implements MetricSource {
         long unauthenticated_limit_bytes() default 0;
     }
 
+    private record Settings(int threads, String transport, long unauthenticatedLimit) {
+        static Settings of(ConfigReader config) {
+            return new Settings(
+                    config.getInt("io.threads", 0, MAX_LOOPS),
+                    config.getChoice("io.transport", "auto", "epoll", "nio"),
+                    readUnauthenticatedLimit(config));
+        }
+    }
+
     private final IoTransport transport;
     private final MultiThreadIoEventLoopGroup group;
     private final IdentityHashMap<EventExecutor, NettyLoop> loops = new IdentityHashMap<>();
-    private final Map<String, Object> settings;
+    private final Settings settings;
     private final MemoryBudget unauthenticatedBudget;
     private final MemoryBudget inboundBudget =
             new MemoryBudget(
@@ -87,15 +95,19 @@ public final class EventLoops implements MetricSource {
     @Activate
     public EventLoops(Map<String, Object> properties) {
         ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
-        settings = values(config);
-        int count = config.getInt(LOOPS, 0, MAX_LOOPS);
-        transport = transport(config);
-        group = group(count == 0 ? Runtime.getRuntime().availableProcessors() : count, transport);
-        group.forEach(
-                executor -> loops.put(executor, new NettyLoop((EventLoop) executor, loops.size())));
-
+        settings = Settings.of(config);
+        transport = selectTransport(settings.transport, config);
+        int count =
+                settings.threads == 0
+                        ? Runtime.getRuntime().availableProcessors()
+                        : settings.threads;
+        var threads = new DefaultThreadFactory("patchbay-loop", true);
+        group = new MultiThreadIoEventLoopGroup(count, threads, transport.ioHandlers());
+        for (EventExecutor executor : group) {
+            loops.put(executor, new NettyLoop((EventLoop) executor, loops.size()));
+        }
         unauthenticatedBudget =
-                new MemoryBudget(UNAUTHENTICATED_LIMIT, unauthenticatedLimit(config));
+                new MemoryBudget(UNAUTHENTICATED_LIMIT, settings.unauthenticatedLimit);
         LOG.info("Started {} event loops using {}", loops.size(), transport.name());
     }
 
@@ -103,11 +115,13 @@ public final class EventLoops implements MetricSource {
     void modified(Map<String, Object> properties) {
         try {
             ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
-            if (!settings.equals(values(config))) {
+            if (!settings.equals(Settings.of(config))) {
                 LOG.warn("{}: event loop changes take effect after a restart", config.source());
             }
         } catch (ConfigException e) {
-            LOG.error("{}; keeping the previous configuration", e.getMessage());
+            LOG.error(
+                    "Invalid event loop configuration: {}; keeping the previous configuration",
+                    e.getMessage());
         }
     }
 
@@ -154,13 +168,8 @@ public final class EventLoops implements MetricSource {
                 (double) inboundBudget.shedCount());
     }
 
-    /** Returns the group for connection channels. */
+    /** Returns the group for server and connection channels. */
     public EventLoopGroup workers() {
-        return group;
-    }
-
-    /** Returns the group for server channels. */
-    public EventLoopGroup acceptors() {
         return group;
     }
 
@@ -169,29 +178,25 @@ public final class EventLoops implements MetricSource {
         return loops.size();
     }
 
-    /** Returns the server channel class for TCP. */
-    public Class<? extends ServerChannel> serverChannel() {
-        return transport.serverChannel();
+    /** Returns the connection info of a channel whose TLS handshake, if any, has completed. */
+    ConnectionInfo connectionInfo(Channel channel, String protocol, String listener) {
+        return new ConnectionInfo(
+                protocol,
+                listener,
+                clientAddress(channel),
+                channel.pipeline().get(SslHandler.class) != null,
+                TlsContext.peerCertificates(channel),
+                TlsChannelBindings.of(channel));
     }
 
-    /** Returns the channel class for outbound connections. */
-    public Class<? extends SocketChannel> socketChannel() {
-        return transport.socketChannel();
+    /** Returns the address from the channel's PROXY header, or else its remote address. */
+    SocketAddress clientAddress(Channel channel) {
+        SocketAddress address = ProxyProtocolHandler.clientAddress(channel);
+        return address == null ? new InetSocketAddress(0) : transport.toJdkAddress().apply(address);
     }
 
-    /** Returns the server channel class for Unix domain sockets, or empty if unsupported. */
-    public Optional<Class<? extends ServerChannel>> unixServerChannel() {
-        return Optional.of(transport.unixServerChannel());
-    }
-
-    /** Returns a Unix domain socket address of the type that {@link #unixServerChannel} binds. */
-    public SocketAddress unixAddress(Path path) {
-        return transport.unixAddress(path);
-    }
-
-    /** Converts a channel's address to the corresponding JDK type. */
-    public SocketAddress toJdkAddress(SocketAddress address) {
-        return transport.toJdkAddress(address);
+    IoTransport transport() {
+        return transport;
     }
 
     /** Returns the next event loop in round-robin order. */
@@ -213,17 +218,7 @@ public final class EventLoops implements MetricSource {
         return loop;
     }
 
-    private static Map<String, Object> values(ConfigReader config) {
-        return Map.of(
-                LOOPS,
-                config.getInt(LOOPS, 0, MAX_LOOPS),
-                NATIVE,
-                config.getChoice(NATIVE, "auto", "epoll", "nio"),
-                UNAUTHENTICATED_LIMIT,
-                unauthenticatedLimit(config));
-    }
-
-    private static long unauthenticatedLimit(ConfigReader config) {
+    private static long readUnauthenticatedLimit(ConfigReader config) {
         if (config.getLong(UNAUTHENTICATED_LIMIT, 0, Long.MAX_VALUE) != 0) {
             return config.getLong(UNAUTHENTICATED_LIMIT, MIN_UNAUTHENTICATED_LIMIT, Long.MAX_VALUE);
         }
@@ -232,41 +227,17 @@ public final class EventLoops implements MetricSource {
         return (direct > 0 ? Math.min(heap, direct) : heap) / DEFAULT_MEMORY_DIVISOR;
     }
 
-    private static MultiThreadIoEventLoopGroup group(int count, IoTransport transport) {
-        var threads = new DefaultThreadFactory("patchbay-loop", true);
-        return new MultiThreadIoEventLoopGroup(count, threads, transport.ioHandlers());
-    }
-
-    private static IoTransport transport(ConfigReader settings) {
-        return switch (settings.getChoice(NATIVE, "auto", "epoll", "nio")) {
-            case "nio" -> new NioTransport();
-            case "epoll" -> epoll(settings);
-            default -> isEpollAvailable() ? new EpollTransport() : new NioTransport();
-        };
-    }
-
-    private static IoTransport epoll(ConfigReader settings) {
-        if (!isEpollAvailable()) {
-            throw settings.invalid(NATIVE, "auto or nio, because epoll is unavailable");
-        }
-        return new EpollTransport();
-    }
-
-    private static boolean isEpollAvailable() {
+    private static IoTransport selectTransport(String choice, ConfigReader config) {
         try {
-            if (EpollTransport.isAvailable()) {
-                return true;
-            }
+            return choice.equals("nio") ? IoTransport.nio() : EpollTransport.create();
+        } catch (LinkageError e) {
             LOG.info(
-                    "epoll is unavailable on this system: {}",
-                    EpollTransport.unavailabilityCause().toString());
-        } catch (LinkageError missing) {
-            LOG.info("epoll is not installed: {}", missing.toString());
+                    "The native epoll transport is unavailable: {}",
+                    Objects.toString(e.getCause(), e.toString()));
+            if (choice.equals("epoll")) {
+                throw config.invalid("io.transport", "auto or nio, because epoll is unavailable");
+            }
+            return IoTransport.nio();
         }
-        return false;
-    }
-
-    void exposeWriteProgress(Channel channel) {
-        transport.exposeWriteProgress(channel);
     }
 }

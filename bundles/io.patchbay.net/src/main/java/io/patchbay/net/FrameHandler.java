@@ -63,7 +63,8 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
         traffic = counters;
     }
 
-    final void countDelivered(int frames) {
+    /** Counts frames that were passed to the connection's handler. */
+    protected final void countDelivered(int frames) {
         if (traffic != null) {
             traffic.delivered(frames);
         }
@@ -218,12 +219,8 @@ public abstract class FrameHandler extends ChannelInboundHandlerAdapter {
             bytesSinceCheck = 0;
             int completedAtStart = completedFrames;
             int changesAtStart = connection.readStateChanges();
-            frameTimer =
-                    connection
-                            .loop()
-                            .schedule(
-                                    () -> checkFrameTimeout(completedAtStart, changesAtStart),
-                                    frameTimeout);
+            Runnable check = () -> checkFrameTimeout(completedAtStart, changesAtStart);
+            frameTimer = connection.loop().schedule(check, frameTimeout);
         }
     }
 

@@ -22,7 +22,7 @@ public final class Heartbeat {
     private boolean dataReceived;
     private boolean awaitingPong;
     private Timer timer;
-    private int readingTurns;
+    private int readStateChanges;
     private long written;
 
     /** The connection's written byte count at which the outstanding ping reaches the socket. */
@@ -75,8 +75,8 @@ public final class Heartbeat {
         boolean alive =
                 dataReceived
                         || !connection.isReading()
-                        || readingTurns != connection.readStateChanges();
-        readingTurns = connection.readStateChanges();
+                        || readStateChanges != connection.readStateChanges();
+        readStateChanges = connection.readStateChanges();
         boolean pingDelayed = sampleProgress();
         if (!alive && awaitingPong) {
             if (pingDelayed && connection.mayExtendTimeouts()) {

@@ -3,28 +3,47 @@ package io.patchbay.net;
 import io.netty.channel.Channel;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 
 import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
-/** A Netty I/O transport: epoll or NIO. */
-sealed interface IoTransport permits EpollTransport, NioTransport {
-    String name();
+/**
+ * A Netty I/O transport: epoll or NIO.
+ *
+ * @param unixAddress creates the address that {@code unixServerChannel} binds
+ * @param toJdkAddress converts a channel's address to the corresponding JDK type
+ * @param exposeWriteProgress configures a new channel so that its writes complete at the pace of a
+ *     slow reader
+ */
+record IoTransport(
+        String name,
+        IoHandlerFactory ioHandlers,
+        Class<? extends ServerChannel> serverChannel,
+        Class<? extends SocketChannel> socketChannel,
+        Class<? extends ServerChannel> unixServerChannel,
+        Function<Path, SocketAddress> unixAddress,
+        UnaryOperator<SocketAddress> toJdkAddress,
+        Consumer<Channel> exposeWriteProgress) {
 
-    IoHandlerFactory ioHandlers();
-
-    Class<? extends ServerChannel> serverChannel();
-
-    Class<? extends SocketChannel> socketChannel();
-
-    Class<? extends ServerChannel> unixServerChannel();
-
-    SocketAddress unixAddress(Path path);
-
-    /** Converts a channel's address to the corresponding JDK type. */
-    SocketAddress toJdkAddress(SocketAddress address);
-
-    /** Configures a new channel so that its writes complete at the pace of a slow reader. */
-    void exposeWriteProgress(Channel channel);
+    /** Returns the JDK NIO transport, which is available on all platforms. */
+    static IoTransport nio() {
+        return new IoTransport(
+                "nio",
+                NioIoHandler.newFactory(),
+                NioServerSocketChannel.class,
+                NioSocketChannel.class,
+                NioServerDomainSocketChannel.class,
+                UnixDomainSocketAddress::of,
+                UnaryOperator.identity(),
+                channel -> channel.pipeline().addLast(new NioWritePoller()));
+    }
 }

@@ -48,38 +48,9 @@ public record ListenerSettings(
 
     private static final int MAX_PORT = 65_535;
 
-    /** Creates settings without trusted proxies or a per-address limit. */
-    public ListenerSettings(
-            String name,
-            String source,
-            String host,
-            OptionalInt port,
-            Optional<Path> unixPath,
-            Set<PosixFilePermission> unixPermissions,
-            int backlog,
-            int connectionsMax,
-            Optional<TlsSettings> tls) {
-        this(
-                name,
-                source,
-                host,
-                port,
-                unixPath,
-                unixPermissions,
-                backlog,
-                connectionsMax,
-                0,
-                tls,
-                TrustedProxies.NONE,
-                false);
-    }
-
     /** Returns a copy that offers the given protocols through ALPN (RFC 7301) if TLS is enabled. */
     public ListenerSettings withAlpnProtocols(List<String> protocols) {
-        return with(
-                connectionsMax,
-                tls.map(tlsSettings -> tlsSettings.withAlpnProtocols(protocols)),
-                proxies);
+        return with(connectionsMax, tls.map(keys -> keys.withAlpnProtocols(protocols)), proxies);
     }
 
     /**

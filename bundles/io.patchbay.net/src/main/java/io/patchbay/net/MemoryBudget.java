@@ -93,7 +93,8 @@ public final class MemoryBudget {
         shedCount++;
         if (logThrottle.tryAcquire(name, System.nanoTime())) {
             LOG.warn(
-                    "Memory budget {} ({} bytes) is exhausted; shedding load ({} shed since startup)",
+                    "Memory budget {} ({} bytes) is exhausted; closing connections or rejecting"
+                            + " requests to free memory ({} since startup)",
                     name,
                     limit,
                     shedCount);

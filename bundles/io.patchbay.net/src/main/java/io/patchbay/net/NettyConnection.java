@@ -239,10 +239,7 @@ public abstract class NettyConnection implements Connection {
             out = channel.alloc().directBuffer(Math.max(batchBytes, bytes));
             batch = out;
         }
-        if (!flushScheduled) {
-            flushScheduled = true;
-            loop.flushLater(this);
-        }
+        flushLater();
         return out;
     }
 
@@ -298,6 +295,10 @@ public abstract class NettyConnection implements Connection {
         } else {
             closeTimer = loop.schedule(this::abort, CLOSE_TIMEOUT);
         }
+        flushLater();
+    }
+
+    private void flushLater() {
         if (!flushScheduled) {
             flushScheduled = true;
             loop.flushLater(this);
@@ -321,7 +322,7 @@ public abstract class NettyConnection implements Connection {
     /** Closes immediately, discarding pending output. No further messages are delivered. */
     public final void abort() {
         closing = true;
-        ChannelTracker.closeNow(channel);
+        NettyChannels.closeNow(channel);
     }
 
     /**

@@ -8,9 +8,6 @@ import io.netty.handler.codec.haproxy.HAProxyMessageDecoder;
 import io.netty.util.AttributeKey;
 import io.netty.util.NetUtil;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -20,7 +17,7 @@ import java.net.SocketAddress;
  * connection, then removes itself. Confined to the event loop.
  */
 final class ProxyProtocolHandler extends SimpleChannelInboundHandler<HAProxyMessage> {
-    private static final Logger LOG = LoggerFactory.getLogger(ProxyProtocolHandler.class);
+
     private static final AttributeKey<SocketAddress> CLIENT =
             AttributeKey.valueOf(ProxyProtocolHandler.class, "client");
 
@@ -52,10 +49,9 @@ final class ProxyProtocolHandler extends SimpleChannelInboundHandler<HAProxyMess
      */
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, HAProxyMessage header) {
+        String source = header.sourceAddress();
         InetAddress address =
-                header.sourceAddress() == null
-                        ? null
-                        : NetUtil.createInetAddressFromIpAddressString(header.sourceAddress());
+                source == null ? null : NetUtil.createInetAddressFromIpAddressString(source);
         if (address != null) {
             ctx.channel().attr(CLIENT).set(new InetSocketAddress(address, header.sourcePort()));
         }
@@ -64,10 +60,7 @@ final class ProxyProtocolHandler extends SimpleChannelInboundHandler<HAProxyMess
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOG.debug(
-                "Invalid PROXY protocol header from {}: {}",
-                ctx.channel().remoteAddress(),
-                cause.getMessage());
+        NettyChannels.logPeerFailure("PROXY protocol", ctx.channel(), cause);
         if (ctx.channel().isActive()) {
             onInvalidHeader.run();
             ctx.close();

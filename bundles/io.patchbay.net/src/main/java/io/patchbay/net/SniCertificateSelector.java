@@ -62,13 +62,9 @@ final class SniCertificateSelector extends X509ExtendedKeyManager {
     SniCertificateSelector(String source, List<CertificateKeyFiles> files) {
         this.source = source;
         this.files = files;
-        this.watch =
-                new FileWatch(
-                        files.stream()
-                                .flatMap(
-                                        keyFiles ->
-                                                Stream.of(keyFiles.certificate(), keyFiles.key()))
-                                .toList());
+        Stream<Path> paths =
+                files.stream().flatMap(pair -> Stream.of(pair.certificate(), pair.key()));
+        this.watch = new FileWatch(paths.toList());
         watch.hasChanged();
         this.entries = read();
     }
@@ -84,7 +80,9 @@ final class SniCertificateSelector extends X509ExtendedKeyManager {
             entries = next;
             LOG.info("{}: reloaded TLS certificates, valid until {}", source, expiry());
         } catch (ConfigException e) {
-            LOG.error("{}; keeping the previous TLS certificates", e.getMessage());
+            LOG.error(
+                    "Cannot reload TLS certificates: {}; keeping the previous ones",
+                    e.getMessage());
         }
     }
 
@@ -137,14 +135,9 @@ final class SniCertificateSelector extends X509ExtendedKeyManager {
     }
 
     private Optional<Entry> entry(@Nullable String alias) {
-        for (List<Entry> candidates : List.of(entries, previous)) {
-            for (Entry entry : candidates) {
-                if (entry.alias.equals(alias)) {
-                    return Optional.of(entry);
-                }
-            }
-        }
-        return Optional.empty();
+        return Stream.concat(entries.stream(), previous.stream())
+                .filter(entry -> entry.alias.equals(alias))
+                .findFirst();
     }
 
     @Override

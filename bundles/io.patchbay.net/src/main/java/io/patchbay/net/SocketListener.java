@@ -3,7 +3,6 @@ package io.patchbay.net;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
@@ -23,7 +22,6 @@ import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -47,7 +45,7 @@ public final class SocketListener {
     private static final int CLOSE_TIMEOUT_S = 5;
 
     /** The interval between checks for changed certificate files. */
-    private static final int CERTIFICATE_REFRESH_S = 2;
+    private static final int REFRESH_S = 2;
 
     private final EventLoops loops;
     private volatile ListenerSettings settings;
@@ -68,10 +66,9 @@ public final class SocketListener {
         this.settings = settings;
         this.initializer = initializer;
         this.addressLimiter = new PerAddressLimiter(settings.connectionsPerAddress());
+        TlsSettings tlsSettings = settings.tls().orElse(null);
         this.tls =
-                settings.tls()
-                        .map(keys -> TlsContext.forServer(settings.source(), keys))
-                        .orElse(null);
+                tlsSettings == null ? null : TlsContext.forServer(settings.source(), tlsSettings);
     }
 
     /**
@@ -107,13 +104,11 @@ public final class SocketListener {
      */
     private void scheduleCertificateRefresh() {
         if (tls != null) {
+            Runnable refresh = () -> Thread.startVirtualThread(tls::refresh);
             refreshTask =
                     loops.workers()
                             .scheduleWithFixedDelay(
-                                    () -> Thread.ofVirtual().start(tls::refresh),
-                                    CERTIFICATE_REFRESH_S,
-                                    CERTIFICATE_REFRESH_S,
-                                    TimeUnit.SECONDS);
+                                    refresh, REFRESH_S, REFRESH_S, TimeUnit.SECONDS);
         }
     }
 
@@ -131,17 +126,37 @@ public final class SocketListener {
         return isCompatible;
     }
 
+    /**
+     * Opens a listener with other settings and the same initializer. If the two need the same port
+     * or socket file, this one stops accepting first. The caller must close this listener
+     * afterwards.
+     *
+     * @throws ConfigException if the new listener cannot be opened; this one then keeps accepting
+     */
+    public SocketListener openReplacement(ListenerSettings next) {
+        if (!next.collidesWith(settings)) {
+            return open(loops, next, initializer);
+        }
+        stopAccepting();
+        try {
+            return open(loops, next, initializer);
+        } catch (ConfigException e) {
+            startAccepting();
+            throw e;
+        }
+    }
+
     public ListenerSettings settings() {
         return settings;
     }
 
     /** Returns the bound addresses; empty after {@link #stopAccepting}. */
     public List<SocketAddress> addresses() {
-        var addresses = new ArrayList<SocketAddress>();
-        for (Channel server : servers) {
-            addresses.add(loops.toJdkAddress(server.localAddress()));
-        }
-        return List.copyOf(addresses);
+        return servers.stream().map(this::localAddress).toList();
+    }
+
+    private SocketAddress localAddress(Channel server) {
+        return loops.transport().toJdkAddress().apply(server.localAddress());
     }
 
     /** Returns the number of open connections. */
@@ -176,14 +191,7 @@ public final class SocketListener {
      * Returns the connection info of a channel. Call only after the TLS handshake has completed.
      */
     public ConnectionInfo connectionInfo(Channel channel, String transport) {
-        SocketAddress remote = ProxyProtocolHandler.clientAddress(channel);
-        return new ConnectionInfo(
-                transport,
-                settings.name(),
-                remote == null ? new InetSocketAddress(0) : loops.toJdkAddress(remote),
-                tls != null,
-                TlsContext.peerCertificates(channel),
-                TlsChannelBindings.of(channel));
+        return loops.connectionInfo(channel, transport, settings.name());
     }
 
     /**
@@ -235,7 +243,7 @@ public final class SocketListener {
             throw invalid("host", settings.host(), "an address of this machine");
         }
         ServerBootstrap bootstrap =
-                bootstrap(loops.serverChannel())
+                bootstrap(loops.transport().serverChannel())
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true);
@@ -247,37 +255,28 @@ public final class SocketListener {
     }
 
     private void openUnix(Path path) {
-        Class<? extends ServerChannel> type =
-                loops.unixServerChannel()
-                        .orElseThrow(
-                                () ->
-                                        invalid(
-                                                "unix.path",
-                                                path,
-                                                "an empty value, because this system does not support"
-                                                        + " Unix domain sockets"));
+        IoTransport transport = loops.transport();
         var file = new UnixSocketFile(path);
         try {
             file.removeStale();
         } catch (IOException e) {
             throw invalid("unix.path", path, "an unused path (" + e.getMessage() + ")");
         }
-        ChannelFuture bound = bootstrap(type).bind(loops.unixAddress(path)).awaitUninterruptibly();
+        ChannelFuture bound =
+                bootstrap(transport.unixServerChannel())
+                        .bind(transport.unixAddress().apply(path))
+                        .awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw invalid(
-                    "unix.path",
-                    path,
-                    "a path that can be bound (" + errorMessage(bound.cause()) + ")");
+            String reason = errorMessage(bound.cause());
+            throw invalid("unix.path", path, "a path that can be bound (" + reason + ")");
         }
         unixFile = file;
         onBound(bound.channel(), "unix");
         try {
             file.setPermissions(settings.unixPermissions());
         } catch (IOException e) {
-            throw invalid(
-                    "unix.permissions",
-                    settings.unixPermissions(),
-                    "permissions that can be applied (" + e + ")");
+            String expected = "permissions that can be applied (" + e + ")";
+            throw invalid("unix.permissions", settings.unixPermissions(), expected);
         }
     }
 
@@ -287,7 +286,7 @@ public final class SocketListener {
     }
 
     private String formatAddress(Channel server) {
-        SocketAddress address = loops.toJdkAddress(server.localAddress());
+        SocketAddress address = localAddress(server);
         return address instanceof InetSocketAddress inet
                 ? settings.host() + ":" + inet.getPort()
                 : address.toString();
@@ -295,10 +294,10 @@ public final class SocketListener {
 
     private ServerBootstrap bootstrap(Class<? extends ServerChannel> type) {
         return new ServerBootstrap()
-                .group(loops.acceptors(), loops.workers())
+                .group(loops.workers())
                 .channel(type)
                 .option(ChannelOption.SO_BACKLOG, settings.backlog())
-                .childHandler(new ChildInitializer());
+                .childHandler(NettyChannels.initializer(this::accept));
     }
 
     private ConfigException bindError(Throwable cause, int port) {
@@ -309,7 +308,7 @@ public final class SocketListener {
     }
 
     private static String errorMessage(Throwable cause) {
-        return ChannelTracker.systemErrorMessage(cause).toLowerCase(Locale.ROOT);
+        return NettyChannels.systemErrorMessage(cause).toLowerCase(Locale.ROOT);
     }
 
     private ConfigException invalid(String key, Object value, String expectation) {
@@ -317,20 +316,21 @@ public final class SocketListener {
     }
 
     private void accept(Channel channel) {
+        loops.transport().exposeWriteProgress().accept(channel);
         accepted.increment();
         connections.add(channel);
         int max = settings.connectionsMax() == 0 ? Integer.MAX_VALUE : settings.connectionsMax();
         int excess = connections.size() - max;
         if (excess > MAX_PENDING_REJECTIONS || !admitByAddress(channel)) {
             dropped.increment();
-            ChannelTracker.closeNow(channel);
+            NettyChannels.closeNow(channel);
             return;
         }
         ChannelMemoryAccount.install(channel, loops, tls != null);
         if (settings.proxyProtocol()) {
-            if (!settings.proxies().contains(loops.toJdkAddress(channel.remoteAddress()))) {
+            if (!settings.proxies().contains(loops.clientAddress(channel))) {
                 untrusted.increment();
-                ChannelTracker.closeNow(channel);
+                NettyChannels.closeNow(channel);
                 return;
             }
             ProxyProtocolHandler.install(channel, untrusted::increment);
@@ -348,15 +348,7 @@ public final class SocketListener {
         if (settings.connectionsPerAddress() == 0) {
             return true;
         }
-        SocketAddress client = loops.toJdkAddress(channel.remoteAddress());
+        SocketAddress client = loops.clientAddress(channel);
         return settings.proxies().contains(client) || addressLimiter.admit(channel, client);
-    }
-
-    private final class ChildInitializer extends ChannelInitializer<Channel> {
-        @Override
-        protected void initChannel(Channel channel) {
-            loops.exposeWriteProgress(channel);
-            accept(channel);
-        }
     }
 }

@@ -66,15 +66,11 @@ final class TlsChannelBindings {
             return Optional.empty();
         }
         try {
-            return Optional.of(
-                    MessageDigest.getInstance(hashAlgorithm(certificate))
-                            .digest(certificate.getEncoded()));
+            var digest = MessageDigest.getInstance(hashAlgorithm(certificate));
+            return Optional.of(digest.digest(certificate.getEncoded()));
         } catch (GeneralSecurityException e) {
-            LOG.debug(
-                    "Cannot compute the tls-server-end-point channel binding for"
-                            + " signature algorithm {}",
-                    certificate.getSigAlgName(),
-                    e);
+            String algorithm = certificate.getSigAlgName();
+            LOG.debug("Channel binding tls-server-end-point is unavailable for {}", algorithm, e);
             return Optional.empty();
         }
     }
@@ -99,7 +95,7 @@ final class TlsChannelBindings {
             return Optional.of(
                     (byte[]) EXPORT_METHOD.get().invoke(session, LABEL, new byte[0], LENGTH));
         } catch (IllegalAccessException | InvocationTargetException e) {
-            LOG.debug("Cannot compute the tls-exporter channel binding", e);
+            LOG.debug("Cannot compute channel binding tls-exporter; it will not be offered", e);
             return Optional.empty();
         }
     }

@@ -21,8 +21,8 @@ import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -101,7 +101,8 @@ public final class TlsContext {
                         settings.certificate().get().toFile(), settings.key().get().toFile());
             }
         } catch (IllegalArgumentException e) {
-            throw new SSLException("Cannot load a PEM file (" + e.getMessage() + ")", e);
+            throw new SSLException(
+                    "Cannot load a PEM file of the TLS client (" + e.getMessage() + ")", e);
         }
         if (!settings.verifyPeer()) {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
@@ -120,7 +121,11 @@ public final class TlsContext {
 
     private static SslContext build(
             SslContextBuilder builder, String source, TlsSettings settings) {
-        configureTrust(builder, source, settings);
+        try {
+            settings.clientCa().ifPresent(ca -> builder.trustManager(ca.toFile()));
+        } catch (IllegalArgumentException e) {
+            throw invalid(source, "tls.client.ca.file", settings.clientCa().orElseThrow(), e);
+        }
         try {
             return builder.sslProvider(SslProvider.JDK)
                     .clientAuth(settings.clientAuth())
@@ -182,26 +187,14 @@ public final class TlsContext {
     /** Returns the peer's certificate chain; empty if it presented none or TLS is not used. */
     static List<X509Certificate> peerCertificates(Channel channel) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
-        var chain = new ArrayList<X509Certificate>();
-        if (handler != null) {
-            try {
-                for (Certificate certificate :
-                        handler.engine().getSession().getPeerCertificates()) {
-                    chain.add((X509Certificate) certificate);
-                }
-            } catch (SSLPeerUnverifiedException e) {
-                return List.of();
-            }
+        if (handler == null) {
+            return List.of();
         }
-        return List.copyOf(chain);
-    }
-
-    private static void configureTrust(
-            SslContextBuilder builder, String source, TlsSettings settings) {
         try {
-            settings.clientCa().ifPresent(ca -> builder.trustManager(ca.toFile()));
-        } catch (IllegalArgumentException e) {
-            throw invalid(source, "tls.client.ca.file", settings.clientCa().orElseThrow(), e);
+            Certificate[] chain = handler.engine().getSession().getPeerCertificates();
+            return Stream.of(chain).map(X509Certificate.class::cast).toList();
+        } catch (SSLPeerUnverifiedException e) {
+            return List.of();
         }
     }
 

@@ -77,10 +77,11 @@ public record TlsSettings(
         for (int i = 0; i < keys.size(); i++) {
             pairs.add(new CertificateKeyFiles(certificates.get(i), keys.get(i)));
         }
+        Optional<Path> ca = settings.getPath(CLIENT_CA);
         return Optional.of(
                 new TlsSettings(
                         List.copyOf(pairs),
-                        settings.getPath(CLIENT_CA),
+                        ca,
                         clientAuth(settings),
                         protocols(settings),
                         List.of()));

@@ -2,6 +2,7 @@ package io.patchbay.net;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -14,9 +15,7 @@ public final class TrafficCounters {
 
     public TrafficCounters(EventLoops loops) {
         this.loops = new PerLoop[loops.count()];
-        for (int i = 0; i < this.loops.length; i++) {
-            this.loops[i] = new PerLoop();
-        }
+        Arrays.setAll(this.loops, index -> new PerLoop());
     }
 
     public PerLoop forLoop(NettyLoop loop) {
@@ -55,11 +54,7 @@ public final class TrafficCounters {
     }
 
     private long sum(Function<PerLoop, AtomicLong> count) {
-        long sum = 0;
-        for (PerLoop loop : loops) {
-            sum += count.apply(loop).get();
-        }
-        return sum;
+        return Arrays.stream(loops).map(count).mapToLong(AtomicLong::get).sum();
     }
 
     /** The counters of one event loop. With a single writer, no atomic addition is needed. */

@@ -2,12 +2,12 @@ package io.patchbay.net;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /** The metrics of a transport on one listener. Thread-safe. */
 public final class TransportCounters {
@@ -80,26 +80,26 @@ public final class TransportCounters {
                 "Connections accepted",
                 (double) (accepted.sum() + dropped),
                 labelArray);
-        rejected.forEach(
-                (reason, count) ->
-                        sink.counter(
-                                "patchbay_transport_connections_rejected_total",
-                                "Connections rejected during the handshake",
-                                (double) (count.sum() + (reason.equals(DROP_REASON) ? dropped : 0)),
-                                concat(labels, List.of("reason", reason))));
-        violations.forEach(
-                (extraLabels, count) ->
-                        sink.counter(
-                                "patchbay_transport_violations_total",
-                                "Connections that violated the framing protocol",
-                                (double) count.sum(),
-                                concat(labels, extraLabels)));
+        for (var entry : rejected.entrySet()) {
+            long count =
+                    entry.getValue().sum() + (entry.getKey().equals(DROP_REASON) ? dropped : 0);
+            sink.counter(
+                    "patchbay_transport_connections_rejected_total",
+                    "Connections rejected during the handshake",
+                    (double) count,
+                    concat(labels, List.of("reason", entry.getKey())));
+        }
+        for (var entry : violations.entrySet()) {
+            sink.counter(
+                    "patchbay_transport_violations_total",
+                    "Connections that violated the framing protocol",
+                    entry.getValue().doubleValue(),
+                    concat(labels, entry.getKey()));
+        }
         traffic.collect(sink, labelArray);
     }
 
     private static String[] concat(List<String> labels, List<String> extraLabels) {
-        var combined = new ArrayList<>(labels);
-        combined.addAll(extraLabels);
-        return combined.toArray(String[]::new);
+        return Stream.concat(labels.stream(), extraLabels.stream()).toArray(String[]::new);
     }
 }

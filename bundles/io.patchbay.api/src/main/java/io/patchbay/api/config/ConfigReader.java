@@ -276,6 +276,15 @@ public final class ConfigReader {
                         .orElseThrow(() -> invalid(key, "a duration such as 500ms or 10s"));
     }
 
+    /**
+     * Returns a required timeout or interval whose key ends in {@code ms}.
+     *
+     * @throws ConfigException unless it is between {@code minMillis} and one day
+     */
+    public Duration getMillis(String key, int minMillis) {
+        return Duration.ofMillis(getLong(key, minMillis, Duration.ofDays(1).toMillis()));
+    }
+
     /** Returns a required boolean: {@code true}, {@code false}, {@code on} or {@code off}. */
     public boolean getBoolean(String key) {
         return switch (String.valueOf(value(key))) {

@@ -8,6 +8,7 @@ import io.patchbay.cluster.config.LinkSettings;
 import io.patchbay.cluster.config.Seeds;
 import io.patchbay.net.ListenerSettings;
 import io.patchbay.net.TlsSettings;
+import io.patchbay.net.TrustedProxies;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -165,7 +166,10 @@ public record ClusterSettings(
                 Set.of(),
                 128,
                 MAX_CONNECTIONS,
-                tls);
+                0,
+                tls,
+                TrustedProxies.NONE,
+                false);
     }
 
     private static boolean isLoopback(ConfigReader settings, String host) {

@@ -22,9 +22,7 @@ final class ClientConnectionPool {
     synchronized @Nullable HttpClientConnection acquire(UpstreamServer server) {
         Deque<HttpClientConnection> connections = idleConnections.get(server);
         HttpClientConnection last = connections == null ? null : connections.pollLast();
-        if (connections != null && connections.isEmpty()) {
-            idleConnections.remove(server);
-        }
+        removeIfEmpty(server);
         return last;
     }
 
@@ -39,13 +37,13 @@ final class ClientConnectionPool {
     /** Removes an idle connection. Returns false if it has already been acquired. */
     synchronized boolean remove(UpstreamServer server, HttpClientConnection connection) {
         Deque<HttpClientConnection> connections = idleConnections.get(server);
-        if (connections == null || !connections.remove(connection)) {
-            return false;
-        }
-        if (connections.isEmpty()) {
-            idleConnections.remove(server);
-        }
-        return true;
+        boolean isRemoved = connections != null && connections.remove(connection);
+        removeIfEmpty(server);
+        return isRemoved;
+    }
+
+    private void removeIfEmpty(UpstreamServer server) {
+        idleConnections.computeIfPresent(server, (key, idle) -> idle.isEmpty() ? null : idle);
     }
 
     /** Closes the idle connections. Connections in use are closed when their request completes. */

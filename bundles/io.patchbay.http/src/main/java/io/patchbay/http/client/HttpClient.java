@@ -64,23 +64,23 @@ public final class HttpClient {
      * Connects from a virtual thread, because the DNS lookup and loading the trust store may block.
      */
     private void dial(HttpClientCall call) {
-        Thread.startVirtualThread(
-                () -> {
-                    try {
-                        UpstreamServer server = call.server();
-                        SslContext context = server.isTls() ? tls() : null;
-                        var host = InetAddress.getByName(server.host());
-                        dialer.dial(
-                                new InetSocketAddress(host, server.port()),
-                                call.request().connectTimeout(),
-                                channel ->
-                                        new HttpClientConnection(channel, server, pool, this::dial)
-                                                .install(context, call),
-                                cause -> call.response().completeExceptionally(cause));
-                    } catch (IOException | RuntimeException e) {
-                        call.response().completeExceptionally(e);
-                    }
-                });
+        Thread.startVirtualThread(() -> resolveAndDial(call));
+    }
+
+    private void resolveAndDial(HttpClientCall call) {
+        try {
+            UpstreamServer server = call.server();
+            SslContext context = server.isTls() ? tls() : null;
+            dialer.dial(
+                    new InetSocketAddress(InetAddress.getByName(server.host()), server.port()),
+                    call.request().connectTimeout(),
+                    channel ->
+                            new HttpClientConnection(channel, server, pool, this::dial)
+                                    .install(context, call),
+                    call.response()::completeExceptionally);
+        } catch (IOException | RuntimeException e) {
+            call.response().completeExceptionally(e);
+        }
     }
 
     private SslContext tls() throws SSLException {

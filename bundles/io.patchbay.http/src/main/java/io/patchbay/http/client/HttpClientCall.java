@@ -1,5 +1,6 @@
 package io.patchbay.http.client;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -53,15 +54,12 @@ record HttpClientCall(
      */
     HttpRequest message() {
         HttpMethod method = HttpMethod.valueOf(request.method());
-        return request.stream().isPresent()
-                ? new DefaultHttpRequest(HttpVersion.HTTP_1_1, method, target(), headers)
-                : new DefaultFullHttpRequest(
-                        HttpVersion.HTTP_1_1,
-                        method,
-                        target(),
-                        Unpooled.wrappedBuffer(request.body()),
-                        headers,
-                        EmptyHttpHeaders.INSTANCE);
+        if (request.stream().isPresent()) {
+            return new DefaultHttpRequest(HttpVersion.HTTP_1_1, method, target(), headers);
+        }
+        ByteBuf body = Unpooled.wrappedBuffer(request.body());
+        return new DefaultFullHttpRequest(
+                HttpVersion.HTTP_1_1, method, target(), body, headers, EmptyHttpHeaders.INSTANCE);
     }
 
     private String target() {

@@ -111,15 +111,15 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
      * Sends the next request. May be called by any thread that took this connection from the pool.
      */
     void begin(HttpClientCall next) {
-        channel.eventLoop()
-                .execute(
-                        () -> {
-                            if (channel.isActive()) {
-                                send(next);
-                            } else {
-                                retry.accept(next);
-                            }
-                        });
+        channel.eventLoop().execute(() -> sendOrRetry(next));
+    }
+
+    private void sendOrRetry(HttpClientCall next) {
+        if (channel.isActive()) {
+            send(next);
+        } else {
+            retry.accept(next);
+        }
     }
 
     private void send(HttpClientCall next) {
@@ -195,15 +195,14 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
     @Override
     public void handle(HttpObject part) {
         if (part.decoderResult().isFailure()) {
-            onBodyError(
-                    new IOException(
-                            "Invalid HTTP response from the server", part.decoderResult().cause()));
+            Throwable cause = part.decoderResult().cause();
+            onBodyError(new IOException("Invalid HTTP response from the server", cause));
             return;
         }
         if (part instanceof HttpResponse head) {
             isInterim = head.status().codeClass() == HttpStatusClass.INFORMATIONAL;
             if (!isInterim) {
-                begin(head);
+                onResponseHead(head);
             }
         }
         if (part instanceof HttpContent content && !isInterim && responseBody != null) {
@@ -217,7 +216,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    private void begin(HttpResponse head) {
+    private void onResponseHead(HttpResponse head) {
         deadline.clear();
         isKeepAlive = HttpUtil.isKeepAlive(head);
         var body = new IncomingBody(channel.eventLoop(), this::onDemandChanged, Long.MAX_VALUE);
@@ -233,9 +232,8 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
     private static Map<String, List<String>> headers(HttpResponse head) {
         var headers = new LinkedHashMap<String, List<String>>();
         for (Map.Entry<String, String> header : head.headers()) {
-            headers.computeIfAbsent(
-                            header.getKey().toLowerCase(Locale.ROOT), name -> new ArrayList<>(1))
-                    .add(header.getValue());
+            String name = header.getKey().toLowerCase(Locale.ROOT);
+            headers.computeIfAbsent(name, key -> new ArrayList<>(1)).add(header.getValue());
         }
         return headers;
     }
@@ -276,8 +274,7 @@ final class HttpClientConnection extends ChannelInboundHandlerAdapter
                 channel.close();
             }
         } else {
-            fail(new HttpTimeoutException("Timed out waiting for the HTTP response"));
-            channel.close();
+            onBodyError(new HttpTimeoutException("Timed out waiting for the HTTP response"));
         }
     }
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * Resolves the original client from the forwarding headers of trusted proxies. Only one header
@@ -68,25 +70,16 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
                 break;
             }
         }
-        return first == null
-                ? new Client(proxy, authority)
-                : new Client(
-                        connection(proxy, address, first.scheme),
-                        UriAuthority.parse(first.host).orElse(authority));
-    }
-
-    /**
-     * Builds the client's connection info. Certificates are dropped because they identify the
-     * proxy.
-     */
-    private static ConnectionInfo connection(
-            ConnectionInfo proxy, @Nullable InetSocketAddress address, String scheme) {
-        return new ConnectionInfo(
-                proxy.transport(),
-                proxy.listener(),
-                address == null ? proxy.remote() : address,
-                scheme.isEmpty() ? proxy.secure() : scheme.equalsIgnoreCase("https"),
-                List.of());
+        if (first == null) {
+            return new Client(proxy, authority);
+        }
+        SocketAddress remote = address == null ? proxy.remote() : address;
+        boolean secure =
+                first.scheme.isEmpty() ? proxy.secure() : first.scheme.equalsIgnoreCase("https");
+        // Certificates are dropped because they identify the proxy.
+        var client =
+                new ConnectionInfo(proxy.transport(), proxy.listener(), remote, secure, List.of());
+        return new Client(client, UriAuthority.parse(first.host).orElse(authority));
     }
 
     /**
@@ -116,18 +109,13 @@ public record ForwardedHeaders(TrustedProxies proxies, boolean useRfc7239) {
         for (String element : elements(headers.getAll("forwarded"), ',')) {
             Map<String, String> pairs = new HashMap<>();
             for (String pair : elements(List.of(element), ';')) {
-                int equalsIndex = pair.indexOf('=');
-                if (equalsIndex > 0) {
-                    pairs.put(
-                            pair.substring(0, equalsIndex).strip().toLowerCase(Locale.ROOT),
-                            unquote(pair.substring(equalsIndex + 1).strip()));
+                String[] parts = pair.split("=", 2);
+                if (parts.length == 2) {
+                    pairs.put(parts[0].strip().toLowerCase(Locale.ROOT), unquote(parts[1].strip()));
                 }
             }
-            hops.add(
-                    new Hop(
-                            pairs.getOrDefault("for", ""),
-                            pairs.getOrDefault("proto", ""),
-                            pairs.getOrDefault("host", "")));
+            UnaryOperator<String> value = name -> pairs.getOrDefault(name, "");
+            hops.add(new Hop(value.apply("for"), value.apply("proto"), value.apply("host")));
         }
         return hops;
     }

@@ -64,10 +64,11 @@ public final class GzipCompressor implements AutoCloseable {
         }
     }
 
-    public static byte[] compress(byte[] body) {
+    /** Compresses a response with a complete body. */
+    public static HttpResponse compress(HttpResponse response) {
         try (var compressor = new GzipCompressor()) {
-            compressor.encoder.writeOutbound(Unpooled.wrappedBuffer(body));
-            return compressor.finish();
+            compressor.encoder.writeOutbound(Unpooled.wrappedBuffer(response.body()));
+            return withBody(response, compressor.finish());
         }
     }
 
@@ -89,21 +90,19 @@ public final class GzipCompressor implements AutoCloseable {
     }
 
     /**
-     * Returns the headers for the compressed response. A strong ETag is converted to a weak one.
+     * Returns the response with the given body and the headers for gzip encoding. A strong ETag is
+     * converted to a weak one.
      */
-    public static Map<String, List<String>> headers(HttpResponse response) {
-        var headers = new LinkedHashMap<String, List<String>>();
-        response.headers()
-                .forEach(
-                        (name, values) -> {
-                            if (name.equalsIgnoreCase("etag") && values.get(0).startsWith("\"")) {
-                                headers.put(name, List.of("W/" + values.get(0)));
-                            } else if (!name.equalsIgnoreCase("content-length")) {
-                                headers.put(name, values);
-                            }
-                        });
+    public static HttpResponse withBody(HttpResponse response, byte[] body) {
+        var headers = new LinkedHashMap<>(response.headers());
+        headers.keySet().removeIf("content-length"::equalsIgnoreCase);
+        headers.replaceAll(
+                (name, values) ->
+                        name.equalsIgnoreCase("etag") && values.getFirst().startsWith("\"")
+                                ? List.of("W/" + values.getFirst())
+                                : values);
         headers.put("content-encoding", List.of("gzip"));
-        return headers;
+        return new HttpResponse(response.status(), headers, body, response.stream());
     }
 
     private static Optional<String> header(HttpResponse response, String name) {

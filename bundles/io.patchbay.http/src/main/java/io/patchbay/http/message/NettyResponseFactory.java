@@ -17,33 +17,34 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Validates route responses and converts them to Netty messages. */
-public final class NettyResponseFactory {
+/**
+ * Validates a route's response and converts it to a Netty message.
+ *
+ * @param defaultHeaders the headers to add unless the route sets them
+ */
+public record NettyResponseFactory(
+        RequestHead request,
+        HttpResponse response,
+        Map<String, String> defaultHeaders,
+        boolean keepAlive) {
     /** Headers that the listener sets and a route cannot override. */
     private static final Set<String> RESERVED_HEADERS =
             Set.of("connection", "content-length", "date", "keep-alive", "transfer-encoding");
 
-    private NettyResponseFactory() {}
-
     /**
      * Builds a response with a complete body.
      *
-     * @param defaultHeaders the headers to add unless the route sets them
      * @throws IllegalArgumentException if the status or a header is invalid
      */
-    public static DefaultFullHttpResponse full(
-            RequestHead request,
-            HttpResponse response,
-            Map<String, String> defaultHeaders,
-            boolean keepAlive) {
+    public DefaultFullHttpResponse full() {
         boolean sendsBody = !request.isHead() && mayHaveBody(response.status());
         ByteBuf body =
                 sendsBody && response.body().length > 0
                         ? Unpooled.wrappedBuffer(response.body())
                         : Unpooled.EMPTY_BUFFER;
-        var message = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status(response), body);
+        var message = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status(), body);
         HttpHeaders headers = message.headers();
-        addHeaders(headers, request, response, defaultHeaders, keepAlive);
+        addHeaders(headers);
         if (mayHaveBody(response.status())) {
             headers.set(HttpHeaderNames.CONTENT_LENGTH, response.body().length);
         }
@@ -54,17 +55,12 @@ public final class NettyResponseFactory {
      * Builds the head of a streamed response. {@link io.patchbay.http.stream.OutgoingBody} enforces
      * a declared length. Without one, the body is chunked or delimited by closing the connection.
      *
-     * @param defaultHeaders the headers to add unless the route sets them
      * @throws IllegalArgumentException if the status or a header is invalid
      */
-    public static DefaultHttpResponse streamed(
-            RequestHead request,
-            HttpResponse response,
-            Map<String, String> defaultHeaders,
-            boolean keepAlive) {
-        var message = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status(response));
+    public DefaultHttpResponse streamed() {
+        var message = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status());
         HttpHeaders headers = message.headers();
-        addHeaders(headers, request, response, defaultHeaders, keepAlive);
+        addHeaders(headers);
         long length = length(response);
         if (length >= 0) {
             headers.set(HttpHeaderNames.CONTENT_LENGTH, length);
@@ -99,7 +95,7 @@ public final class NettyResponseFactory {
         return status != 204 && status != 304;
     }
 
-    private static HttpResponseStatus status(HttpResponse response) {
+    private HttpResponseStatus status() {
         if (response.status() < 200 || response.status() > 599) {
             throw new IllegalArgumentException(
                     "HTTP status must be from 200 to 599: " + response.status());
@@ -107,26 +103,18 @@ public final class NettyResponseFactory {
         return HttpResponseStatus.valueOf(response.status());
     }
 
-    private static void addHeaders(
-            HttpHeaders headers,
-            RequestHead request,
-            HttpResponse response,
-            Map<String, String> defaultHeaders,
-            boolean keepAlive) {
-        response.headers()
-                .forEach(
-                        (name, values) -> {
-                            if (!RESERVED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
-                                headers.add(name, values);
-                            }
-                        });
+    private void addHeaders(HttpHeaders headers) {
+        for (var header : response.headers().entrySet()) {
+            if (!RESERVED_HEADERS.contains(header.getKey().toLowerCase(Locale.ROOT))) {
+                headers.add(header.getKey(), header.getValue());
+            }
+        }
         headers.set(HttpHeaderNames.DATE, DateHeader.now());
-        defaultHeaders.forEach(
-                (name, value) -> {
-                    if (!headers.contains(name)) {
-                        headers.set(name, value);
-                    }
-                });
+        for (var header : defaultHeaders.entrySet()) {
+            if (!headers.contains(header.getKey())) {
+                headers.set(header.getKey(), header.getValue());
+            }
+        }
         HttpUtil.setKeepAlive(headers, request.head().protocolVersion(), keepAlive);
         if (headers.contains(HttpHeaderNames.UPGRADE)) {
             headers.add(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE);

@@ -83,11 +83,9 @@ public record RequestHead(
     private boolean hasAmbiguousLength() {
         HttpHeaders headers = head.headers();
         List<String> encodings = headers.getAll(HttpHeaderNames.TRANSFER_ENCODING);
-        boolean hasUnsupportedEncoding =
-                !encodings.isEmpty()
-                        && !(encodings.size() == 1
-                                && encodings.get(0).equalsIgnoreCase("chunked")
-                                && head.protocolVersion().equals(HttpVersion.HTTP_1_1));
+        boolean isChunked =
+                encodings.size() == 1 && encodings.getFirst().equalsIgnoreCase("chunked");
+        boolean hasUnsupportedEncoding = !encodings.isEmpty() && !(isChunked && supportsChunked());
         return hasUnsupportedEncoding || headers.getAll(HttpHeaderNames.CONTENT_LENGTH).size() > 1;
     }
 
@@ -131,19 +129,8 @@ public record RequestHead(
         return target.map(RequestTarget::path).orElse("");
     }
 
-    /** Builds the request for an upgrade, preserving the method. */
-    public io.patchbay.api.http.HttpRequest forUpgrade(
-            ConnectionInfo peer, ForwardedHeaders forwardedHeaders, HttpExchange exchange) {
-        return request(head.method().name(), peer, forwardedHeaders, exchange);
-    }
-
-    /** Builds the request for a route, presenting {@code HEAD} as {@code GET}. */
-    public io.patchbay.api.http.HttpRequest forRoute(
-            ConnectionInfo peer, ForwardedHeaders forwardedHeaders, HttpExchange exchange) {
-        return request(isHead() ? "GET" : head.method().name(), peer, forwardedHeaders, exchange);
-    }
-
-    private io.patchbay.api.http.HttpRequest request(
+    /** Builds the request for a route or an upgrade. The head must have passed validation. */
+    public io.patchbay.api.http.HttpRequest toRequest(
             String method,
             ConnectionInfo peer,
             ForwardedHeaders forwardedHeaders,

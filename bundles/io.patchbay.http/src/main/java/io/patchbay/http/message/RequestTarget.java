@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A parsed request target.
@@ -27,10 +29,14 @@ public record RequestTarget(
 
     private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
+    /** The start of the absolute form, which servers must accept (RFC 9112 section 3.2.2). */
+    private static final Pattern ABSOLUTE_FORM = Pattern.compile("https?://([^/?]+)/?");
+
     /** Parses a target. Returns empty if it is malformed or its path is ambiguous. */
     static Optional<RequestTarget> parse(String uri) {
-        String authority = authority(uri);
-        String originForm = authority.isEmpty() ? uri : afterAuthority(uri);
+        Matcher absolute = ABSOLUTE_FORM.matcher(uri);
+        String authority = absolute.lookingAt() ? absolute.group(1) : "";
+        String originForm = authority.isEmpty() ? uri : "/" + uri.substring(absolute.end());
         if (!originForm.startsWith("/") || !isPrintable(originForm)) {
             return Optional.empty();
         }
@@ -39,17 +45,9 @@ public record RequestTarget(
         String rawQuery = end < 0 ? "" : originForm.substring(end + 1);
         try {
             String path = new QueryStringDecoder(rawPath).path();
-            Map<String, List<String>> query =
-                    rawQuery.isEmpty()
-                            ? Map.of()
-                            : new QueryStringDecoder(
-                                            rawQuery,
-                                            StandardCharsets.UTF_8,
-                                            false,
-                                            MAX_PARAMETERS,
-                                            true)
-                                    .parameters();
-            return isUnambiguous(path) && isValidUtf8(query)
+            Map<String, List<String>> query = rawQuery.isEmpty() ? Map.of() : decodeQuery(rawQuery);
+            return isUnambiguous(path)
+                            && query.entrySet().stream().allMatch(RequestTarget::isValidUtf8)
                     ? Optional.of(new RequestTarget(authority, rawPath, rawQuery, path, query))
                     : Optional.empty();
         } catch (IllegalArgumentException malformed) {
@@ -57,36 +55,9 @@ public record RequestTarget(
         }
     }
 
-    /**
-     * Extracts the authority of the absolute form, which servers must accept (RFC 9112 section
-     * 3.2.2).
-     */
-    private static String authority(String uri) {
-        if (uri.startsWith("/") || !(uri.startsWith("http://") || uri.startsWith("https://"))) {
-            return "";
-        }
-        int begin = uri.indexOf("//") + 2;
-        int end = begin;
-        while (end < uri.length() && uri.charAt(end) != '/' && uri.charAt(end) != '?') {
-            end++;
-        }
-        return uri.substring(begin, end);
-    }
-
-    private static String afterAuthority(String uri) {
-        String rest = uri.substring(uri.indexOf("//") + 2 + authority(uri).length());
-        return rest.startsWith("/") ? rest : "/" + rest;
-    }
-
     /** Checks for printable ASCII without spaces or a fragment (RFC 9112 section 3.2). */
     private static boolean isPrintable(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c <= ' ' || c >= 0x7f || c == '#') {
-                return false;
-            }
-        }
-        return true;
+        return text.chars().allMatch(c -> c > ' ' && c < 0x7f && c != '#');
     }
 
     /**
@@ -116,17 +87,14 @@ public record RequestTarget(
                 && path.charAt(end - 1) == '.';
     }
 
-    private static boolean isValidUtf8(Map<String, List<String>> query) {
-        for (Map.Entry<String, List<String>> parameter : query.entrySet()) {
-            if (parameter.getKey().indexOf(REPLACEMENT_CHARACTER) >= 0) {
-                return false;
-            }
-            for (String value : parameter.getValue()) {
-                if (value.indexOf(REPLACEMENT_CHARACTER) >= 0) {
-                    return false;
-                }
-            }
-        }
-        return true;
+    private static Map<String, List<String>> decodeQuery(String query) {
+        return new QueryStringDecoder(query, StandardCharsets.UTF_8, false, MAX_PARAMETERS, true)
+                .parameters();
+    }
+
+    private static boolean isValidUtf8(Map.Entry<String, List<String>> parameter) {
+        return parameter.getKey().indexOf(REPLACEMENT_CHARACTER) < 0
+                && parameter.getValue().stream()
+                        .allMatch(value -> value.indexOf(REPLACEMENT_CHARACTER) < 0);
     }
 }

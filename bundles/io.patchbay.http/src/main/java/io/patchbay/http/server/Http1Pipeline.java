@@ -16,13 +16,9 @@ import io.patchbay.http.stream.ReadBufferCopyHandler;
 final class Http1Pipeline {
     private Http1Pipeline() {}
 
-    /**
-     * Installs the handlers on a new channel.
-     *
-     * @param overLimit whether to respond with 503 because the connection limit is exceeded
-     */
-    static void install(Channel channel, ListenerContext listenerContext, boolean overLimit) {
-        var connection = new HttpServerConnection(channel, listenerContext, overLimit);
+    /** Installs the handlers on a new channel. */
+    static void install(Channel channel, ListenerContext listenerContext) {
+        var connection = new HttpServerConnection(channel, listenerContext);
         ChannelPipeline pipeline = channel.pipeline();
         if (pipeline.get(SslHandler.class) == null) {
             pipeline.addLast(new ReadBufferCopyHandler());

@@ -4,7 +4,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http2.Http2FrameCodecBuilder;
 import io.netty.handler.codec.http2.Http2HeadersFrame;
@@ -14,67 +13,57 @@ import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.codec.http2.Http2StreamFrameToHttpObjectCodec;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.ReadBufferCopyHandler;
+import io.patchbay.net.NettyChannels;
 import io.patchbay.net.ShutdownEvent;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles one HTTP/2 connection (RFC 9113). Each stream is a child channel with its own {@link
  * HttpServerConnection} for a single request. Confined to the event loop.
  */
 final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
-    private static final Logger LOG = LoggerFactory.getLogger(Http2ConnectionHandler.class);
+
     private static final PathSanitizer PATH_SANITIZER = new PathSanitizer();
     private static final int MAX_QUEUED_CONTROL_FRAMES = 512;
 
     private final Channel channel;
     private final ListenerContext listenerContext;
-    private final ListenerContext streamContext;
-    private final boolean overLimit;
+
     private final Deadline deadline;
     private final Http2MemoryAccount memory;
-    private @Nullable ConnectionInfo info;
+
     private int openStreams;
     private int requestCount;
 
-    private Http2ConnectionHandler(
-            Channel channel, ListenerContext listenerContext, boolean overLimit) {
+    private Http2ConnectionHandler(Channel channel, ListenerContext listenerContext) {
         this.channel = channel;
         this.listenerContext = listenerContext;
-        this.streamContext = listenerContext.withInfoProvider(stream -> info());
-        this.overLimit = overLimit;
+
         this.memory = new Http2MemoryAccount(channel, listenerContext.limits());
         this.deadline = new Deadline(channel.eventLoop(), channel::close);
     }
 
-    /**
-     * Installs the handlers on a channel whose client has selected HTTP/2.
-     *
-     * @param overLimit whether to respond with 503 because the connection limit is exceeded
-     */
-    static void install(Channel channel, ListenerContext listenerContext, boolean overLimit) {
-        var connection = new Http2ConnectionHandler(channel, listenerContext, overLimit);
+    /** Installs the handlers on a channel whose client has selected HTTP/2. */
+    static void install(Channel channel, ListenerContext listenerContext) {
+        var connection = new Http2ConnectionHandler(channel, listenerContext);
         HttpLimits limits = listenerContext.limits();
         ChannelPipeline pipeline = channel.pipeline();
         if (pipeline.get(SslHandler.class) == null) {
             pipeline.addLast(new ReadBufferCopyHandler());
         }
+        Http2Settings settings =
+                Http2Settings.defaultSettings()
+                        .maxConcurrentStreams(limits.streamsMax())
+                        .maxHeaderListSize(limits.headerBytes());
         pipeline.addLast(
                 Http2FrameCodecBuilder.forServer()
-                        .initialSettings(
-                                Http2Settings.defaultSettings()
-                                        .maxConcurrentStreams(limits.streamsMax())
-                                        .maxHeaderListSize(limits.headerBytes()))
+                        .initialSettings(settings)
                         .gracefulShutdownTimeoutMillis(limits.responseTimeout().toMillis())
                         .encoderEnforceMaxQueuedControlFrames(MAX_QUEUED_CONTROL_FRAMES)
                         .build(),
                 connection.memory,
-                new Http2MultiplexHandler(connection.new StreamInitializer()),
+                new Http2MultiplexHandler(NettyChannels.initializer(connection::onStreamOpened)),
                 connection);
     }
 
@@ -106,7 +95,7 @@ final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        LOG.debug("Connection with {} failed: {}", channel.remoteAddress(), cause.toString());
+        NettyChannels.logPeerFailure("HTTP/2", channel, cause);
         ctx.close();
     }
 
@@ -118,6 +107,10 @@ final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (requestCount == listenerContext.limits().requestsMax()) {
             channel.close();
         }
+        memory.register((Http2StreamChannel) stream);
+        var codec = new Http2StreamFrameToHttpObjectCodec(true);
+        stream.pipeline()
+                .addLast(PATH_SANITIZER, codec, new HttpServerConnection(stream, listenerContext));
     }
 
     private void onStreamClosed() {
@@ -125,13 +118,6 @@ final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (openStreams == 0) {
             deadline.set(listenerContext.limits().idleTimeout());
         }
-    }
-
-    private ConnectionInfo info() {
-        if (info == null) {
-            info = listenerContext.infoProvider().apply(channel);
-        }
-        return info;
     }
 
     /**
@@ -149,19 +135,6 @@ final class Http2ConnectionHandler extends ChannelInboundHandlerAdapter {
                 }
             }
             ctx.fireChannelRead(frame);
-        }
-    }
-
-    private final class StreamInitializer extends ChannelInitializer<Channel> {
-        @Override
-        protected void initChannel(Channel stream) {
-            onStreamOpened(stream);
-            memory.register((Http2StreamChannel) stream);
-            stream.pipeline()
-                    .addLast(
-                            PATH_SANITIZER,
-                            new Http2StreamFrameToHttpObjectCodec(true),
-                            new HttpServerConnection(stream, streamContext, overLimit));
         }
     }
 }

@@ -1,8 +1,15 @@
 package io.patchbay.http.server;
 
 import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.http.stream.RequestBodyBudget;
+import io.patchbay.net.SocketListener;
 
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -17,9 +24,7 @@ final class HttpCounters {
     private final LongAdder abortedResponses = new LongAdder();
 
     HttpCounters() {
-        for (int i = 0; i < STATUS_CLASSES; i++) {
-            responses[i] = new LongAdder();
-        }
+        Arrays.setAll(responses, index -> new LongAdder());
     }
 
     void responded(int status) {
@@ -44,45 +49,80 @@ final class HttpCounters {
         upgrades.increment();
     }
 
-    void collect(Sink sink, String listener) {
+    /**
+     * Reports these counters and those of the listener's sockets.
+     *
+     * @param sockets the sockets, or null while the listener is closed
+     */
+    void collect(
+            Sink sink,
+            String listener,
+            @Nullable SocketListener sockets,
+            RequestBodyBudget budget) {
+        var metrics = new ListenerMetrics(sink, listener);
         for (int i = 1; i < STATUS_CLASSES; i++) {
-            sink.counter(
-                    "patchbay_http_responses_total",
-                    "HTTP responses",
-                    (double) responses[i].sum(),
-                    "listener",
-                    listener,
-                    "status",
-                    i + "xx");
+            metrics.counterByStatus(
+                    "patchbay_http_responses_total", "HTTP responses", responses[i], i + "xx");
         }
-        rejections.forEach(
-                (status, count) ->
-                        sink.counter(
-                                "patchbay_http_requests_rejected_total",
-                                "HTTP requests rejected by the listener without a"
-                                        + " response from a route",
-                                (double) count.sum(),
-                                "listener",
-                                listener,
-                                "status",
-                                status.toString()));
-        sink.counter(
+        for (var entry : rejections.entrySet()) {
+            metrics.counterByStatus(
+                    "patchbay_http_requests_rejected_total",
+                    "HTTP requests rejected by the listener without a response from a route",
+                    entry.getValue(),
+                    entry.getKey().toString());
+        }
+        metrics.counter(
                 "patchbay_http_timeouts_total",
                 "HTTP connections closed after a request or response timeout",
-                (double) timeouts.sum(),
-                "listener",
-                listener);
-        sink.counter(
+                timeouts.sum());
+        metrics.counter(
                 "patchbay_http_responses_aborted_total",
                 "HTTP responses aborted because the body publisher failed",
-                (double) abortedResponses.sum(),
-                "listener",
-                listener);
-        sink.counter(
+                abortedResponses.sum());
+        metrics.counter(
                 "patchbay_http_upgrades_total",
                 "HTTP connections upgraded to another protocol",
-                (double) upgrades.sum(),
-                "listener",
-                listener);
+                upgrades.sum());
+        metrics.gauge(
+                "patchbay_http_connections",
+                "Open connections, including upgraded ones",
+                sockets == null ? 0 : sockets.connections());
+        metrics.gauge(
+                "patchbay_http_body_memory_bytes",
+                "Memory used by buffered request bodies",
+                budget.used());
+        if (sockets == null) {
+            return;
+        }
+        metrics.counter(
+                "patchbay_http_connections_rejected_total",
+                "Connections closed immediately because of a connection limit",
+                sockets.dropped());
+        metrics.counter(
+                "patchbay_http_untrusted_connections_total",
+                "Connections closed because of an untrusted source or an invalid PROXY header",
+                sockets.untrusted());
+        Optional<Instant> expiry = sockets.certificateExpiry();
+        if (expiry.isPresent()) {
+            metrics.gauge(
+                    "patchbay_http_certificate_expiry_seconds",
+                    "Earliest certificate expiry, in seconds since the Unix epoch",
+                    expiry.get().getEpochSecond());
+        }
+    }
+
+    /** Adds the {@code listener} label to each sample. */
+    private record ListenerMetrics(Sink sink, String listener) {
+        void counter(String name, String help, long value) {
+            sink.counter(name, help, (double) value, "listener", listener);
+        }
+
+        void counterByStatus(String name, String help, LongAdder value, String status) {
+            sink.counter(name, help, value.doubleValue(), "listener", listener, "status", status);
+        }
+
+        void gauge(String name, String help, long value) {
+            sink.gauge(name, help, (double) value, "listener", listener);
+        }
     }
 }

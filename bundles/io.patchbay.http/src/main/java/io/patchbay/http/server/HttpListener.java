@@ -197,12 +197,12 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
         try {
             HttpSettings next = HttpSettings.of(properties);
             if (previous != null) {
-                rebind(previous.listener(), next.listener());
+                rebind(next.listener());
             }
             applySettings(next);
         } catch (ConfigException e) {
             LOG.error(
-                    "Invalid configuration: {}{}",
+                    "Invalid HTTP listener configuration: {}{}",
                     e.getMessage(),
                     previous == null ? "" : "; keeping the previous configuration");
         }
@@ -274,49 +274,7 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
 
     @Override
     public void collect(Sink sink) {
-        counters.collect(sink, name());
-        SocketListener activeListener = listener;
-        if (activeListener != null) {
-            collect(activeListener, sink);
-        }
-        sink.gauge(
-                "patchbay_http_connections",
-                "Open connections, including upgraded ones",
-                activeListener == null ? 0 : activeListener.connections(),
-                "listener",
-                name());
-        sink.gauge(
-                "patchbay_http_body_memory_bytes",
-                "Memory used by buffered request bodies",
-                (double) budget.used(),
-                "listener",
-                name());
-    }
-
-    private void collect(SocketListener activeListener, Sink sink) {
-        sink.counter(
-                "patchbay_http_connections_rejected_total",
-                "Connections closed immediately because of a connection limit",
-                (double) activeListener.dropped(),
-                "listener",
-                name());
-        sink.counter(
-                "patchbay_http_untrusted_connections_total",
-                "Connections closed because of an untrusted source or an invalid PROXY header",
-                (double) activeListener.untrusted(),
-                "listener",
-                name());
-        activeListener
-                .certificateExpiry()
-                .ifPresent(
-                        expiry ->
-                                sink.gauge(
-                                        "patchbay_http_certificate_expiry_seconds",
-                                        "Earliest certificate expiry, in seconds since"
-                                                + " the Unix epoch",
-                                        (double) expiry.getEpochSecond(),
-                                        "listener",
-                                        name()));
+        counters.collect(sink, name(), listener, budget);
     }
 
     private boolean targetsThisListener(Map<String, Object> properties) {
@@ -372,22 +330,12 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
      * @throws ConfigException if the new sockets cannot be opened; the old listener then stays
      *     active
      */
-    private void rebind(ListenerSettings previous, ListenerSettings next) {
+    private void rebind(ListenerSettings next) {
         SocketListener old = listener;
         if (old == null || stopped || old.tryUpdateSettings(next)) {
             return;
         }
-        if (!next.collidesWith(previous)) {
-            listener = SocketListener.open(loops, next, this::accept);
-        } else {
-            old.stopAccepting();
-            try {
-                listener = SocketListener.open(loops, next, this::accept);
-            } catch (ConfigException e) {
-                old.startAccepting();
-                throw e;
-            }
-        }
+        listener = old.openReplacement(next);
         old.close(WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD);
     }
 
@@ -409,10 +357,9 @@ public final class HttpListener implements Transport, MetricSource, ReadyCheck {
                         routeTable,
                         counters,
                         budget,
-                        currentSettings.limits(),
-                        currentSettings.forwardedHeaders(),
-                        currentSettings.headers(),
-                        accepted -> acceptedBy.connectionInfo(accepted, "http"));
-        ProtocolNegotiator.install(channel, listenerContext, overLimit);
+                        currentSettings,
+                        overLimit,
+                        () -> acceptedBy.connectionInfo(channel, "http"));
+        ProtocolNegotiator.install(channel, listenerContext);
     }
 }

@@ -20,13 +20,13 @@ import io.netty.handler.codec.http2.Http2StreamChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.patchbay.api.http.HttpResponse;
-import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.http.message.RequestHead;
 import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.stream.Deadline;
 import io.patchbay.http.stream.InboundHttpQueue;
 import io.patchbay.http.stream.OutgoingBody;
 import io.patchbay.net.ChannelMemoryAccount;
+import io.patchbay.net.NettyChannels;
 import io.patchbay.net.ShutdownEvent;
 
 import org.jspecify.annotations.Nullable;
@@ -70,28 +70,21 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
 
     private final Channel channel;
     private final ListenerContext listenerContext;
-    private final boolean overLimit;
     private final Deadline deadline;
     private final ResponseWriter responseWriter;
     private final InboundHttpQueue inboundQueue;
     private final ChannelMemoryAccount memory;
     private long lingerEndNanos;
-    private @Nullable ConnectionInfo info;
+
     private @Nullable InboundRequest currentRequest;
     private Phase phase = Phase.IDLE;
     private boolean closeAfterResponse;
     private long generation;
     private int responseCount;
 
-    /**
-     * Creates the handler.
-     *
-     * @param overLimit whether to respond with 503 because the connection limit is exceeded
-     */
-    HttpServerConnection(Channel channel, ListenerContext listenerContext, boolean overLimit) {
+    HttpServerConnection(Channel channel, ListenerContext listenerContext) {
         this.channel = channel;
         this.listenerContext = listenerContext;
-        this.overLimit = overLimit;
         this.deadline = new Deadline(channel.eventLoop(), this::onTimeout);
         this.responseWriter = new ResponseWriter(channel, listenerContext, deadline, this);
         this.inboundQueue = new InboundHttpQueue(channel, this);
@@ -162,7 +155,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         if (currentRequest == null
                 && cause instanceof DecoderException
                 && channel instanceof Http2StreamChannel) {
-            currentRequest = newReception(RequestHead.placeholder());
+            currentRequest = newRequest(RequestHead.placeholder());
             reject(HttpResponseStatus.BAD_REQUEST);
         } else {
             onFailed(cause);
@@ -171,17 +164,10 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void onFailed(Throwable cause) {
-        boolean causedByPeer =
-                cause instanceof IOException
-                        || cause instanceof DecoderException
-                        || cause instanceof Http2Exception;
-        if (causedByPeer) {
-            LOG.debug("Connection with {} failed: {}", channel.remoteAddress(), cause.toString());
+        if (cause instanceof Http2Exception) {
+            NettyChannels.logPeerFailure("HTTP/2", channel, cause);
         } else {
-            LOG.error(
-                    "Closing HTTP connection from {} after an unexpected error",
-                    channel.remoteAddress(),
-                    cause);
+            NettyChannels.logFailure("HTTP", channel, cause);
         }
         channel.close();
     }
@@ -207,7 +193,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     public void handle(HttpObject part) {
         onBytesRead();
         if (part instanceof HttpRequest head) {
-            currentRequest = newReception(RequestHead.of(head));
+            currentRequest = newRequest(RequestHead.of(head));
             if (currentRequest.memory().isDenied()) {
                 currentRequest.close();
                 currentRequest = null;
@@ -227,7 +213,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    private InboundRequest newReception(RequestHead head) {
+    private InboundRequest newRequest(RequestHead head) {
         if (currentRequest != null) {
             currentRequest.close();
         }
@@ -265,11 +251,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     }
 
     private void beginRequest(InboundRequest request) {
-        if (overLimit) {
-            request.reject(HttpResponseStatus.SERVICE_UNAVAILABLE);
-        } else {
-            request.route(info());
-        }
+        request.route();
         if (request.rejection().isPresent()) {
             if (request.head().hasBody()) {
                 dispatch(request);
@@ -367,31 +349,19 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         long requestGeneration = ++generation;
         request.handle()
                 .whenComplete(
-                        (response, failure) ->
-                                runOnEventLoop(
-                                        () ->
-                                                onHandlerComplete(
-                                                        requestGeneration, response, failure)));
-    }
-
-    private void runOnEventLoop(Runnable task) {
-        if (channel.eventLoop().inEventLoop()) {
-            task.run();
-        } else {
-            channel.eventLoop().execute(task);
-        }
+                        (response, failure) -> {
+                            Runnable complete =
+                                    () -> onHandlerComplete(requestGeneration, response, failure);
+                            NettyChannels.runOnEventLoop(channel, complete);
+                        });
     }
 
     private void onHandlerComplete(
             long requestGeneration, @Nullable HttpResponse response, @Nullable Throwable failure) {
         if (requestGeneration != generation || phase != Phase.HANDLING) {
-            if (response != null) {
-                OutgoingBody.discard(response);
-            }
+            OutgoingBody.discard(response);
         } else if (currentRequest().memory().isDenied()) {
-            if (response != null) {
-                OutgoingBody.discard(response);
-            }
+            OutgoingBody.discard(response);
             reject(currentRequest().memory().shedStatus());
         } else if (response != null) {
             respond(response, true);
@@ -401,7 +371,8 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
     }
 
     private void fail(String path, @Nullable Throwable failure) {
-        LOG.error("HTTP route failed to handle a request for {}", path, failure);
+        LOG.error(
+                "HTTP route failed to handle a request for {}; responding with 500", path, failure);
         if (phase == Phase.HANDLING) {
             respond(ResponseWriter.problem(HttpResponseStatus.INTERNAL_SERVER_ERROR), true);
         }
@@ -467,22 +438,21 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         phase = Phase.CLOSING;
         inboundQueue.clear();
         inboundQueue.setAutoRead(true);
-        lingerEndNanos =
-                System.nanoTime()
-                        + (currentRequest().isBodyComplete()
-                                ? 0
-                                : listenerContext.limits().requestTimeout().toNanos());
+        boolean isBodyComplete = currentRequest().isBodyComplete();
+        Duration linger =
+                isBodyComplete ? Duration.ZERO : listenerContext.limits().requestTimeout();
+        lingerEndNanos = System.nanoTime() + linger.toNanos();
         if (channel instanceof DuplexChannel duplex
                 && channel.pipeline().get(SslHandler.class) == null) {
             duplex.shutdownOutput();
             deadline.set(LINGER);
             return;
         }
-        if (channel instanceof DuplexChannel && !currentRequest().isBodyComplete()) {
+        if (channel instanceof DuplexChannel && !isBodyComplete) {
             deadline.set(LINGER);
             return;
         }
-        if (channel instanceof Http2StreamChannel && !currentRequest().isBodyComplete()) {
+        if (channel instanceof Http2StreamChannel && !isBodyComplete) {
             // RFC 9113 section 8.1: stop the request body without invalidating the response.
             channel.write(new DefaultHttp2ResetFrame(Http2Error.NO_ERROR));
         }
@@ -510,7 +480,7 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         }
         listenerContext.counters().timedOut();
         if (currentRequest == null) {
-            currentRequest = newReception(RequestHead.placeholder());
+            currentRequest = newRequest(RequestHead.placeholder());
         }
         boolean isClientLate = phase == Phase.RECEIVING || currentRequest.waitsForClient();
         reject(
@@ -525,14 +495,6 @@ final class HttpServerConnection extends ChannelInboundHandlerAdapter
         if (currentRequest != null) {
             currentRequest.abort(new IOException(reason));
         }
-    }
-
-    /** Returns the connection info, cached because it is expensive to compute with TLS. */
-    private ConnectionInfo info() {
-        if (info == null) {
-            info = listenerContext.infoProvider().apply(channel);
-        }
-        return info;
     }
 
     private InboundRequest currentRequest() {

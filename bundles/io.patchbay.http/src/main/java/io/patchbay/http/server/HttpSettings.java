@@ -6,7 +6,6 @@ import io.patchbay.api.config.ConfigReader;
 import io.patchbay.http.message.ForwardedHeaders;
 import io.patchbay.net.ListenerSettings;
 
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,6 @@ record HttpSettings(
         ForwardedHeaders forwardedHeaders,
         Map<String, String> headers) {
 
-    private static final int DAY_MS = 86_400_000;
     private static final int MIN_BYTES = 128;
     private static final int MAX_HEADERS = 1000;
 
@@ -68,13 +66,9 @@ record HttpSettings(
                 settings.getInt("requests.max", 0, Integer.MAX_VALUE),
                 settings.getInt("http2.streams.max", 0, 10_000),
                 settings.getInt("compression.min.bytes", 0, 1 << 30),
-                millis(settings, "request.timeout.ms"),
-                millis(settings, "response.timeout.ms"),
-                millis(settings, "idle.timeout.ms"));
-    }
-
-    private static Duration millis(ConfigReader settings, String key) {
-        return Duration.ofMillis(settings.getInt(key, 1, DAY_MS));
+                settings.getMillis("request.timeout.ms", 1),
+                settings.getMillis("response.timeout.ms", 1),
+                settings.getMillis("idle.timeout.ms", 1));
     }
 
     private static Map<String, String> headers(ConfigReader settings, boolean overTls) {

@@ -4,7 +4,6 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.patchbay.api.http.HttpHandler;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
@@ -18,6 +17,7 @@ import io.patchbay.http.stream.IncomingBody;
 import io.patchbay.http.stream.RequestBodyAggregator;
 import io.patchbay.http.stream.RequestMemoryAccount;
 import io.patchbay.net.ChannelMemoryAccount;
+import io.patchbay.net.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,16 +74,10 @@ final class InboundRequest {
         this.head = head;
         this.loop = loop;
         EventLoopExecutor owner = listenerContext.loops().loop(loop);
-        this.memory =
-                new RequestMemoryAccount(
-                        listenerContext.loops().unauthenticatedBudget(),
-                        head,
-                        () -> owner.execute(onShed));
-        this.body =
-                new RequestBodyAggregator(
-                        listenerContext.budget(),
-                        memory,
-                        head.head().decoderResult().isSuccess() ? head.contentLength() : 0);
+        MemoryBudget budget = listenerContext.loops().unauthenticatedBudget();
+        this.memory = new RequestMemoryAccount(budget, head, () -> owner.execute(onShed));
+        long contentLength = head.head().decoderResult().isSuccess() ? head.contentLength() : 0;
+        this.body = new RequestBodyAggregator(listenerContext.budget(), memory, contentLength);
         this.exchange =
                 new ServerExchange(owner, head.isHead(), memory, channelMemory, this::readBody);
     }
@@ -94,7 +88,8 @@ final class InboundRequest {
 
     /** Calls the handler. The request stays charged while it runs, even if the client leaves. */
     CompletionStage<HttpResponse> handle() {
-        CompletionStage<HttpResponse> response = handler().handle(request());
+        CompletionStage<HttpResponse> response =
+                requireRouted(handling).handler().handle(request());
         var done = new CompletableFuture<Boolean>();
         handlerDone = done;
         response.whenComplete((result, failure) -> done.complete(true));
@@ -135,21 +130,23 @@ final class InboundRequest {
     }
 
     /** Validates the request head and selects a route or upgrade, or records a rejection. */
-    void route(ConnectionInfo connection) {
+    void route() {
+        if (listenerContext.overLimit()) {
+            rejection = HttpResponseStatus.SERVICE_UNAVAILABLE;
+            return;
+        }
         try {
             rejection =
                     head.rejection(listenerContext.limits().headersMax())
-                            .or(() -> selectHandler(connection))
+                            .or(this::selectHandler)
                             .orElse(null);
         } catch (RuntimeException | LinkageError e) {
-            LOG.error("HTTP route failed to select a handler for {}", head.path(), e);
+            LOG.error(
+                    "HTTP route failed to select a handler for {}; responding with 500",
+                    head.path(),
+                    e);
             rejection = HttpResponseStatus.INTERNAL_SERVER_ERROR;
         }
-    }
-
-    /** Marks the request as rejected, so that no handler is invoked. */
-    void reject(HttpResponseStatus status) {
-        rejection = status;
     }
 
     /** Returns the error status if the request was rejected. */
@@ -157,20 +154,23 @@ final class InboundRequest {
         return Optional.ofNullable(rejection);
     }
 
-    private Optional<HttpResponseStatus> selectHandler(ConnectionInfo connection) {
-        Optional<HttpRoute> route = listenerContext.routeTable().route(head.path());
-        Optional<HttpUpgrade> matchingUpgrade =
-                route.isEmpty() || head.isUpgradeRequest()
-                        ? listenerContext.routeTable().upgrade(head.path())
-                        : Optional.empty();
-        if (matchingUpgrade.isPresent()) {
-            upgrade = matchingUpgrade.get();
-            request = head.forUpgrade(connection, listenerContext.forwardedHeaders(), exchange);
-        } else if (route.isPresent()) {
-            request = head.forRoute(connection, listenerContext.forwardedHeaders(), exchange);
-            handling = route.get().handling(request);
-        } else {
+    private Optional<HttpResponseStatus> selectHandler() {
+        RouteTable routeTable = listenerContext.routeTable();
+        Optional<HttpRoute> route = routeTable.route(head.path());
+        if (route.isEmpty() || head.isUpgradeRequest()) {
+            upgrade = routeTable.upgrade(head.path()).orElse(null);
+        }
+        if (upgrade == null && route.isEmpty()) {
             return Optional.of(HttpResponseStatus.NOT_FOUND);
+        }
+        // Routes see HEAD as GET.
+        String method = upgrade == null && head.isHead() ? "GET" : head.head().method().name();
+        ConnectionInfo peer = listenerContext.connectionInfo().get();
+        request =
+                head.toRequest(
+                        method, peer, listenerContext.settings().forwardedHeaders(), exchange);
+        if (upgrade == null) {
+            handling = route.orElseThrow().handling(request);
         }
         return head.contentLength() > bodyLimit()
                 ? Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE)
@@ -191,9 +191,17 @@ final class InboundRequest {
 
     /** Buffers or publishes a body chunk. Returns an error status if a limit is exceeded. */
     Optional<HttpResponseStatus> addContent(HttpContent content) {
-        Optional<HttpResponseStatus> rejection =
-                stream == null || deferredBody != null ? aggregate(content) : push(content);
-        if (rejection.isEmpty() && content instanceof LastHttpContent) {
+        if (stream == null || deferredBody != null) {
+            if (body.length() + content.content().readableBytes() > bodyLimit()) {
+                return Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
+            }
+            if (!body.append(content.content())) {
+                return Optional.of(memory.shedStatus());
+            }
+        } else if (!stream.push(content.content())) {
+            return Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
+        }
+        if (content instanceof LastHttpContent) {
             isComplete = true;
             CompletableFuture<byte[]> waiting = deferredBody;
             deferredBody = null;
@@ -203,20 +211,7 @@ final class InboundRequest {
                 stream.complete();
             }
         }
-        return rejection;
-    }
-
-    private Optional<HttpResponseStatus> push(HttpContent content) {
-        return stream != null && !stream.push(content.content())
-                ? Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE)
-                : Optional.empty();
-    }
-
-    private Optional<HttpResponseStatus> aggregate(HttpContent content) {
-        if (body.length() + content.content().readableBytes() > bodyLimit()) {
-            return Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
-        }
-        return body.append(content.content()) ? Optional.empty() : Optional.of(memory.shedStatus());
+        return Optional.empty();
     }
 
     /** Discards a chunk, recording only whether it ends the body. */
@@ -226,11 +221,8 @@ final class InboundRequest {
 
     /** Returns whether the next object can be consumed while the request is being handled. */
     boolean canAccept(Object next) {
-        return stream != null
-                && !isComplete
-                && (stream.hasDemand()
-                        || deferredBody != null
-                        || (next instanceof LastHttpContent end && !end.content().isReadable()));
+        boolean isEmptyEnd = next instanceof LastHttpContent end && !end.content().isReadable();
+        return waitsForClient() || (stream != null && !isComplete && isEmptyEnd);
     }
 
     /** Returns whether the handler is waiting for more of the body. */
@@ -268,10 +260,6 @@ final class InboundRequest {
         return Optional.ofNullable(upgrade);
     }
 
-    HttpHandler handler() {
-        return requireRouted(handling).handler();
-    }
-
     /** Returns the request for the handler, including the body if it was aggregated. */
     HttpRequest request() {
         return body.length() == 0
@@ -291,15 +279,13 @@ final class InboundRequest {
     }
 
     Duration bodyTimeout() {
-        return handling == null
-                ? listenerContext.limits().requestTimeout()
-                : handling.bodyTimeout().orElse(listenerContext.limits().requestTimeout());
+        Duration timeout = listenerContext.limits().requestTimeout();
+        return handling == null ? timeout : handling.bodyTimeout().orElse(timeout);
     }
 
     Duration responseTimeout() {
-        return handling == null
-                ? listenerContext.limits().responseTimeout()
-                : handling.responseTimeout().orElse(listenerContext.limits().responseTimeout());
+        Duration timeout = listenerContext.limits().responseTimeout();
+        return handling == null ? timeout : handling.responseTimeout().orElse(timeout);
     }
 
     private long bodyLimit() {

@@ -1,42 +1,36 @@
 package io.patchbay.http.server;
 
-import io.netty.channel.Channel;
 import io.patchbay.api.transport.ConnectionInfo;
-import io.patchbay.http.message.ForwardedHeaders;
 import io.patchbay.http.stream.RequestBodyBudget;
 import io.patchbay.net.EventLoops;
 
-import java.util.Map;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
- * State shared by all connections of a listener.
+ * The state of a listener as seen by one accepted connection and its HTTP/2 streams.
  *
- * @param loops the event loops of the connections
- * @param forwardedHeaders the policy for proxy headers
- * @param defaultHeaders the headers added to every response that does not set them
- * @param infoProvider returns the connection info of a channel; called on its event loop
+ * @param settings the settings at the time the connection was accepted
+ * @param overLimit whether to respond with 503 because the connection limit is exceeded
+ * @param connectionInfo supplies the connection info; called on the connection's event loop
  */
 record ListenerContext(
         EventLoops loops,
         RouteTable routeTable,
         HttpCounters counters,
         RequestBodyBudget budget,
-        HttpLimits limits,
-        ForwardedHeaders forwardedHeaders,
-        Map<String, String> defaultHeaders,
-        Function<Channel, ConnectionInfo> infoProvider) {
+        HttpSettings settings,
+        boolean overLimit,
+        Supplier<ConnectionInfo> connectionInfo) {
 
-    /** Returns a copy with a different connection info provider. */
-    ListenerContext withInfoProvider(Function<Channel, ConnectionInfo> provider) {
-        return new ListenerContext(
-                loops,
-                routeTable,
-                counters,
-                budget,
-                limits,
-                forwardedHeaders,
-                defaultHeaders,
-                provider);
+    /** Caches the connection info, which is expensive to compute with TLS. */
+    ListenerContext {
+        Supplier<ConnectionInfo> source = connectionInfo;
+        var cache = new AtomicReference<ConnectionInfo>();
+        connectionInfo = () -> cache.updateAndGet(info -> info == null ? source.get() : info);
+    }
+
+    HttpLimits limits() {
+        return settings.limits();
     }
 }

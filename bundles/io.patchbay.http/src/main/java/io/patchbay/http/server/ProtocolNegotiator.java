@@ -8,17 +8,14 @@ import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.patchbay.http.stream.Deadline;
+import io.patchbay.net.NettyChannels;
 import io.patchbay.net.ShutdownEvent;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Selects HTTP/1.1 or HTTP/2 for a new connection. Must be called on the event loop. */
 final class ProtocolNegotiator {
-    private static final Logger LOG = LoggerFactory.getLogger(ProtocolNegotiator.class);
 
     /** The protocols offered through ALPN, in order of preference. */
     static final List<String> ALPN_PROTOCOLS =
@@ -26,47 +23,38 @@ final class ProtocolNegotiator {
 
     private ProtocolNegotiator() {}
 
-    /**
-     * Installs HTTP handling on a new channel.
-     *
-     * @param overLimit whether to respond with 503 because the connection limit is exceeded
-     */
-    static void install(Channel channel, ListenerContext listenerContext, boolean overLimit) {
+    /** Installs HTTP handling on a new channel. */
+    static void install(Channel channel, ListenerContext listenerContext) {
         if (listenerContext.limits().streamsMax() == 0) {
-            Http1Pipeline.install(channel, listenerContext, overLimit);
+            Http1Pipeline.install(channel, listenerContext);
         } else if (channel.pipeline().get(SslHandler.class) == null) {
-            channel.pipeline().addLast(new PrefaceDetector(channel, listenerContext, overLimit));
+            channel.pipeline().addLast(new PrefaceDetector(channel, listenerContext));
         } else {
-            channel.pipeline().addLast(new AlpnHandler(listenerContext, overLimit));
+            channel.pipeline().addLast(new AlpnHandler(listenerContext));
         }
     }
 
     /** Selects the protocol of a TLS connection through ALPN (RFC 7301). */
     private static final class AlpnHandler extends ApplicationProtocolNegotiationHandler {
         private final ListenerContext listenerContext;
-        private final boolean overLimit;
 
-        AlpnHandler(ListenerContext listenerContext, boolean overLimit) {
+        AlpnHandler(ListenerContext listenerContext) {
             super(ApplicationProtocolNames.HTTP_1_1);
             this.listenerContext = listenerContext;
-            this.overLimit = overLimit;
         }
 
         @Override
         protected void configurePipeline(ChannelHandlerContext ctx, String protocol) {
             if (protocol.equals(ApplicationProtocolNames.HTTP_2)) {
-                Http2ConnectionHandler.install(ctx.channel(), listenerContext, overLimit);
+                Http2ConnectionHandler.install(ctx.channel(), listenerContext);
             } else {
-                Http1Pipeline.install(ctx.channel(), listenerContext, overLimit);
+                Http1Pipeline.install(ctx.channel(), listenerContext);
             }
         }
 
         @Override
         protected void handshakeFailure(ChannelHandlerContext ctx, Throwable cause) {
-            LOG.debug(
-                    "TLS handshake with {} failed: {}",
-                    ctx.channel().remoteAddress(),
-                    cause.toString());
+            NettyChannels.logPeerFailure("TLS", ctx.channel(), cause);
             ctx.close();
         }
 
@@ -86,15 +74,13 @@ final class ProtocolNegotiator {
 
     /** Detects cleartext HTTP/2 with prior knowledge by its preface (RFC 9113 section 3.3). */
     private static final class PrefaceDetector extends ByteToMessageDecoder {
-        private static final byte[] PREFACE = "PRI ".getBytes(StandardCharsets.US_ASCII);
+        private static final String PREFACE = "PRI ";
 
         private final ListenerContext listenerContext;
-        private final boolean overLimit;
         private final Deadline deadline;
 
-        PrefaceDetector(Channel channel, ListenerContext listenerContext, boolean overLimit) {
+        PrefaceDetector(Channel channel, ListenerContext listenerContext) {
             this.listenerContext = listenerContext;
-            this.overLimit = overLimit;
             this.deadline = new Deadline(channel.eventLoop(), channel::close);
         }
 
@@ -110,16 +96,13 @@ final class ProtocolNegotiator {
 
         @Override
         protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-            int available = Math.min(in.readableBytes(), PREFACE.length);
-            for (int i = 0; i < available; i++) {
-                if (in.getByte(in.readerIndex() + i) != PREFACE[i]) {
-                    Http1Pipeline.install(ctx.channel(), listenerContext, overLimit);
-                    ctx.pipeline().remove(this);
-                    return;
-                }
-            }
-            if (available == PREFACE.length) {
-                Http2ConnectionHandler.install(ctx.channel(), listenerContext, overLimit);
+            int available = Math.min(in.readableBytes(), PREFACE.length());
+            if (!PREFACE.startsWith(
+                    in.toString(in.readerIndex(), available, StandardCharsets.ISO_8859_1))) {
+                Http1Pipeline.install(ctx.channel(), listenerContext);
+                ctx.pipeline().remove(this);
+            } else if (available == PREFACE.length()) {
+                Http2ConnectionHandler.install(ctx.channel(), listenerContext);
                 ctx.pipeline().remove(this);
             }
         }
@@ -134,10 +117,7 @@ final class ProtocolNegotiator {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            LOG.debug(
-                    "Connection with {} failed: {}",
-                    ctx.channel().remoteAddress(),
-                    cause.toString());
+            NettyChannels.logPeerFailure("HTTP", ctx.channel(), cause);
             ctx.close();
         }
     }

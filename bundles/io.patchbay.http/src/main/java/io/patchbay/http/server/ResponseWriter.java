@@ -1,11 +1,11 @@
 package io.patchbay.http.server;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.concurrent.Future;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.http.message.GzipCompressor;
 import io.patchbay.http.message.NettyResponseFactory;
@@ -19,11 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 
 /** Writes the responses of one connection, one at a time. Confined to the event loop. */
 final class ResponseWriter implements OutgoingBody.Callback {
@@ -68,71 +65,50 @@ final class ResponseWriter implements OutgoingBody.Callback {
 
     /** Sends the response, or a 500 response if it is invalid. */
     void respond(RequestHead request, HttpResponse response, boolean keepOpen) {
-        deadline.set(listenerContext.limits().responseTimeout());
+        restartTimeout();
+        keepAlive = keepOpen;
         int minBytes = listenerContext.limits().compressionMinBytes();
         if (minBytes == 0 || !GzipCompressor.isCompressible(response, minBytes)) {
-            transmit(request, response, false, keepOpen);
+            transmit(request, response, false);
         } else if (request.isHead() || !request.acceptsGzip()) {
-            transmit(request, response.withHeader("vary", "accept-encoding"), false, keepOpen);
+            transmit(request, response.withHeader("vary", "accept-encoding"), false);
         } else {
-            compress(request, response.withHeader("vary", "accept-encoding"), keepOpen);
+            compress(request, response.withHeader("vary", "accept-encoding"));
         }
     }
 
     /**
      * Sends the response compressed. Large aggregated bodies are compressed on a virtual thread.
      */
-    private void compress(RequestHead request, HttpResponse response, boolean keepOpen) {
-        var headers = GzipCompressor.headers(response);
+    private void compress(RequestHead request, HttpResponse response) {
         if (response.stream().isPresent()) {
-            var body = response.stream();
-            transmit(
-                    request,
-                    new HttpResponse(response.status(), headers, response.body(), body),
-                    true,
-                    keepOpen);
+            transmit(request, GzipCompressor.withBody(response, response.body()), true);
         } else if (response.body().length <= MAX_INLINE_COMPRESSION_BYTES) {
-            transmit(request, compressed(response, headers), false, keepOpen);
+            transmit(request, GzipCompressor.compress(response), false);
         } else {
             ChannelMemoryAccount memory = ChannelMemoryAccount.of(channel);
             memory.adjust(response.body().length);
             Runnable releaseMemory = memory.retain();
+            Consumer<HttpResponse> onCompressed =
+                    gzipped -> {
+                        releaseMemory.run();
+                        memory.adjust(-response.body().length);
+                        transmit(request, gzipped, false);
+                    };
             Thread.startVirtualThread(
                     () -> {
-                        HttpResponse gzipped = compressed(response, headers);
-                        channel.eventLoop()
-                                .execute(
-                                        () -> {
-                                            releaseMemory.run();
-                                            memory.adjust(-response.body().length);
-                                            transmit(request, gzipped, false, keepOpen);
-                                        });
+                        HttpResponse gzipped = GzipCompressor.compress(response);
+                        channel.eventLoop().execute(() -> onCompressed.accept(gzipped));
                     });
         }
     }
 
-    private static HttpResponse compressed(
-            HttpResponse response, Map<String, List<String>> headers) {
-        return new HttpResponse(
-                response.status(),
-                headers,
-                GzipCompressor.compress(response.body()),
-                Optional.empty());
-    }
-
-    private void transmit(
-            RequestHead request,
-            HttpResponse response,
-            boolean compressesStream,
-            boolean keepOpen) {
+    private void transmit(RequestHead request, HttpResponse response, boolean compressesStream) {
         try {
             if (response.stream().isPresent()) {
-                stream(request, response, response.stream().get(), compressesStream, keepOpen);
+                stream(request, response, compressesStream);
             } else {
-                send(
-                        NettyResponseFactory.full(
-                                request, response, listenerContext.defaultHeaders(), keepOpen),
-                        keepOpen);
+                send(request, response);
             }
         } catch (IllegalArgumentException e) {
             LOG.error(
@@ -140,60 +116,39 @@ final class ResponseWriter implements OutgoingBody.Callback {
                     request.path(),
                     e);
             OutgoingBody.discard(response);
-            HttpResponse errorResponse = problem(HttpResponseStatus.INTERNAL_SERVER_ERROR);
-            send(
-                    NettyResponseFactory.full(
-                            request, errorResponse, listenerContext.defaultHeaders(), keepOpen),
-                    keepOpen);
+            send(request, problem(HttpResponseStatus.INTERNAL_SERVER_ERROR));
         }
     }
 
-    private void send(DefaultFullHttpResponse response, boolean keepOpen) {
+    private void send(RequestHead request, HttpResponse source) {
+        Map<String, String> defaultHeaders = listenerContext.settings().headers();
+        var response = new NettyResponseFactory(request, source, defaultHeaders, keepAlive).full();
         listenerContext.counters().responded(response.status().code());
-        keepAlive = keepOpen;
         int bytes = response.content().readableBytes();
         if (bytes > OutgoingBody.SLICE_BYTES) {
-            channel.write(
-                    new DefaultHttpResponse(
-                            response.protocolVersion(), response.status(), response.headers()));
+            HttpVersion version = response.protocolVersion();
+            channel.write(new DefaultHttpResponse(version, response.status(), response.headers()));
             OutgoingBody.writeSlices(channel, response.content(), this);
             onBodyEnd(LastHttpContent.EMPTY_LAST_CONTENT);
         } else {
-            channel.writeAndFlush(response)
-                    .addListener(
-                            sent -> {
-                                if (sent.isSuccess()) {
-                                    callback.onWritten(bytes);
-                                }
-                                onWriteComplete((ChannelFuture) sent);
-                            });
+            channel.writeAndFlush(response).addListener(sent -> onWriteComplete(sent, bytes));
         }
     }
 
-    private void stream(
-            RequestHead request,
-            HttpResponse response,
-            Flow.Publisher<ByteBuffer> body,
-            boolean compressesStream,
-            boolean keepOpen) {
+    private void stream(RequestHead request, HttpResponse response, boolean compressesStream) {
         long length = NettyResponseFactory.length(response);
         boolean sendsBody =
                 !request.isHead() && NettyResponseFactory.mayHaveBody(response.status());
-        keepAlive = keepOpen && (length >= 0 || !sendsBody || request.supportsChunked());
-        DefaultHttpResponse head =
-                NettyResponseFactory.streamed(
-                        request, response, listenerContext.defaultHeaders(), keepAlive);
+        boolean keepOpen = keepAlive && (length >= 0 || !sendsBody || request.supportsChunked());
+        Map<String, String> defaultHeaders = listenerContext.settings().headers();
+        var head = new NettyResponseFactory(request, response, defaultHeaders, keepOpen).streamed();
+        keepAlive = keepOpen;
         listenerContext.counters().responded(head.status().code());
         channel.writeAndFlush(head);
-        stream =
-                new OutgoingBody(
-                        channel,
-                        this,
-                        length,
-                        sendsBody,
-                        compressesStream ? new GzipCompressor() : null);
+        GzipCompressor compressor = compressesStream ? new GzipCompressor() : null;
+        stream = new OutgoingBody(channel, this, length, sendsBody, compressor);
         try {
-            body.subscribe(stream);
+            response.stream().orElseThrow().subscribe(stream);
         } catch (RuntimeException | LinkageError e) {
             cancel();
             onBodyError(e);
@@ -228,7 +183,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
         if (channel.isWritable()) {
             deadline.clear();
         } else {
-            deadline.set(listenerContext.limits().responseTimeout());
+            restartTimeout();
         }
     }
 
@@ -236,7 +191,7 @@ final class ResponseWriter implements OutgoingBody.Callback {
     public void onWritten(int bytes) {
         callback.onWritten(bytes);
         if (stream == null) {
-            deadline.set(listenerContext.limits().responseTimeout());
+            restartTimeout();
         } else {
             onProgress();
         }
@@ -245,8 +200,8 @@ final class ResponseWriter implements OutgoingBody.Callback {
     @Override
     public void onBodyEnd(LastHttpContent last) {
         stream = null;
-        deadline.set(listenerContext.limits().responseTimeout());
-        channel.writeAndFlush(last).addListener(sent -> onWriteComplete((ChannelFuture) sent));
+        restartTimeout();
+        channel.writeAndFlush(last).addListener(sent -> onWriteComplete(sent, 0));
     }
 
     @Override
@@ -256,11 +211,16 @@ final class ResponseWriter implements OutgoingBody.Callback {
         callback.onFailed(cause);
     }
 
-    private void onWriteComplete(ChannelFuture future) {
+    private void onWriteComplete(Future<?> future, int bodyBytes) {
         if (future.isSuccess()) {
+            callback.onWritten(bodyBytes);
             callback.onSent(keepAlive);
         } else if (future.cause() != null) {
             callback.onFailed(future.cause());
         }
+    }
+
+    private void restartTimeout() {
+        deadline.set(listenerContext.limits().responseTimeout());
     }
 }

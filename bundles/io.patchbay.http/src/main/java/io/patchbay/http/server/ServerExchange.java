@@ -169,7 +169,8 @@ final class ServerExchange implements HttpExchange {
         try {
             task.run();
         } catch (RuntimeException | LinkageError e) {
-            LOG.error("Abort callback of an HTTP request failed", e);
+            LOG.error(
+                    "A route's callback failed after its HTTP request was aborted; ignoring it", e);
         }
     }
 

@@ -2,7 +2,6 @@ package io.patchbay.http.spi;
 
 import io.patchbay.api.config.ConfigReader;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -26,9 +25,8 @@ public final class AllowedOrigins {
 
     private AllowedOrigins(List<String> patterns) {
         this.patterns = patterns;
-        var rules = new ArrayList<Predicate<String>>();
-        patterns.forEach(pattern -> rules.add(rule(pattern)));
-        this.rule = rules.stream().reduce(origin -> false, Predicate::or);
+        this.rule =
+                patterns.stream().map(AllowedOrigins::rule).reduce(origin -> false, Predicate::or);
     }
 
     /**

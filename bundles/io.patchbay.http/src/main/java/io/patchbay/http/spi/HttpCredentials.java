@@ -40,15 +40,10 @@ public record HttpCredentials(Dict hello, String secret) {
     /** Extracts a user name and password (RFC 7617). */
     public static Optional<HttpCredentials> basic(HttpRequest request) {
         return authorization(request, "basic")
-                .flatMap(value -> decode(Base64.getDecoder(), value))
+                .flatMap(HttpCredentials::decode)
                 .filter(text -> text.indexOf(':') > 0)
-                .map(
-                        text -> {
-                            int colon = text.indexOf(':');
-                            return new HttpCredentials(
-                                    hello(text.substring(0, colon), List.of("password")),
-                                    text.substring(colon + 1));
-                        });
+                .map(text -> text.split(":", 2))
+                .map(pair -> new HttpCredentials(hello(pair[0], List.of("password")), pair[1]));
     }
 
     /** Extracts a bearer token (RFC 6750). */
@@ -81,7 +76,7 @@ public record HttpCredentials(Dict hello, String secret) {
     }
 
     private static Optional<String> authorization(HttpRequest request, String scheme) {
-        List<String> headers = request.headers().getOrDefault("authorization", List.of());
+        List<String> headers = request.header("authorization");
         String[] parts =
                 headers.size() == 1 ? headers.get(0).strip().split(" +", 2) : new String[0];
         return parts.length == 2 && parts[0].toLowerCase(Locale.ROOT).equals(scheme)
@@ -90,21 +85,18 @@ public record HttpCredentials(Dict hello, String secret) {
     }
 
     private static Map<?, ?> claims(String part) {
-        Optional<String> json = decode(Base64.getUrlDecoder(), part);
         try {
-            return json.isPresent()
-                            && Json.readUntrusted(json.get().getBytes(StandardCharsets.UTF_8))
-                                    instanceof Map<?, ?> claims
-                    ? claims
-                    : Map.of();
-        } catch (InvalidJsonException e) {
+            Object json = Json.readUntrusted(Base64.getUrlDecoder().decode(part));
+            return json instanceof Map<?, ?> claims ? claims : Map.of();
+        } catch (InvalidJsonException | IllegalArgumentException e) {
             return Map.of();
         }
     }
 
-    private static Optional<String> decode(Base64.Decoder decoder, String text) {
+    private static Optional<String> decode(String text) {
         try {
-            return Optional.of(new String(decoder.decode(text), StandardCharsets.UTF_8));
+            return Optional.of(
+                    new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.http.message.GzipCompressor;
+import io.patchbay.net.NettyChannels;
 
 import org.jspecify.annotations.Nullable;
 
@@ -70,8 +71,10 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
     }
 
     /** Cancels the body stream of a response that will not be sent. */
-    public static void discard(HttpResponse response) {
-        response.stream().ifPresent(body -> body.subscribe(new CancelingSubscriber()));
+    public static void discard(@Nullable HttpResponse response) {
+        if (response != null && response.stream().isPresent()) {
+            response.stream().get().subscribe(new CancelingSubscriber());
+        }
     }
 
     /** Requests the next chunk if the channel is writable and none is outstanding. */
@@ -92,45 +95,45 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
 
     @Override
     public void onSubscribe(Flow.Subscription newSubscription) {
-        runOnEventLoop(
-                () -> {
-                    subscription = newSubscription;
-                    if (isTerminated) {
-                        newSubscription.cancel();
-                    } else if (sendsBody) {
-                        requestIfWritable();
-                    } else {
-                        cancel();
-                        callback.onBodyEnd(LastHttpContent.EMPTY_LAST_CONTENT);
-                    }
-                });
+        NettyChannels.runOnEventLoop(channel, () -> start(newSubscription));
+    }
+
+    private void start(Flow.Subscription newSubscription) {
+        subscription = newSubscription;
+        if (isTerminated) {
+            newSubscription.cancel();
+        } else if (sendsBody) {
+            requestIfWritable();
+        } else {
+            cancel();
+            callback.onBodyEnd(LastHttpContent.EMPTY_LAST_CONTENT);
+        }
     }
 
     @Override
     public void onNext(ByteBuffer chunk) {
-        runOnEventLoop(() -> write(chunk));
+        NettyChannels.runOnEventLoop(channel, () -> write(chunk));
     }
 
     @Override
     public void onError(Throwable cause) {
-        runOnEventLoop(() -> fail(cause));
+        NettyChannels.runOnEventLoop(channel, () -> fail(cause));
     }
 
     @Override
     public void onComplete() {
-        runOnEventLoop(
-                () -> {
-                    if (remainingBytes > 0) {
-                        fail(
-                                new IOException(
-                                        "Body ended "
-                                                + remainingBytes
-                                                + " bytes short of its Content-Length"));
-                    } else if (!isTerminated) {
-                        isTerminated = true;
-                        callback.onBodyEnd(lastContent());
-                    }
-                });
+        NettyChannels.runOnEventLoop(channel, this::finish);
+    }
+
+    private void finish() {
+        if (remainingBytes > 0) {
+            fail(
+                    new IOException(
+                            "Body ended " + remainingBytes + " bytes short of its Content-Length"));
+        } else if (!isTerminated) {
+            isTerminated = true;
+            callback.onBodyEnd(lastContent());
+        }
     }
 
     private LastHttpContent lastContent() {
@@ -189,14 +192,6 @@ public final class OutgoingBody implements Flow.Subscriber<ByteBuffer> {
         isTerminated = true;
         if (compressor != null) {
             compressor.close();
-        }
-    }
-
-    private void runOnEventLoop(Runnable task) {
-        if (channel.eventLoop().inEventLoop()) {
-            task.run();
-        } else {
-            channel.eventLoop().execute(task);
         }
     }
 

@@ -22,7 +22,7 @@ record EndpointSettings(
         int connectionsMax,
         int messageLimitBytes,
         Duration reconnectTimeout) {
-    private static final int DAY_MS = 86_400_000;
+
     private static final int MIN_LIMIT_BYTES = 128;
     private static final int MAX_LIMIT_BYTES = 1 << 30;
 
@@ -46,7 +46,7 @@ record EndpointSettings(
                 AllowedOrigins.of(settings, "origins"),
                 settings.getInt("connections.max", 0, Integer.MAX_VALUE),
                 settings.getInt("message.limit.bytes", MIN_LIMIT_BYTES, MAX_LIMIT_BYTES),
-                Duration.ofMillis(settings.getInt("reconnect.timeout.ms", 1, DAY_MS)));
+                settings.getMillis("reconnect.timeout.ms", 1));
     }
 
     boolean isFull(int connections) {

@@ -2,7 +2,9 @@ package io.patchbay.http.wamp;
 
 import io.patchbay.api.config.ConfigException;
 import io.patchbay.api.config.ConfigReader;
+import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.http.HttpRoute;
+import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.metrics.MetricSource.Sink;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.net.EventLoops;
@@ -10,7 +12,6 @@ import io.patchbay.net.EventLoops;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
-import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,14 +23,14 @@ import java.util.function.Supplier;
 /**
  * The shared implementation of WAMP transports based on HTTP requests (WAMP specification, "HTTP
  * Longpoll Transport"). Under one path it serves {@code open}, which returns a connection ID, and
- * {@code send}, {@code receive} and {@code close} under that ID. Transport components delegate to
- * this class. Thread-safe.
+ * {@code send}, {@code receive} and {@code close} under that ID. Transport components extend this
+ * class. Thread-safe.
  *
  * <p>It reads the settings {@code listener}, {@code path}, {@code origins}, {@code
  * connections.max}, {@code message.limit.bytes} and {@code reconnect.timeout.ms}, in addition to
  * those of the {@link DeliveryMode}.
  */
-public final class HttpTransport {
+public class HttpTransport implements MetricSource, ReadyCheck {
     private static final Logger LOG = LoggerFactory.getLogger(HttpTransport.class);
 
     private final RouteRegistrar registrar;
@@ -54,12 +55,8 @@ public final class HttpTransport {
         /** Returns a registrar that registers routes as OSGi services of the bundle. */
         static RouteRegistrar of(BundleContext bundle) {
             return (route, listener) -> {
-                ServiceRegistration<?> registration =
-                        bundle.registerService(
-                                HttpRoute.class,
-                                route,
-                                FrameworkUtil.asDictionary(Map.of(HttpRoute.LISTENER, listener)));
-                return registration::unregister;
+                var properties = FrameworkUtil.asDictionary(Map.of(HttpRoute.LISTENER, listener));
+                return bundle.registerService(HttpRoute.class, route, properties)::unregister;
             };
         }
     }
@@ -84,16 +81,18 @@ public final class HttpTransport {
     /**
      * Applies a configuration. If it is invalid, logs the error once and keeps the previous one.
      */
-    public synchronized void configure(Supplier<ConfigReader> configuration) {
+    public final synchronized void configure(Supplier<ConfigReader> configuration) {
         try {
             ConfigReader next = configuration.get();
             apply(EndpointSettings.of(next), deliveryModeFactory.apply(next));
         } catch (ConfigException e) {
             if (settings == null) {
                 configError = e.getMessage();
-                LOG.error("Cannot start HTTP transport: {}", e.getMessage());
+                LOG.error("Cannot start WAMP-over-HTTP transport: {}", e.getMessage());
             } else {
-                LOG.error("{}; keeping the previous configuration", e.getMessage());
+                LOG.error(
+                        "Invalid transport configuration: {}; keeping the previous configuration",
+                        e.getMessage());
             }
         }
     }
@@ -114,7 +113,7 @@ public final class HttpTransport {
      * Closes all sessions with GOODBYE and unmounts the route. Blocks. Must not be called on an
      * event loop.
      */
-    public synchronized void close() {
+    public final synchronized void close() {
         if (endpoint != null) {
             endpoint.close();
             endpoint = null;
@@ -126,12 +125,14 @@ public final class HttpTransport {
     }
 
     /** Returns the configuration error that prevents the transport from starting, if any. */
-    public Optional<String> unmetCondition() {
+    @Override
+    public final Optional<String> unmetCondition() {
         return Optional.ofNullable(configError);
     }
 
     /** Reports the transport's metrics, if it is mounted. */
-    public synchronized void collect(Sink sink) {
+    @Override
+    public final synchronized void collect(Sink sink) {
         if (endpoint != null) {
             endpoint.collect(sink);
         }

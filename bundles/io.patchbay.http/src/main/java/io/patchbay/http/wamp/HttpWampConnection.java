@@ -11,6 +11,7 @@ import io.patchbay.api.transport.Connection;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
 import io.patchbay.http.stream.Deadline;
+import io.patchbay.net.EventLoops;
 import io.patchbay.net.MemoryBudget;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TrafficCounters;
@@ -79,17 +80,16 @@ final class HttpWampConnection implements Connection {
      * @param onClosed run once when the connection has closed
      */
     HttpWampConnection(
-            EventLoop eventLoop,
-            NettyLoop loop,
+            EventLoops loops,
             ConnectionInfo info,
             Subprotocol subprotocol,
             DeliveryMode deliveryMode,
             EndpointSettings settings,
             TrafficCounters traffic,
-            MemoryBudget budget,
             Runnable onClosed) {
-        this.budget = budget;
-        this.loop = loop;
+        EventLoop eventLoop = loops.workers().next();
+        this.budget = loops.unauthenticatedBudget();
+        this.loop = loops.loop(eventLoop);
         this.info = info;
         this.subprotocol = subprotocol;
         this.deliveryMode = deliveryMode;
@@ -125,11 +125,8 @@ final class HttpWampConnection implements Connection {
         trusted = false;
         if (account == null && !closed) {
             account = budget.open(() -> loop.execute(this::closeNow));
-            reserveMemory(
-                    CONNECTION_BYTES
-                            + DecodeBudget.sizeOf(info.cookies())
-                            + outbox.pendingBytes()
-                            + queuedBytes);
+            long buffered = outbox.pendingBytes() + queuedBytes;
+            reserveMemory(CONNECTION_BYTES + DecodeBudget.sizeOf(info.cookies()) + buffered);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.patchbay.http.wamp;
 
-import io.netty.channel.EventLoop;
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.http.HttpResponse;
 import io.patchbay.api.http.HttpRoute;
@@ -27,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
  * The HTTP route that opens logical WAMP connections and dispatches later requests to them.
@@ -123,8 +123,8 @@ final class HttpWampEndpoint implements HttpRoute {
         if (!origins.stream().allMatch(settings.origins()::allows)) {
             return reject("forbidden_origin", TransportResponses.error(403, "forbidden_origin"));
         }
-        CompletionStage<HttpResponse> responseFuture = dispatch(request, parseOperation(request));
-        return responseFuture.thenApply(response -> withHeaders(response, origins));
+        return dispatch(request, parseOperation(request))
+                .thenApply(response -> withHeaders(response, origins));
     }
 
     private static HttpResponse withHeaders(HttpResponse response, List<String> origins) {
@@ -148,13 +148,13 @@ final class HttpWampEndpoint implements HttpRoute {
                 && !operation.is("open")
                 && !operation.is("send")
                 && !operation.is("close")) {
-            return completed(TransportResponses.notFound());
+            return completedStage(TransportResponses.notFound());
         }
         if (request.method().equals("OPTIONS")) {
-            return completed(TransportResponses.preflight(method));
+            return completedStage(TransportResponses.preflight(method));
         }
         if (!request.method().equals(method)) {
-            return completed(TransportResponses.methodNotAllowed(method));
+            return completedStage(TransportResponses.methodNotAllowed(method));
         }
         return operation.is("open") ? open(request) : dispatchToConnection(request, operation);
     }
@@ -162,40 +162,33 @@ final class HttpWampEndpoint implements HttpRoute {
     private CompletionStage<HttpResponse> dispatchToConnection(
             HttpRequest request, Operation operation) {
         HttpWampConnection connection = connections.get(operation.id());
+        HttpResponse success = HttpResponse.of(deliveryMode.successStatus());
         if (connection == null) {
-            boolean isClose = operation.is("close");
-            return completed(
-                    isClose
-                            ? HttpResponse.of(deliveryMode.successStatus())
-                            : TransportResponses.notFound());
+            return completedStage(operation.is("close") ? success : TransportResponses.notFound());
         }
         Map<String, String> cookies = connection.info().cookies();
         if (!cookies.isEmpty()) {
-            var tickets = TicketCookies.of(request);
+            var tickets = new TicketCookies(request);
             if (!tickets.containsAll(cookies)) {
-                return completed(TransportResponses.error(401, "unauthorized"));
+                return completedStage(TransportResponses.error(401, "unauthorized"));
             }
             if (!operation.is("receive") && tickets.failsCsrfCheck()) {
                 return rejectCsrf();
             }
         }
-        var responseFuture = new CompletableFuture<HttpResponse>();
-        connection
-                .loop()
-                .execute(
-                        () -> {
-                            switch (operation.action()) {
-                                case "receive" -> connection.handleReceive(request, responseFuture);
-                                case "send" ->
-                                        connection.handleSend(request.body(), responseFuture);
-                                default -> {
-                                    connection.closeNow();
-                                    responseFuture.complete(
-                                            HttpResponse.of(deliveryMode.successStatus()));
-                                }
-                            }
-                        });
-        return responseFuture;
+        var response = new CompletableFuture<HttpResponse>();
+        Runnable task =
+                switch (operation.action()) {
+                    case "receive" -> () -> connection.handleReceive(request, response);
+                    case "send" -> () -> connection.handleSend(request.body(), response);
+                    default ->
+                            () -> {
+                                connection.closeNow();
+                                response.complete(success);
+                            };
+                };
+        connection.loop().execute(task);
+        return response;
     }
 
     private CompletionStage<HttpResponse> rejectCsrf() {
@@ -204,7 +197,7 @@ final class HttpWampEndpoint implements HttpRoute {
 
     private CompletionStage<HttpResponse> open(HttpRequest request) {
         DeliveryMode mode = deliveryMode;
-        var tickets = TicketCookies.of(request);
+        var tickets = new TicketCookies(request);
         if (tickets.failsCsrfCheck()) {
             return rejectCsrf();
         }
@@ -215,20 +208,16 @@ final class HttpWampEndpoint implements HttpRoute {
             return reject("invalid_json", TransportResponses.error(400, "invalid_json"));
         }
         String suffix = mode.subprotocolSuffix();
-        Function<String, String> stripSuffix =
-                name ->
-                        name.endsWith(suffix)
-                                ? name.substring(0, name.length() - suffix.length())
-                                : name;
         for (String name : names) {
+            String baseName =
+                    name.endsWith(suffix)
+                            ? name.substring(0, name.length() - suffix.length())
+                            : name;
             Optional<Subprotocol> subprotocol =
-                    Subprotocol.choose(List.of(stripSuffix.apply(name)), acceptor.serializers())
-                            .filter(mode::supports);
-            if (subprotocol.isPresent()) {
-                return open(
-                        name,
-                        subprotocol.get(),
-                        connectionInfo(request.connection(), tickets.csrfVerified()));
+                    Subprotocol.choose(List.of(baseName), acceptor.serializers());
+            if (subprotocol.isPresent() && mode.supports(subprotocol.get())) {
+                ConnectionInfo info = connectionInfo(request.connection(), tickets.csrfVerified());
+                return open(name, subprotocol.get(), info);
             }
         }
         List<String> supported =
@@ -258,43 +247,33 @@ final class HttpWampEndpoint implements HttpRoute {
     private CompletionStage<HttpResponse> open(
             String name, Subprotocol subprotocol, ConnectionInfo info) {
         String id = RandomSecrets.base64Url(ID_BYTES);
-        EventLoop eventLoop = loops.workers().next();
+        Runnable onClosed = () -> onConnectionClosed(id);
         var connection =
                 new HttpWampConnection(
-                        eventLoop,
-                        loops.loop(eventLoop),
+                        loops,
                         info,
                         subprotocol,
                         deliveryMode,
                         settings,
                         counters.traffic(),
-                        loops.unauthenticatedBudget(),
-                        () -> onConnectionClosed(id));
-        var responseFuture = new CompletableFuture<HttpResponse>();
+                        onClosed);
+        var response = new CompletableFuture<HttpResponse>();
         connection
                 .loop()
-                .execute(
-                        () -> {
-                            boolean isOpen = !closing && register(id, connection, subprotocol);
-                            responseFuture.complete(
-                                    isOpen
-                                            ? TransportResponses.json(
-                                                    200, Map.of("protocol", name, "transport", id))
-                                            : countRejection(
-                                                    "router_full",
-                                                    TransportResponses.error(
-                                                            503, "too_many_connections")));
-                        });
-        return responseFuture;
+                .execute(() -> response.complete(register(id, name, connection, subprotocol)));
+        return response;
     }
 
-    private boolean register(String id, HttpWampConnection connection, Subprotocol subprotocol) {
+    /** Hands a connection to the router and returns the response to its open request. */
+    private HttpResponse register(
+            String id, String protocol, HttpWampConnection connection, Subprotocol subprotocol) {
         Optional<ConnectionHandler> peer =
-                settings.isFull(connections.size())
+                closing || settings.isFull(connections.size())
                         ? Optional.empty()
                         : acceptor.open(connection, subprotocol.serializer());
         if (peer.isEmpty()) {
-            return false;
+            counters.rejected("router_full");
+            return TransportResponses.error(503, "too_many_connections");
         }
         counters.accepted();
         connections.put(id, connection);
@@ -302,7 +281,7 @@ final class HttpWampEndpoint implements HttpRoute {
         if (closing) {
             connection.shutDown();
         }
-        return true;
+        return TransportResponses.json(200, Map.of("protocol", protocol, "transport", id));
     }
 
     private void onConnectionClosed(String id) {
@@ -328,16 +307,8 @@ final class HttpWampEndpoint implements HttpRoute {
     }
 
     private CompletionStage<HttpResponse> reject(String reason, HttpResponse response) {
-        return completed(countRejection(reason, response));
-    }
-
-    private HttpResponse countRejection(String reason, HttpResponse response) {
         counters.rejected(reason);
-        return response;
-    }
-
-    private static CompletionStage<HttpResponse> completed(HttpResponse response) {
-        return CompletableFuture.completedStage(response);
+        return completedStage(response);
     }
 
     void collect(Sink sink) {
@@ -352,10 +323,8 @@ final class HttpWampEndpoint implements HttpRoute {
         closing = true;
         connections.values().forEach(connection -> connection.loop().execute(connection::shutDown));
         if (!connections.isEmpty()) {
-            allClosed
-                    .completeOnTimeout(
-                            false, SHUTDOWN_GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+            long graceMillis = SHUTDOWN_GRACE_PERIOD.toMillis();
+            allClosed.completeOnTimeout(false, graceMillis, TimeUnit.MILLISECONDS).join();
         }
         connections.values().forEach(connection -> connection.loop().execute(connection::closeNow));
     }

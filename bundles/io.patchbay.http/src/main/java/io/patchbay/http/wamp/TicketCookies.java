@@ -23,24 +23,20 @@ final class TicketCookies {
     private final Map<String, String> presented = new TreeMap<>();
     private final Map<String, String> csrfVerified = new TreeMap<>();
 
-    private TicketCookies(HttpRequest request) {
+    TicketCookies(HttpRequest request) {
         Map<String, String> cookies = RouterCookies.of(request);
         String csrfToken = String.join(",", request.header("x-csrf-token"));
-        cookies.forEach(
-                (name, value) -> {
-                    if (name.startsWith(TICKET_PREFIX)) {
-                        presented.put(name, value);
-                        String realm = name.substring(TICKET_PREFIX.length());
-                        String expected = cookies.getOrDefault(CSRF_PREFIX + realm, "");
-                        if (!expected.isEmpty() && constantTimeEquals(expected, csrfToken)) {
-                            csrfVerified.put(name, value);
-                        }
-                    }
-                });
-    }
-
-    static TicketCookies of(HttpRequest request) {
-        return new TicketCookies(request);
+        for (var cookie : cookies.entrySet()) {
+            String name = cookie.getKey();
+            if (name.startsWith(TICKET_PREFIX)) {
+                presented.put(name, cookie.getValue());
+                String realm = name.substring(TICKET_PREFIX.length());
+                String expected = cookies.getOrDefault(CSRF_PREFIX + realm, "");
+                if (!expected.isEmpty() && constantTimeEquals(expected, csrfToken)) {
+                    csrfVerified.put(name, cookie.getValue());
+                }
+            }
+        }
     }
 
     /** Returns whether the request has tickets but none passes the CSRF check. */
@@ -56,11 +52,11 @@ final class TicketCookies {
     /** Returns whether the request carries all tickets with which the connection was opened. */
     boolean containsAll(Map<String, String> original) {
         return original.entrySet().stream()
-                .allMatch(
-                        ticket ->
-                                constantTimeEquals(
-                                        ticket.getValue(),
-                                        presented.getOrDefault(ticket.getKey(), "")));
+                .allMatch(ticket -> isPresented(ticket.getKey(), ticket.getValue()));
+    }
+
+    private boolean isPresented(String name, String ticket) {
+        return constantTimeEquals(ticket, presented.getOrDefault(name, ""));
     }
 
     private static boolean constantTimeEquals(String left, String right) {

@@ -266,7 +266,7 @@ class HttpListenerTest {
             assertThat(client.read(4)).asString().isEqualTo("LATE");
             // Apart from the listener's handlers, only the new protocol and the tail remain.
             assertThat(upgrade.pipelines.poll(10, TimeUnit.SECONDS))
-                    .filteredOn(name -> !name.matches("(ChannelMemoryAccount|NioTransport).*"))
+                    .filteredOn(name -> !name.matches("(ChannelMemoryAccount|NioWritePoller).*"))
                     .hasSize(2);
 
             fixture.listener().unbindUpgrade(upgrade);

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** A poll waits until a message is available, and returns multiple messages in batched mode. */
 record LongPollDeliveryMode(Duration idleTimeout, int successStatus) implements DeliveryMode {
-    private static final int DAY_MS = 86_400_000;
+
     private static final String SUCCESS_STATUS_KEY = "success.status";
 
     /**
@@ -24,8 +24,7 @@ record LongPollDeliveryMode(Duration idleTimeout, int successStatus) implements 
         if (successStatus != 202 && successStatus != 204) {
             throw settings.invalid(SUCCESS_STATUS_KEY, "202 or 204");
         }
-        return new LongPollDeliveryMode(
-                Duration.ofMillis(settings.getInt("poll.timeout.ms", 1, DAY_MS)), successStatus);
+        return new LongPollDeliveryMode(settings.getMillis("poll.timeout.ms", 1), successStatus);
     }
 
     @Override

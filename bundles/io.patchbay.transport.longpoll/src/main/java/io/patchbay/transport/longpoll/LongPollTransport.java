@@ -19,7 +19,6 @@ import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 import java.util.Map;
-import java.util.Optional;
 
 /** The component that mounts the long-poll transport on an HTTP listener. Thread-safe. */
 @Component(
@@ -28,7 +27,7 @@ import java.util.Optional;
         immediate = true,
         service = {MetricSource.class, ReadyCheck.class})
 @Designate(ocd = LongPollTransport.Config.class)
-public final class LongPollTransport implements MetricSource, ReadyCheck {
+public final class LongPollTransport extends HttpTransport {
     static final String PID = "io.patchbay.transport.longpoll";
 
     @ObjectClassDefinition(name = "Long-poll transport")
@@ -62,21 +61,14 @@ public final class LongPollTransport implements MetricSource, ReadyCheck {
         int success_status() default 202;
     }
 
-    private final HttpTransport transport;
-
     @Activate
     public LongPollTransport(
             BundleContext bundle,
             @Reference EventLoops loops,
             @Reference ConnectionAcceptor acceptor,
             Map<String, Object> properties) {
-        transport =
-                new HttpTransport(
-                        HttpTransport.RouteRegistrar.of(bundle),
-                        loops,
-                        acceptor,
-                        LongPollDeliveryMode::of);
-        transport.configure(() -> settings(properties));
+        super(RouteRegistrar.of(bundle), loops, acceptor, LongPollDeliveryMode::of);
+        modified(properties);
     }
 
     static ConfigReader settings(Map<String, Object> properties) {
@@ -85,21 +77,11 @@ public final class LongPollTransport implements MetricSource, ReadyCheck {
 
     @Modified
     void modified(Map<String, Object> properties) {
-        transport.configure(() -> settings(properties));
+        configure(() -> settings(properties));
     }
 
     @Deactivate
     void deactivate() {
-        transport.close();
-    }
-
-    @Override
-    public void collect(Sink sink) {
-        transport.collect(sink);
-    }
-
-    @Override
-    public Optional<String> unmetCondition() {
-        return transport.unmetCondition().map(error -> "longpoll: " + error);
+        close();
     }
 }

@@ -1,45 +1,26 @@
 package io.patchbay.transport.rawsocket;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.patchbay.api.transport.EventLoopExecutor.Timer;
+import io.patchbay.api.transport.Connection;
+import io.patchbay.api.transport.ConnectionHandler;
+import io.patchbay.net.Dialer;
 import io.patchbay.net.NettyLoop;
+import io.patchbay.net.TransportCounters;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
-/**
- * Performs the client side of the handshake, then replaces itself with the {@link
- * RawSocketFrameReader}. Specification: "RawSocket Transport", "Handshake".
- */
-final class ClientHandshake extends ChannelInboundHandlerAdapter {
-    private static final int OCTETS = 4;
-    private static final int MAGIC = 0x7f;
-
-    private final NettyLoop loop;
-    private final RawSocketSettings settings;
-    private final int serializerId;
-    private final ConnectionFactory connectionFactory;
+/** The client side of the handshake. */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
+final class ClientHandshake extends RawSocketHandshake {
+    private final int requestedSerializerId;
+    private final Dialer dialer;
+    private final Function<Connection, ConnectionHandler> onOpen;
     private final Consumer<Throwable> onFailure;
-    private int octets;
-    private int reply;
-    private boolean isDone;
-    private @Nullable Timer timer;
-
-    /** Creates the connection after a successful handshake. */
-    @FunctionalInterface
-    interface ConnectionFactory {
-        /**
-         * Creates the connection.
-         *
-         * @param peerLimit the maximum message size that the server accepts, in bytes
-         */
-        RawSocketConnection open(Channel channel, int peerLimit);
-    }
 
     /**
      * Creates the handler.
@@ -49,71 +30,47 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
     ClientHandshake(
             NettyLoop loop,
             RawSocketSettings settings,
+            TransportCounters counters,
             int serializerId,
-            ConnectionFactory connectionFactory,
+            Dialer dialer,
+            Function<Connection, ConnectionHandler> onOpen,
             Consumer<Throwable> onFailure) {
-        this.loop = loop;
-        this.settings = settings;
-        this.serializerId = serializerId;
-        this.connectionFactory = connectionFactory;
+        super(loop, settings, counters);
+        this.requestedSerializerId = serializerId;
+        this.dialer = dialer;
+        this.onOpen = onOpen;
         this.onFailure = onFailure;
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the channel
     public void channelActive(ChannelHandlerContext context) {
-        timer =
-                loop.schedule(
-                        () -> fail(context, new IOException("RawSocket handshake timed out")),
-                        settings.handshakeTimeout());
-        int request = MAGIC << 24 | settings.lengthNibble() << 20 | serializerId << 16;
-        context.writeAndFlush(context.alloc().buffer(OCTETS).writeInt(request));
+        startTimer(() -> fail(context, "RawSocket handshake timed out"));
+        int request = encode(settings.lengthNibble(), requestedSerializerId);
+        context.writeAndFlush(context.alloc().buffer(Integer.BYTES).writeInt(request));
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object message) {
-        var in = (ByteBuf) message;
-        try {
-            while (octets < OCTETS && in.isReadable()) {
-                reply = reply << 8 | in.readUnsignedByte();
-                octets++;
-            }
-            if (octets == OCTETS && !isDone) {
-                handleReply(context, in);
-            }
-        } finally {
-            in.release();
-        }
+    void onInvalidMagic(ChannelHandlerContext context) {
+        fail(context, "Invalid handshake reply; the server is not a WAMP RawSocket endpoint");
     }
 
-    private void handleReply(ChannelHandlerContext context, ByteBuf remaining) {
-        if (reply >>> 24 != MAGIC) {
-            fail(
-                    context,
-                    new IOException(
-                            "Invalid handshake reply; the server is not a WAMP RawSocket endpoint"));
-            return;
+    @Override
+    @Nullable RawSocketConnection onMessage(ChannelHandlerContext context) {
+        if (serializerId() != requestedSerializerId) {
+            fail(context, "RawSocket handshake rejected with code " + highNibble());
+            return null;
         }
-        if ((reply >>> 16 & 0xf) != serializerId) {
-            fail(
-                    context,
-                    new IOException(
-                            "RawSocket handshake rejected with code " + (reply >>> 20 & 0xf)));
-            return;
-        }
-        finish();
-        int peerLimit = RawSocketFrameHeader.MIN_LENGTH << (reply >>> 20 & 0xf);
-        RawSocketConnection connection = connectionFactory.open(context.channel(), peerLimit);
-        context.pipeline().replace(this, null, connection.reader());
-        // Pass any bytes after the handshake to the frame reader.
-        context.fireChannelRead(remaining.retain());
+        isDone = true;
+        Channel channel = context.channel();
+        var connection = newConnection(channel, dialer.connectionInfo(channel, "rawsocket"));
+        connection.markAuthenticated(); // outbound: no pre-authentication limit
+        connection.attach(onOpen.apply(connection));
+        return connection;
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        fail(
-                context,
-                new IOException("The server closed the connection during the RawSocket handshake"));
+        fail(context, "The server closed the connection during the RawSocket handshake");
     }
 
     @Override
@@ -121,17 +78,13 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
         fail(context, cause.getCause() == null ? cause : cause.getCause());
     }
 
-    private void finish() {
-        isDone = true;
-        if (timer != null) {
-            timer.cancel();
-        }
+    private void fail(ChannelHandlerContext context, String reason) {
+        fail(context, new IOException(reason));
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the result of closing is irrelevant
     private void fail(ChannelHandlerContext context, Throwable cause) {
         if (!isDone) {
-            finish();
+            isDone = true;
             context.close();
             onFailure.accept(cause);
         }

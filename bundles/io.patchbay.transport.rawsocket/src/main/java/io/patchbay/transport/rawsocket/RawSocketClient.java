@@ -1,6 +1,5 @@
 package io.patchbay.transport.rawsocket;
 
-import io.netty.channel.Channel;
 import io.patchbay.api.serializer.Serializer;
 import io.patchbay.api.transport.ClientTransport;
 import io.patchbay.api.transport.ConnectOptions;
@@ -61,26 +60,15 @@ public final class RawSocketClient implements ClientTransport {
             Function<Connection, ConnectionHandler> onOpen,
             Consumer<Throwable> onFailure) {
         try {
-            var address =
-                    new InetSocketAddress(
-                            InetAddress.getByName(destination.host()), destination.port());
-            Optional<TlsContext> tls =
-                    destination.tls().isPresent()
-                            ? Optional.of(
-                                    TlsContext.forDestination(destination, destination.tls().get()))
-                            : Optional.empty();
-            var dialer = new Dialer(loops, "client", tls);
+            InetAddress host = InetAddress.getByName(destination.host());
+            var dialer = new Dialer(loops, "client", tlsContext(destination));
+            var settings = RawSocketSettings.of(destination);
+            int id = serializer.rawSocketId();
             var handshake =
-                    new ClientHandshake(
-                            loop,
-                            RawSocketSettings.of(destination),
-                            serializer.rawSocketId(),
-                            (channel, peerLimit) ->
-                                    open(channel, peerLimit, dialer, destination, onOpen),
-                            onFailure);
+                    new ClientHandshake(loop, settings, counters, id, dialer, onOpen, onFailure);
             dialer.dial(
                     loop,
-                    address,
+                    new InetSocketAddress(host, destination.port()),
                     destination.timeout(),
                     channel -> channel.pipeline().addLast(handshake),
                     onFailure);
@@ -89,22 +77,9 @@ public final class RawSocketClient implements ClientTransport {
         }
     }
 
-    private RawSocketConnection open(
-            Channel channel,
-            int peerLimit,
-            Dialer dialer,
-            ConnectOptions destination,
-            Function<Connection, ConnectionHandler> onOpen) {
-        var connection =
-                new RawSocketConnection(
-                        channel,
-                        loops.loop(channel.eventLoop()),
-                        dialer.connectionInfo(channel, "rawsocket"),
-                        peerLimit,
-                        RawSocketSettings.of(destination),
-                        counters);
-        connection.markAuthenticated(); // outbound: no pre-authentication limit
-        connection.attach(onOpen.apply(connection));
-        return connection;
+    private static Optional<TlsContext> tlsContext(ConnectOptions destination) throws IOException {
+        return destination.tls().isPresent()
+                ? Optional.of(TlsContext.forDestination(destination, destination.tls().get()))
+                : Optional.empty();
     }
 }

@@ -16,8 +16,6 @@ final class RawSocketConnection extends NettyConnection {
      */
     private static final int MAX_PENDING_PONGS_BYTES = 64 * 1024;
 
-    private static final int MAGIC = 0x7f;
-
     private final TrafficCounters.PerLoop traffic;
     private final RawSocketFrameReader reader;
 
@@ -38,8 +36,8 @@ final class RawSocketConnection extends NettyConnection {
         return reader;
     }
 
-    void writeHandshakeReply(int highNibble, int lowNibble) {
-        outputBuffer(Integer.BYTES).writeInt(MAGIC << 24 | highNibble << 20 | lowNibble << 16);
+    void writeHandshakeReply(int reply) {
+        outputBuffer(Integer.BYTES).writeInt(reply);
     }
 
     void ping() {

@@ -1,21 +1,15 @@
 package io.patchbay.transport.rawsocket;
 
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.DecoderException;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.net.LengthPrefixedFrameHandler;
+import io.patchbay.net.NettyChannels;
 import io.patchbay.net.ShutdownEvent;
 import io.patchbay.net.TransportCounters;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import java.io.IOException;
-
 /** Decodes RawSocket frames and delivers their messages. */
 final class RawSocketFrameReader extends LengthPrefixedFrameHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(RawSocketFrameReader.class);
 
     /**
      * The number of bytes that may be buffered beyond the message limit while reading is paused.
@@ -61,15 +55,11 @@ final class RawSocketFrameReader extends LengthPrefixedFrameHandler {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause instanceof IOException || cause instanceof DecoderException) {
-            LOG.debug(
-                    "Connection with {} failed: {}", connection.info().remote(), cause.toString());
+        NettyChannels.logFailure("RawSocket", context.channel(), cause);
+        if (NettyChannels.isPeerFailure(cause)) {
             connection.abort();
         } else {
-            LOG.error(
-                    "Closing RawSocket connection with {} after an unexpected error",
-                    connection.info().remote(),
-                    cause);
+
             connection.close(CloseReason.INTERNAL_ERROR);
         }
     }

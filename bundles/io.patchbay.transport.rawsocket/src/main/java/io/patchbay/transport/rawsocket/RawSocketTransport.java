@@ -1,12 +1,19 @@
 package io.patchbay.transport.rawsocket;
 
+import io.netty.channel.Channel;
 import io.patchbay.api.config.ComponentConfig;
 import io.patchbay.api.config.ConfigException;
+import io.patchbay.api.config.ConfigReader;
 import io.patchbay.api.health.ReadyCheck;
 import io.patchbay.api.metrics.MetricSource;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.Transport;
 import io.patchbay.net.EventLoops;
+import io.patchbay.net.ListenerSettings;
+import io.patchbay.net.NettyLoop;
+import io.patchbay.net.SocketListener;
+import io.patchbay.net.TransportCounters;
+import io.patchbay.wamp.WampError;
 
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
@@ -23,8 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -41,6 +50,9 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
     static final String PID = "io.patchbay.transport.rawsocket";
 
     private static final Logger LOG = LoggerFactory.getLogger(RawSocketTransport.class);
+
+    /** The time allowed for sessions to end when the listener closes. */
+    private static final Duration SHUTDOWN_GRACE_PERIOD = Duration.ofSeconds(2);
 
     @ObjectClassDefinition(name = "Raw socket listener")
     @interface Config {
@@ -114,8 +126,11 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
 
     private final EventLoops loops;
     private final ConnectionAcceptor acceptor;
+    private final TransportCounters counters;
+    private long droppedByEarlierListeners;
     private volatile String name = "";
-    private volatile @Nullable RawSocketListener listener;
+    private volatile @Nullable SocketListener listener;
+    private volatile @Nullable RawSocketSettings settings;
     private volatile String configError = "";
 
     /**
@@ -130,6 +145,7 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
             Map<String, Object> properties) {
         this.loops = loops;
         this.acceptor = acceptor;
+        this.counters = new TransportCounters(loops, "rawsocket", HandshakeError.values());
         modified(properties);
     }
 
@@ -138,30 +154,63 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
      */
     @Modified
     synchronized void modified(Map<String, Object> properties) {
-        RawSocketListener activeListener = listener;
+        RawSocketSettings previous = settings;
         // The instance started without a configuration is reused for the first one.
         name = "rawsocket-" + ComponentConfig.instanceName(PID, properties);
         try {
-            var next =
-                    RawSocketSettings.of(name, ComponentConfig.read(PID, Config.class, properties));
-            if (activeListener == null) {
-                listener = new RawSocketListener(loops, acceptor, next);
-            } else {
-                activeListener.reconfigure(next);
+            ConfigReader config = ComponentConfig.read(PID, Config.class, properties);
+            ListenerSettings socketSettings = ListenerSettings.of(name, config);
+            settings = RawSocketSettings.of(config);
+            if (!bind(socketSettings) && !Objects.equals(settings, previous)) {
+                LOG.info("{}: updated limits and timeouts apply to new connections", name);
             }
             configError = "";
         } catch (ConfigException e) {
-            String suffix = activeListener == null ? "" : "; keeping the previous configuration";
-            LOG.error("Invalid configuration: {}{}", e.getMessage(), suffix);
+            settings = previous;
+            String suffix = listener == null ? "" : "; keeping the previous configuration";
+            LOG.error("Invalid RawSocket configuration: {}{}", e.getMessage(), suffix);
             configError = e.getMessage();
         }
     }
 
+    /**
+     * Opens a listener and closes the current one with its sessions. Returns false, without any
+     * change, if the current one has these settings.
+     */
+    private boolean bind(ListenerSettings next) {
+        SocketListener old = listener;
+        if (old == null) {
+            listener = SocketListener.open(loops, next, this::accept);
+        } else if (!next.equals(old.settings())) {
+            listener = old.openReplacement(next);
+            droppedByEarlierListeners += old.dropped();
+            old.close(WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD);
+        }
+        return listener != old;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the result of closing is irrelevant
+    private void accept(SocketListener acceptedBy, Channel channel, boolean overLimit) {
+        counters.accepted();
+        NettyLoop loop = loops.loop(channel.eventLoop());
+        RawSocketSettings current = settings;
+        if (current == null) {
+            channel.close();
+            return;
+        }
+        if (acceptedBy.settings().tls().isEmpty()) {
+            channel.config().setRecvByteBufAllocator(loop.readBuffers());
+        }
+        var handshake =
+                new ServerHandshake(loop, current, counters, acceptor, acceptedBy, overLimit);
+        channel.pipeline().addLast(handshake);
+    }
+
     @Deactivate
     synchronized void deactivate() {
-        RawSocketListener activeListener = listener;
+        SocketListener activeListener = listener;
         if (activeListener != null) {
-            activeListener.close();
+            activeListener.close(WampError.SYSTEM_SHUTDOWN, SHUTDOWN_GRACE_PERIOD);
         }
     }
 
@@ -172,23 +221,25 @@ public final class RawSocketTransport implements Transport, MetricSource, ReadyC
 
     @Override
     public List<SocketAddress> addresses() {
-        RawSocketListener activeListener = listener;
+        SocketListener activeListener = listener;
         return activeListener == null ? List.of() : activeListener.addresses();
     }
 
     @Override
     public void stopAccepting() {
-        RawSocketListener activeListener = listener;
+        SocketListener activeListener = listener;
         if (activeListener != null) {
             activeListener.stopAccepting();
         }
     }
 
     @Override
-    public void collect(Sink sink) {
-        RawSocketListener activeListener = listener;
+    public synchronized void collect(Sink sink) {
+        SocketListener activeListener = listener;
         if (activeListener != null) {
-            activeListener.collect(sink);
+            long dropped = droppedByEarlierListeners + activeListener.dropped();
+            counters.collect(
+                    sink, activeListener.settings().name(), activeListener.connections(), dropped);
         }
     }
 

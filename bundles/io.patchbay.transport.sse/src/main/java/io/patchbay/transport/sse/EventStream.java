@@ -93,15 +93,12 @@ final class EventStream implements ReceiveRequest, Flow.Publisher<ByteBuffer>, F
         var chunk = new ByteArrayOutputStream();
         while (!outbox.isEmpty() && chunk.size() < CHUNK_BYTES) {
             byte[] message = outbox.take();
-            put(chunk, "event: wamp\nid: " + outbox.lastSequence() + "\ndata: ");
+            String fields = "event: wamp\nid: " + outbox.lastSequence() + "\ndata: ";
+            chunk.writeBytes(fields.getBytes(US_ASCII));
             put(chunk, message);
-            put(chunk, "\n\n");
+            chunk.writeBytes("\n\n".getBytes(US_ASCII));
         }
         return chunk.toByteArray();
-    }
-
-    private static void put(ByteArrayOutputStream chunk, String text) {
-        chunk.writeBytes(text.getBytes(US_ASCII));
     }
 
     /**

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param replayBytes the size of the replay buffer for sent messages
  */
 record SseDeliveryMode(Duration idleTimeout, int replayBytes) implements DeliveryMode {
-    private static final int DAY_MS = 86_400_000;
+
     private static final int MAX_REPLAY_BYTES = 1 << 24;
     private static final int ACCEPTED = 202;
 
@@ -29,7 +29,7 @@ record SseDeliveryMode(Duration idleTimeout, int replayBytes) implements Deliver
      */
     static SseDeliveryMode of(ConfigReader settings) {
         return new SseDeliveryMode(
-                Duration.ofMillis(settings.getInt("heartbeat.ms", 1, DAY_MS)),
+                settings.getMillis("heartbeat.ms", 1),
                 settings.getInt("replay.limit.bytes", 0, MAX_REPLAY_BYTES));
     }
 

@@ -19,7 +19,6 @@ import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
 import java.util.Map;
-import java.util.Optional;
 
 /** The component that mounts the server-sent events transport on an HTTP listener. Thread-safe. */
 @Component(
@@ -28,7 +27,7 @@ import java.util.Optional;
         immediate = true,
         service = {MetricSource.class, ReadyCheck.class})
 @Designate(ocd = SseTransport.Config.class)
-public final class SseTransport implements MetricSource, ReadyCheck {
+public final class SseTransport extends HttpTransport {
     static final String PID = "io.patchbay.transport.sse";
 
     @ObjectClassDefinition(name = "SSE transport")
@@ -60,21 +59,14 @@ public final class SseTransport implements MetricSource, ReadyCheck {
         int reconnect_timeout_ms() default 30_000;
     }
 
-    private final HttpTransport transport;
-
     @Activate
     public SseTransport(
             BundleContext bundle,
             @Reference EventLoops loops,
             @Reference ConnectionAcceptor acceptor,
             Map<String, Object> properties) {
-        transport =
-                new HttpTransport(
-                        HttpTransport.RouteRegistrar.of(bundle),
-                        loops,
-                        acceptor,
-                        SseDeliveryMode::of);
-        transport.configure(() -> settings(properties));
+        super(RouteRegistrar.of(bundle), loops, acceptor, SseDeliveryMode::of);
+        modified(properties);
     }
 
     static ConfigReader settings(Map<String, Object> properties) {
@@ -83,21 +75,11 @@ public final class SseTransport implements MetricSource, ReadyCheck {
 
     @Modified
     void modified(Map<String, Object> properties) {
-        transport.configure(() -> settings(properties));
+        configure(() -> settings(properties));
     }
 
     @Deactivate
     void deactivate() {
-        transport.close();
-    }
-
-    @Override
-    public void collect(Sink sink) {
-        transport.collect(sink);
-    }
-
-    @Override
-    public Optional<String> unmetCondition() {
-        return transport.unmetCondition().map(error -> "sse: " + error);
+        close();
     }
 }

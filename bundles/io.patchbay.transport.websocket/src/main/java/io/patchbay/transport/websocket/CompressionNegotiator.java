@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Negotiates permessage-deflate from the client's {@code sec-websocket-extensions} header (RFC 7692
@@ -24,15 +25,14 @@ final class CompressionNegotiator {
 
     /** Accepts the first supported offer, if any. */
     static Optional<Accepted> accept(List<String> headers, CompressionSettings settings) {
-        boolean isIncompatibleClient = !settings.contextTakeover() && isFromNetty(headers);
-        for (String header : headers) {
-            for (String offer : header.split(",")) {
-                if (settings.enabled() && !isIncompatibleClient && isAcceptable(offer)) {
-                    return Optional.of(negotiate(offer, settings));
-                }
-            }
+        if (!settings.enabled() || (!settings.contextTakeover() && isFromNetty(headers))) {
+            return Optional.empty();
         }
-        return Optional.empty();
+        return headers.stream()
+                .flatMap(header -> Stream.of(header.split(",")))
+                .filter(CompressionNegotiator::isAcceptable)
+                .findFirst()
+                .map(offer -> negotiate(offer, settings));
     }
 
     /**

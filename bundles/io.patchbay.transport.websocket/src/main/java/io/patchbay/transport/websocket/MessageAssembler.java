@@ -75,13 +75,10 @@ final class MessageAssembler {
     /** Returns whether the frame is valid in the current state, and fails the connection if not. */
     boolean validate(FrameHeader header) {
         String error = header.validationError();
-        if (error == null && !header.isControl()) {
-            return validateDataFrame(header);
-        }
         if (error != null) {
-            connection.fail(CloseCode.PROTOCOL_ERROR, error);
+            return reject(CloseCode.PROTOCOL_ERROR, error);
         }
-        return error == null;
+        return header.isControl() || validateDataFrame(header);
     }
 
     private boolean validateDataFrame(FrameHeader header) {
@@ -97,11 +94,10 @@ final class MessageAssembler {
             return reject(CloseCode.PROTOCOL_ERROR, "frame with reserved bits");
         }
         if (!isContinuation && header.opcode() != opcode) {
+            String type = opcode == FrameHeader.TEXT ? "text" : "binary";
             return reject(
                     CloseCode.UNSUPPORTED_DATA,
-                    "the subprotocol allows "
-                            + (opcode == FrameHeader.TEXT ? "text" : "binary")
-                            + " messages only");
+                    "the subprotocol allows " + type + " messages only");
         }
         int limit = connection.inboundLimit(frameLimit);
         if (header.declaredLength() > limit) {

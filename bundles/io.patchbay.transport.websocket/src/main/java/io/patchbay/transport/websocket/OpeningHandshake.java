@@ -8,19 +8,20 @@ import io.patchbay.api.serializer.Subprotocol;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Validates a client's opening handshake and negotiates the subprotocol and compression (RFC 6455
  * section 4.2).
  */
-final class OpeningHandshake {
+record OpeningHandshake(
+        HttpRequest request, WebSocketSettings settings, Collection<Serializer> serializers) {
     private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final String VERSION = "13";
     private static final String VERSION_HEADER = "sec-websocket-version";
@@ -30,22 +31,6 @@ final class OpeningHandshake {
 
     /** The Base64 length including padding, which the JDK decoder does not require. */
     private static final int KEY_LENGTH = 24;
-
-    private final HttpRequest request;
-    private final WebSocketSettings settings;
-    private final Collection<Serializer> serializers;
-
-    /**
-     * Creates the handshake.
-     *
-     * @param serializers the currently registered serializers
-     */
-    OpeningHandshake(
-            HttpRequest request, WebSocketSettings settings, Collection<Serializer> serializers) {
-        this.request = request;
-        this.settings = settings;
-        this.serializers = serializers;
-    }
 
     /** The result of the handshake. */
     sealed interface Outcome {}
@@ -65,27 +50,23 @@ final class OpeningHandshake {
 
     Outcome negotiate() {
         if (!request.method().equals("GET")) {
-            return rejected(
-                    405,
-                    UpgradeError.NO_HANDSHAKE,
-                    "The WebSocket handshake requires GET",
-                    "allow",
-                    "GET");
+            HttpResponse response = text(405, "The WebSocket handshake requires GET");
+            return new Rejected(UpgradeError.NO_HANDSHAKE, response.withHeader("allow", "GET"));
         }
         if (!contains("upgrade", "websocket") || !contains("connection", "upgrade")) {
             return upgradeRequired(UpgradeError.NO_HANDSHAKE, "This is a WebSocket endpoint");
         }
-        if (!values(VERSION_HEADER).equals(List.of(VERSION))) {
+        if (!request.header(VERSION_HEADER).equals(List.of(VERSION))) {
             return upgradeRequired(
                     UpgradeError.UNSUPPORTED_VERSION, "Only WebSocket version 13 is supported");
         }
-        if (values("sec-websocket-key").size() != 1
-                || !isValidKey(values("sec-websocket-key").get(0))) {
-            return rejected(
-                    400, UpgradeError.NO_HANDSHAKE, "Missing or invalid Sec-WebSocket-Key header");
+        List<String> keys = request.header("sec-websocket-key");
+        if (keys.size() != 1 || !isValidKey(keys.getFirst())) {
+            HttpResponse response = text(400, "Missing or invalid Sec-WebSocket-Key header");
+            return new Rejected(UpgradeError.NO_HANDSHAKE, response);
         }
-        if (!values("origin").stream().allMatch(settings.origins()::allows)) {
-            return rejected(403, UpgradeError.FORBIDDEN_ORIGIN, "Origin not allowed");
+        if (!request.header("origin").stream().allMatch(settings.origins()::allows)) {
+            return new Rejected(UpgradeError.FORBIDDEN_ORIGIN, text(403, "Origin not allowed"));
         }
         return Subprotocol.choose(tokens(PROTOCOL_HEADER), serializers)
                 .map(this::negotiated)
@@ -95,10 +76,11 @@ final class OpeningHandshake {
     private Outcome negotiated(Subprotocol subprotocol) {
         var headers = new LinkedHashMap<String, String>();
         headers.put("upgrade", "websocket");
-        headers.put("sec-websocket-accept", acceptKey(values("sec-websocket-key").get(0)));
+        headers.put("sec-websocket-accept", acceptKey(request.header("sec-websocket-key").get(0)));
         headers.put(PROTOCOL_HEADER, subprotocol.name());
         Optional<CompressionNegotiator.Accepted> compression =
-                CompressionNegotiator.accept(values(EXTENSIONS_HEADER), settings.compression());
+                CompressionNegotiator.accept(
+                        request.header(EXTENSIONS_HEADER), settings.compression());
         compression.ifPresent(accepted -> headers.put(EXTENSIONS_HEADER, accepted.header()));
         return new Negotiated(
                 subprotocol, compression.map(CompressionNegotiator.Accepted::settings), headers);
@@ -106,25 +88,20 @@ final class OpeningHandshake {
 
     private Outcome noSubprotocol() {
         String supported = String.join(", ", Subprotocol.names(serializers));
-        return rejected(
-                400,
-                UpgradeError.UNSUPPORTED_SUBPROTOCOL,
+        String message =
                 supported.isEmpty()
                         ? "No WAMP subprotocol is currently available"
-                        : "Supported subprotocols: " + supported);
+                        : "Supported subprotocols: " + supported;
+        return new Rejected(UpgradeError.UNSUPPORTED_SUBPROTOCOL, text(400, message));
     }
 
-    private Outcome upgradeRequired(UpgradeError reason, String text) {
-        return rejected(426, reason, text, "upgrade", "websocket", VERSION_HEADER, VERSION);
+    private static Outcome upgradeRequired(UpgradeError reason, String message) {
+        HttpResponse response = text(426, message).withHeader("upgrade", "websocket");
+        return new Rejected(reason, response.withHeader(VERSION_HEADER, VERSION));
     }
 
-    private static Outcome rejected(
-            int status, UpgradeError reason, String text, String... headers) {
-        var response = HttpResponse.of(status, "text/plain; charset=utf-8", text + "\n");
-        for (int i = 0; i < headers.length; i += 2) {
-            response = response.withHeader(headers[i], headers[i + 1]);
-        }
-        return new Rejected(reason, response);
+    private static HttpResponse text(int status, String message) {
+        return HttpResponse.of(status, "text/plain; charset=utf-8", message + "\n");
     }
 
     private static boolean isValidKey(String key) {
@@ -152,16 +129,9 @@ final class OpeningHandshake {
     }
 
     private List<String> tokens(String header) {
-        var tokens = new ArrayList<String>();
-        for (String value : values(header)) {
-            for (String token : value.split(",")) {
-                tokens.add(token.trim());
-            }
-        }
-        return tokens;
-    }
-
-    private List<String> values(String header) {
-        return request.headers().getOrDefault(header, List.of());
+        return request.header(header).stream()
+                .flatMap(value -> Stream.of(value.split(",")))
+                .map(String::trim)
+                .toList();
     }
 }

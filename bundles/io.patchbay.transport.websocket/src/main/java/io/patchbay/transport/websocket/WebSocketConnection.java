@@ -90,12 +90,11 @@ final class WebSocketConnection extends NettyConnection {
     }
 
     private void write(byte[] head, int headLength, byte[] tail, int tailOffset, int tailLength) {
-        if (compression == null || isClosing()) {
-            super.send(head, headLength, tail, tailOffset, tailLength);
-            return;
-        }
-        int length = compression.deflate(head, headLength, tail, tailOffset, tailLength);
-        if (length < 0) {
+        int length =
+                compression == null || isClosing()
+                        ? -1
+                        : compression.deflate(head, headLength, tail, tailOffset, tailLength);
+        if (compression == null || length < 0) {
             super.send(head, headLength, tail, tailOffset, tailLength);
         } else {
             writeFrame(FrameHeader.RSV1 | opcode, length)
@@ -242,9 +241,7 @@ final class WebSocketConnection extends NettyConnection {
     private byte[] encodeCloseReason() {
         byte[] text =
                 closeText == null ? new byte[0] : closeText.getBytes(StandardCharsets.US_ASCII);
-        return text.length > MAX_CLOSE_TEXT_BYTES
-                ? Arrays.copyOf(text, MAX_CLOSE_TEXT_BYTES)
-                : text;
+        return Arrays.copyOf(text, Math.min(text.length, MAX_CLOSE_TEXT_BYTES));
     }
 
     private ByteBuf writeFrame(int bits, int length) {

@@ -3,6 +3,7 @@ package io.patchbay.transport.websocket;
 import io.netty.channel.Channel;
 import io.patchbay.api.http.HttpRequest;
 import io.patchbay.api.metrics.MetricSource.Sink;
+import io.patchbay.api.serializer.Subprotocol;
 import io.patchbay.api.transport.ConnectionAcceptor;
 import io.patchbay.api.transport.ConnectionHandler;
 import io.patchbay.api.transport.ConnectionInfo;
@@ -10,14 +11,15 @@ import io.patchbay.http.spi.HttpUpgrade;
 import io.patchbay.http.spi.RouterCookies;
 import io.patchbay.net.ChannelTracker;
 import io.patchbay.net.EventLoops;
+import io.patchbay.net.NettyChannels;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.TransportCounters;
 import io.patchbay.wamp.WampError;
 import io.patchbay.wamp.format.DecodeBudget;
 
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Upgrades HTTP connections to WebSocket and hands them to the router. Thread-safe. */
 final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
@@ -30,23 +32,26 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
     private final EventLoops loops;
     private final ConnectionAcceptor acceptor;
     private final TransportCounters counters;
-    private final PerMessageDeflateFactory compressionFactory;
+    private final PerMessageDeflateFactory compressionFactory = new PerMessageDeflateFactory();
     private final ChannelTracker channels = new ChannelTracker();
-    private final String path;
+
     private volatile WebSocketSettings settings;
 
     WebSocketEndpoint(EventLoops loops, ConnectionAcceptor acceptor, WebSocketSettings settings) {
         this.loops = loops;
         this.acceptor = acceptor;
         this.counters = new TransportCounters(loops, "websocket", UpgradeError.values());
-        this.compressionFactory = new PerMessageDeflateFactory(loops.count());
-        this.path = settings.path();
+
         this.settings = settings;
     }
 
     @Override
     public String path() {
-        return path;
+        return settings.path();
+    }
+
+    WebSocketSettings settings() {
+        return settings;
     }
 
     /** Sets the configuration for new connections. */
@@ -64,12 +69,10 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
                 yield new Rejected(rejected.response());
             }
             case OpeningHandshake.Negotiated negotiated -> {
-                ConnectionInfo info =
-                        connectionInfo(request.connection(), RouterCookies.of(request));
-                yield new Accepted(
-                        negotiated.headers(),
-                        new WebSocketInitializer(
-                                channel -> open(channel, info, negotiated, currentSettings)));
+                ConnectionInfo info = connectionInfo(request);
+                Consumer<Channel> open =
+                        channel -> open(channel, info, negotiated, currentSettings);
+                yield new Accepted(negotiated.headers(), NettyChannels.initializer(open));
             }
         };
     }
@@ -85,44 +88,37 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
         counters.collect(sink, "http-" + settings.listener(), channels.size(), 0);
     }
 
-    private WebSocketFrameReader open(
+    private void open(
             Channel channel,
             ConnectionInfo info,
             OpeningHandshake.Negotiated negotiated,
             WebSocketSettings currentSettings) {
         counters.accepted();
         NettyLoop loop = loops.loop(channel.eventLoop());
+        Subprotocol subprotocol = negotiated.subprotocol();
+        CompressionSettings compression = negotiated.compression().orElse(null);
+        var codec = compression == null ? null : compressionFactory.create(loop, compression);
         var connection =
                 new WebSocketConnection(
-                        channel,
-                        loop,
-                        info,
-                        negotiated.subprotocol(),
-                        negotiated
-                                .compression()
-                                .map(compression -> compressionFactory.create(loop, compression))
-                                .orElse(null),
-                        currentSettings,
-                        counters);
+                        channel, loop, info, subprotocol, codec, currentSettings, counters);
         channels.add(channel);
         // An earlier HTTP request on this channel may have authenticated; the session has not.
         connection.markUnauthenticated();
-        boolean hasContext =
-                negotiated.compression().filter(CompressionSettings::contextTakeover).isPresent();
+        boolean hasContext = compression != null && compression.contextTakeover();
         connection.reserveMemory(
                 DecodeBudget.sizeOf(info.cookies()) + (hasContext ? COMPRESSION_CONTEXT_BYTES : 0));
-        Optional<ConnectionHandler> handler =
-                acceptor.open(connection, negotiated.subprotocol().serializer());
+        Optional<ConnectionHandler> handler = acceptor.open(connection, subprotocol.serializer());
         if (handler.isPresent()) {
             connection.attach(handler.get());
         } else {
             counters.rejected(UpgradeError.ROUTER_FULL.name());
             connection.reject();
         }
-        return connection.reader();
+        channel.pipeline().addLast(connection.reader());
     }
 
-    private static ConnectionInfo connectionInfo(ConnectionInfo http, Map<String, String> cookies) {
+    private static ConnectionInfo connectionInfo(HttpRequest request) {
+        ConnectionInfo http = request.connection();
         return new ConnectionInfo(
                 "websocket",
                 http.listener(),
@@ -130,6 +126,6 @@ final class WebSocketEndpoint implements HttpUpgrade, AutoCloseable {
                 http.secure(),
                 http.peerCertificates(),
                 http.channelBindingData(),
-                cookies);
+                RouterCookies.of(request));
     }
 }

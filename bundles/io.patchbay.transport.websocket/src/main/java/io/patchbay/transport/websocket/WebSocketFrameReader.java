@@ -2,21 +2,15 @@ package io.patchbay.transport.websocket;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.DecoderException;
 import io.patchbay.api.transport.CloseReason;
 import io.patchbay.net.FrameHandler;
+import io.patchbay.net.NettyChannels;
 import io.patchbay.net.NettyLoop;
 import io.patchbay.net.ShutdownEvent;
 import io.patchbay.net.TrafficCounters;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import java.io.IOException;
-
 /** Decodes WebSocket frames and passes them to the {@link MessageAssembler}. */
 final class WebSocketFrameReader extends FrameHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(WebSocketFrameReader.class);
 
     /**
      * The number of bytes that may be buffered beyond the frame limit while reading is paused.
@@ -27,7 +21,7 @@ final class WebSocketFrameReader extends FrameHandler {
     private final WebSocketConnection connection;
     private final WebSocketSettings settings;
     private final MessageAssembler assembler;
-    private final TrafficCounters.PerLoop traffic;
+
     private final FrameHeader header = new FrameHeader();
 
     WebSocketFrameReader(
@@ -39,7 +33,6 @@ final class WebSocketFrameReader extends FrameHandler {
         this.connection = connection;
         this.settings = settings;
         this.assembler = assembler;
-        this.traffic = traffic;
     }
 
     @Override
@@ -70,15 +63,11 @@ final class WebSocketFrameReader extends FrameHandler {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause instanceof IOException || cause instanceof DecoderException) {
-            LOG.debug(
-                    "Connection with {} failed: {}", connection.info().remote(), cause.toString());
+        NettyChannels.logFailure("WebSocket", context.channel(), cause);
+        if (NettyChannels.isPeerFailure(cause)) {
             context.close();
         } else {
-            LOG.error(
-                    "Closing WebSocket connection from {} after an unexpected error",
-                    connection.info().remote(),
-                    cause);
+
             connection.closeWithInternalError();
         }
     }
@@ -157,7 +146,7 @@ final class WebSocketFrameReader extends FrameHandler {
             frames++;
             position = end;
         }
-        traffic.delivered(frames);
+        countDelivered(frames);
         if (position < to && !shouldDiscardInput()) {
             append(data, position, to - position, to - position + missing);
             hasBacklog = !shouldDecode();
@@ -183,7 +172,7 @@ final class WebSocketFrameReader extends FrameHandler {
             byte[] frame = detachBuffer();
             deliverFrame(frame, 0);
             connection.loop().frameBuffers().release(frame);
-            traffic.delivered(1);
+            countDelivered(1);
         }
     }
 

@@ -27,7 +27,6 @@ record WebSocketSettings(
         Duration pingTimeout,
         CompressionSettings compression) {
 
-    private static final int DAY_MS = 86_400_000;
     private static final int MIN_LIMIT_BYTES = 128;
     private static final int MAX_LIMIT_BYTES = 1 << 30;
 
@@ -40,39 +39,27 @@ record WebSocketSettings(
         ConfigReader settings =
                 ComponentConfig.read(
                         WebSocketTransport.PID, WebSocketTransport.Config.class, properties);
-        return new WebSocketSettings(
-                listenerName(settings, "listener"),
-                path(settings),
-                AllowedOrigins.of(settings, "origins"),
-                bytes(settings, "message.limit.bytes"),
-                bytes(settings, "frame.limit.bytes"),
-                millis(settings, "frame.timeout.ms", 1),
-                millis(settings, "ping.interval.ms", 0),
-                millis(settings, "ping.timeout.ms", 1),
-                CompressionSettings.of(settings));
-    }
-
-    private static String listenerName(ConfigReader settings, String key) {
-        String value = settings.getString(key);
-        if (value.isEmpty()) {
-            throw settings.invalid(key, "the name of a listener");
+        String listener = settings.getString("listener");
+        if (listener.isEmpty()) {
+            throw settings.invalid("listener", "the name of a listener");
         }
-        return value;
-    }
-
-    private static String path(ConfigReader settings) {
         String path = settings.getString("path");
         if (!path.startsWith("/") || path.contains("?") || path.contains("#")) {
             throw settings.invalid("path", "a path like /ws");
         }
-        return path;
+        return new WebSocketSettings(
+                listener,
+                path,
+                AllowedOrigins.of(settings, "origins"),
+                settings.getInt("message.limit.bytes", MIN_LIMIT_BYTES, MAX_LIMIT_BYTES),
+                settings.getInt("frame.limit.bytes", MIN_LIMIT_BYTES, MAX_LIMIT_BYTES),
+                settings.getMillis("frame.timeout.ms", 1),
+                settings.getMillis("ping.interval.ms", 0),
+                settings.getMillis("ping.timeout.ms", 1),
+                CompressionSettings.of(settings));
     }
 
-    private static int bytes(ConfigReader settings, String key) {
-        return settings.getInt(key, MIN_LIMIT_BYTES, MAX_LIMIT_BYTES);
-    }
-
-    private static Duration millis(ConfigReader settings, String key, int min) {
-        return Duration.ofMillis(settings.getInt(key, min, DAY_MS));
+    boolean isSameMount(WebSocketSettings other) {
+        return listener.equals(other.listener) && path.equals(other.path);
     }
 }

@@ -84,7 +84,7 @@ public final class WebSocketTransport implements MetricSource, ReadyCheck {
     private final BundleContext bundle;
     private final EventLoops loops;
     private final ConnectionAcceptor acceptor;
-    private @Nullable WebSocketSettings settings;
+
     private @Nullable WebSocketEndpoint endpoint;
     private @Nullable ServiceRegistration<HttpUpgrade> registration;
     private volatile @Nullable String configError;
@@ -98,15 +98,26 @@ public final class WebSocketTransport implements MetricSource, ReadyCheck {
         this.bundle = bundle;
         this.loops = loops;
         this.acceptor = acceptor;
-        configure(properties);
+        modified(properties);
     }
 
     /**
      * Applies a configuration. If it is invalid, logs the error once and keeps the previous one.
      */
     @Modified
-    void modified(Map<String, Object> properties) {
-        configure(properties);
+    synchronized void modified(Map<String, Object> properties) {
+        try {
+            apply(WebSocketSettings.of(properties));
+        } catch (ConfigException e) {
+            if (endpoint == null) {
+                configError = "websocket: " + e.getMessage();
+                LOG.error("Cannot start WebSocket transport: {}", e.getMessage());
+            } else {
+                LOG.error(
+                        "Invalid WebSocket configuration: {}; keeping the previous configuration",
+                        e.getMessage());
+            }
+        }
     }
 
     @Deactivate
@@ -126,43 +137,16 @@ public final class WebSocketTransport implements MetricSource, ReadyCheck {
         return Optional.ofNullable(configError);
     }
 
-    private synchronized void configure(Map<String, Object> properties) {
-        WebSocketSettings previous = settings;
-        try {
-            apply(previous, WebSocketSettings.of(properties));
-        } catch (ConfigException e) {
-            if (previous == null) {
-                configError = "websocket: " + e.getMessage();
-                LOG.error("Cannot start WebSocket transport: {}", e.getMessage());
-            } else {
-                LOG.error("{}; keeping the previous configuration", e.getMessage());
-            }
-        }
-    }
-
-    private void apply(@Nullable WebSocketSettings previous, WebSocketSettings next) {
-        settings = next;
+    private void apply(WebSocketSettings next) {
         configError = null;
-        boolean sameMount =
-                previous != null
-                        && previous.path().equals(next.path())
-                        && previous.listener().equals(next.listener());
-        if (sameMount && endpoint != null) {
+        if (endpoint != null && next.isSameMount(endpoint.settings())) {
             endpoint.configure(next);
-        } else {
-            unmount();
-            mount(next);
+            return;
         }
-    }
-
-    private void mount(WebSocketSettings next) {
-        var newEndpoint = new WebSocketEndpoint(loops, acceptor, next);
-        endpoint = newEndpoint;
-        registration =
-                bundle.registerService(
-                        HttpUpgrade.class,
-                        newEndpoint,
-                        FrameworkUtil.asDictionary(Map.of(HttpRoute.LISTENER, next.listener())));
+        unmount();
+        endpoint = new WebSocketEndpoint(loops, acceptor, next);
+        var properties = FrameworkUtil.asDictionary(Map.of(HttpRoute.LISTENER, next.listener()));
+        registration = bundle.registerService(HttpUpgrade.class, endpoint, properties);
     }
 
     private void unmount() {

@@ -1,0 +1,43 @@
+package io.patchbay.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.nio.AbstractNioChannel;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Retries blocked writes periodically. The selector reports a socket as writable only once much of
+ * its buffer is free, which can take a slow reader minutes.
+ */
+final class NioWritePoller extends ChannelInboundHandlerAdapter {
+    private static final long INTERVAL_MILLIS = 250;
+
+    private @Nullable Future<?> timer;
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        schedule(context.channel());
+        context.fireChannelWritabilityChanged();
+    }
+
+    private void schedule(Channel channel) {
+        if (timer == null && channel.isActive() && !channel.isWritable()) {
+            EventLoop loop = channel.eventLoop();
+            timer = loop.schedule(() -> poll(channel), INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void poll(Channel channel) {
+        timer = null;
+        if (channel.isActive() && channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio) {
+            nio.forceFlush();
+            schedule(channel);
+        }
+    }
+}
